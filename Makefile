@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test-affected test test-db test-mysql test-all lint bench soak worker pins screenshots
+.PHONY: help demo demo-volunteers up check test-affected test test-db test-mysql test-all lint bench soak worker pins expected screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -65,6 +65,10 @@ worker: ## Build the volunteer app for all supported platforms
 screenshots: ## Refresh the README's screenshots from a new demo site
 	@scripts/setup.sh test
 	@$(PYTHON_BIN) -m scripts.screenshots
+
+expected: ## Record the runtime image's SHA-256 and the demo's fingerprint, after the engine has changed
+	@scripts/setup.sh run
+	@$(PYTHON_BIN) -m scripts.expected
 
 pins: ## Update pinned packages to their latest patch releases (except the sandbox's packages)
 	@scripts/setup.sh check

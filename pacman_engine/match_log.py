@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault, readable_stderr
-from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.interface import Output, TeamFault
 from pacman_engine.teams.runners.output import OUTPUT_BYTES
 from pymw_bridge.interpreter.output_buffer import OutputBuffer
@@ -68,6 +67,8 @@ class TeamLog:
 
     def fault(self, fault: TeamFault, agent: int, move: int) -> None:
         """Record the fault by which the team forfeits, with a hint on how to fix it."""
+        from pacman_engine.teams.diagnosis.hints import hint_for  # slow to import
+
         self._fault = {
             "kind": str(fault.kind),
             "agent": agent,

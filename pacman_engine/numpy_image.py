@@ -11,15 +11,11 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
-from platformdirs import user_cache_path
-
 from pacman_engine.runtime import current_image, images_folder, recipe, store
-from pymw_bridge.interpreter import wasm
-from pymw_bridge.interpreter.build import Progress, ensure
+from pymw_bridge.interpreter import packages, wasm
 from pymw_bridge.interpreter.build_status import BuildStatus, Phase, SharedBuild
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.interpreter.package_cache import PackageCache
-from pymw_bridge.interpreter.packages import numpy
+from pymw_bridge.interpreter.progress import Progress
 from pymw_bridge.interpreter.recipe import Recipe
 
 __all__ = [
@@ -64,7 +60,7 @@ def find() -> Image | None:
 
 @cache
 def numpy_recipe() -> Recipe:
-    return replace(recipe(), packages=numpy.key())
+    return replace(recipe(), packages=packages.key())
 
 
 def standing() -> BuildStatus:
@@ -102,23 +98,29 @@ def build(progress: Progress | None = None) -> Image:
     found = find()
     if found is not None and wasm.is_compiled(found):
         return found
+    from pymw_bridge.interpreter.build import ensure  # slow to import and rarely needed
+
     if hasattr(os, "nice"):
         os.nice(BUILD_NICENESS)
     with _shared_build().building(progress) as report:
         image = find()
         if image is None:
-            packages = _packages(report)
-            image = ensure(numpy_recipe(), store(), report, packages)
+            image = ensure(numpy_recipe(), store(), report, compiled_packages(report))
         if not wasm.is_compiled(image):
             report("Compiling the runtime image with numpy for this computer")
             wasm.prepare(image)
     return image
 
 
-def _packages(report: Progress) -> Path:
+def compiled_packages(report: Progress) -> Path:
     """Return the folder with numpy for the image, building it unless it is already cached."""
+    from platformdirs import user_cache_path
+
+    from pymw_bridge.interpreter.package_cache import PackageCache
+    from pymw_bridge.interpreter.packages import numpy
+
     folder = images_folder() / "packages"
-    made = folder / numpy.key()[:32]
+    made = folder / packages.key()[:32]
     cache = PackageCache(user_cache_path("pacman-tournament") / "packages")
     cache.obtain(made, lambda say: numpy.make(folder, say), report)
     return made

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.versions import version_of
+from pymw_bridge.interpreter.constants import WASMTIME
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -48,6 +49,14 @@ def runtime_of(backend: str, image: str) -> dict[str, str]:
     if not is_sha256(image):
         raise ValueError("The runtime image must be specified by its full SHA-256.")
     return {"image": image, "wasmtime": WASMTIME_VERSION}
+
+
+def with_own_fuel_table(runtime: Mapping[str, str]) -> dict[str, str]:
+    """Return the runtime in which this engine re-runs a match that was played in `runtime`.
+
+    The image stays, but a fuel table belongs to the installed wasmtime and cannot be chosen.
+    """
+    return {"image": runtime["image"], "wasmtime": runtime["wasmtime"] and WASMTIME}
 
 
 def is_sha256(text: str) -> bool:

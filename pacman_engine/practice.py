@@ -14,8 +14,6 @@ from typing import TYPE_CHECKING, Any
 from pacman_engine.check_times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.faults import Side
 from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.job_random import JobRandom
-from pacman_engine.layout import Layout
 from pacman_engine.playback import build_debug_log, build_playback
 from pacman_engine.recorded_opponent import (
     RecordedMatch,
@@ -26,7 +24,7 @@ from pacman_engine.recorded_opponent import (
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.replay import Replay
 from pacman_engine.rerun import with_evidence
-from pacman_engine.rules import Rules
+from pacman_engine.standalone_match import spec_of
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.missing_modules import unused_imports_note
@@ -41,7 +39,6 @@ from pacman_engine.versions import version_of
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-LENGTH = 1200
 OWN_NAME = "Your team"
 _LIMITS = TimeLimits()
 _MIN_UPDATE_INTERVAL = 0.3  # minimum seconds between two live updates
@@ -187,19 +184,3 @@ def play_without_updates(
     red, blue = (own, other) if match["side"] == Side.RED else (other, own)
     limits = TimeLimits.parse(match.get("limits", {}))
     return play_match(spec_of(match, image), red, blue, limits=limits)
-
-
-def spec_of(match: Mapping[str, Any], image: Image | None) -> MatchSpec:
-    """Return the `MatchSpec` for a standalone match, such as a practice match.
-
-    `match` must have the keys `board` (the layout's name), `layout` (its text) and `seed`. It may
-    also have `rules` (the rule set's name) and `length` (the maximum number of moves).
-    """
-    return MatchSpec(
-        layout=Layout.stored(match["layout"], match["board"]),
-        rules=Rules.named(match.get("rules", "modern")),
-        seed=match["seed"],
-        starter=JobRandom(match["seed"], "play", "play").starter(1),
-        length=match.get("length", LENGTH),
-        engine_version=version_of(image),
-    )

@@ -13,7 +13,7 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.evidence import build_evidence
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout
-from pacman_engine.pinned_runtime import runtime_of
+from pacman_engine.pinned_runtime import runtime_of, with_own_fuel_table
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.replay import Replay
 from pacman_engine.rules import RULES_VERSION, Rules
@@ -79,7 +79,7 @@ def _attach_evidence(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay
     evidence = build_evidence(
         record.replay,
         backend=runtime["backend"],
-        pinned={name: runtime[name] for name in ("image", "wasmtime")},
+        pinned=with_own_fuel_table(runtime),
         archives=recorded["archives"],
         options=recorded["options"],
         limits=TimeLimits.parse(recorded["limits"]),
@@ -105,15 +105,32 @@ def with_evidence(
     return _attach_evidence(record, how)
 
 
+def fuel_note(recorded: Mapping[str, str]) -> str:
+    """Return why a re-run cannot repeat the fuel counts of this runtime, or "" if it can."""
+    theirs, ours = recorded["wasmtime"], with_own_fuel_table(recorded)["wasmtime"]
+    if theirs == ours:
+        return ""
+    return (
+        f"Fuel could not be compared, because the match used fuel table {theirs[:20]!r} and the "
+        f"re-run used {ours!r}. An agent that reads the clock or nears a time limit can play "
+        "differently with another table."
+    )
+
+
 def first_difference(recorded: Replay, played: Replay) -> str | None:
-    """Describe the first difference between a replay and its re-run, or return None."""
+    """Describe the first difference between a replay and its re-run, or return None.
+
+    Fuel is compared only if both used the same fuel table.
+    """
     return next(_differences(recorded, played), None)
 
 
 def _differences(recorded: Replay, played: Replay) -> Iterator[str]:
     """Yield a message for each difference between a replay and its re-run, earliest first."""
+    tables = {replay["evidence"]["runtime"]["wasmtime"] for replay in (recorded, played)}
     one, other = (replay["evidence"]["fuel"] for replay in (recorded, played))
-    for agent in range(AGENTS if one and other else 0):
+    compares_fuel = one and other and len(tables) == 1
+    for agent in range(AGENTS if compares_fuel else 0):
         if one["startup"][agent] != other["startup"][agent]:
             yield (
                 f"Agent {agent} used {other['startup'][agent]} units of fuel to start up in the "
@@ -126,12 +143,15 @@ def _differences(recorded: Replay, played: Replay) -> Iterator[str]:
                 f"Move {number} (agent {agent}) is {now} in the re-run, but the replay records "
                 f"{was}."
             )
-        if one and other and one["moves"][number] != other["moves"][number]:
+        if compares_fuel and one["moves"][number] != other["moves"][number]:
             yield (
                 f"Move {number} (agent {agent}) used {other['moves'][number]} units of fuel in "
                 f"the re-run, but the replay records {one['moves'][number]}."
             )
     yield from _different_ends(recorded, played)
+    one, other = (replay["evidence"]["evidence_digest"] for replay in (recorded, played))
+    if len(tables) == 1 and one != other:
+        yield f"The re-run has the evidence digest {other}, but the replay records {one}."
 
 
 def _different_ends(recorded: Replay, played: Replay) -> Iterator[str]:
@@ -146,6 +166,3 @@ def _different_ends(recorded: Replay, played: Replay) -> Iterator[str]:
                 f"The re-run has {what} {played[what]!r}, but the replay records "
                 f"{recorded[what]!r}."
             )
-    one, other = (replay["evidence"]["evidence_digest"] for replay in (recorded, played))
-    if one != other:
-        yield f"The re-run has the evidence digest {other}, but the replay records {one}."

@@ -16,10 +16,10 @@ from pacman_engine.check_times import slow_moves_warning, summarise_times, time_
 from pacman_engine.faults import Side
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.match_log import LogDoc
-from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import End, Replay
 from pacman_engine.rerun import with_evidence
+from pacman_engine.standalone_match import spec_of
 from pacman_engine.teams.backends import opener, resolve_image, safety_timer
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.timeout_location import with_location

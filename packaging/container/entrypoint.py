@@ -20,11 +20,7 @@ BUNDLED = ImageStore(Path(__file__).parents[2] / "runtime-images")
 
 
 def install_runtime_image(bundled: ImageStore, volume: ImageStore) -> None:
-    """Copy this version's runtime image into `volume`, unless that has one for the same sources.
-
-    No two builds are identical. Keeping the earlier build means that rebuilding the container
-    image does not make every browser and volunteer download a new runtime image.
-    """
+    """Copy this version's runtime image into `volume`, unless it has one for the same sources."""
     key = recipe().key
     image = bundled.of_recipe(key)
     if image is not None and volume.of_recipe(key) is None:

@@ -45,6 +45,9 @@ def sample(distribution: Any, values: Sequence[Any] | None = None) -> Any:
 
 
 def _split(distribution: Any, values: Sequence[Any] | None) -> tuple[list[Any], Sequence[Any]]:
+    if type(distribution) is Counter:  # The usual case. Sorting only the keys is faster.
+        keys = sorted(distribution)
+        return [distribution[key] for key in keys], keys
     if isinstance(distribution, dict):
         items = sorted(distribution.items())
         return [value for _, value in items], [key for key, _ in items]

@@ -38,7 +38,8 @@ _EXPECTED = (
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run one command and return its exit code. For invalid options, argparse exits with 2."""
-    options = parse_arguments(build_parser(), sys.argv[1:] if arguments is None else arguments)
+    words = sys.argv[1:] if arguments is None else arguments
+    options = parse_arguments(build_parser(words[0] if words else ""), words)
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # the terminal may lack some characters
     try:

@@ -19,11 +19,11 @@ from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of, w
 from pacman_engine.cli.report import print_fault, print_output, print_summary
 from pacman_engine.cli.site_images import site_image
 from pacman_engine.client.errors import ClientError
+from pacman_engine.escape import escape_controls
 from pacman_engine.faults import FaultKind, Side
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.match_log import log_for_display
-from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256
-from pacman_engine.playback.escape import escape_controls
+from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
 from pacman_engine.recorded_opponent import (
     ErrorStatus,
     RecordedMatch,
@@ -171,7 +171,7 @@ def _site_match_image(site_url: str, runtime: Mapping[str, str]) -> Image | None
         raise ClientError(f"{error}\n{_WITHOUT_IMAGE}", error.code) from error
     if not (_is_available(runtime) and is_supported(runtime["engine_version"], METERED_BACKEND)):
         raise UsageError(
-            "This installation does not support the match's engine version or instruction costs. "
+            "This installation does not support the match's engine version. "
             f"Install the package from the site's Get started page.\n{_WITHOUT_IMAGE}"
         )
     return chosen_image(METERED_BACKEND, runtime["image"])
@@ -179,7 +179,7 @@ def _site_match_image(site_url: str, runtime: Mapping[str, str]) -> Image | None
 
 def _is_available(runtime: Mapping[str, str]) -> bool:
     try:
-        image_for(METERED_BACKEND, runtime["engine_version"], runtime)
+        image_for(METERED_BACKEND, runtime["engine_version"], with_own_fuel_table(runtime))
     except RuntimeMissing:
         return False
     return True

@@ -55,8 +55,8 @@ Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 Run = Callable[[argparse.Namespace], int]
 
 
-def build_parser() -> argparse.ArgumentParser:
-    """Return the parser for all commands.
+def build_parser(name: str = "") -> argparse.ArgumentParser:
+    """Return the parser for all commands. If `name` is `play`, save time by leaving out the rest.
 
     The parsed options have a `run` function that executes the command.
     """
@@ -74,8 +74,10 @@ def build_parser() -> argparse.ArgumentParser:
         required=True,
         parser_class=CommandParser,
     )
-    _add_new(commands)
     _add_play(commands)
+    if name == "play":
+        return parser
+    _add_new(commands)
     _add_debug(commands)
     _add_check(commands)
     _add_compare(commands)
@@ -327,8 +329,7 @@ def _add_verify(commands: Commands) -> None:
         "--replay-agents",
         action="store_true",
         help="also re-run the agents, and compare their moves, instruction counts (fuel) and the "
-        "result. This needs both teams, plus the runtime image and wasmtime version recorded "
-        "in the replay",
+        "result. This needs both teams and the runtime image that the replay names",
     )
     for side in ("red", "blue"):
         parser.add_argument(f"--{side}", metavar="TEAM", help=f"the {side} team: {_TEAM}")
@@ -365,7 +366,7 @@ def _add_image(commands: Commands) -> None:
     parser = _command(
         commands,
         "image",
-        "Build, list or locate the sandbox's runtime images.",
+        "Build, list, locate or verify the sandbox's runtime images.",
         _lazy("runtime_image", "build"),
     )
     actions = parser.add_subparsers(dest="action", required=True, metavar="ACTION")
@@ -382,3 +383,18 @@ def _add_image(commands: Commands) -> None:
         parser.set_defaults(run=run)
         if name == "build":
             parser.add_argument("--numpy", action="store_true", help=_NUMPY)
+    what = "Rebuild the runtime image from source, and compare it with another one."
+    parser = actions.add_parser("verify", help=what, description=what, epilog=_MISMATCH)
+    parser.set_defaults(run=_lazy("verify_image"))
+    parser.add_argument(
+        "target",
+        nargs="?",
+        metavar="TARGET",
+        help=f"a site's URL; {_MATCH}; an image file; or a SHA-256 (default: the SHA-256 that is "
+        "recorded for this version)",
+    )
+    parser.add_argument(
+        "--numpy",
+        action="store_true",
+        help="rebuild the image that includes numpy, which can take several minutes",
+    )

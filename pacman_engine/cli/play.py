@@ -1,4 +1,7 @@
-"""The `play` command, which plays one match between two teams."""
+"""The `play` command, which plays one match between two teams.
+
+Students run it all the time, so modules that most matches do not need are imported lazily.
+"""
 
 from __future__ import annotations
 
@@ -31,19 +34,15 @@ from pacman_engine.cli.report import (
 )
 from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.cli.terminal_viewer import Screen
-from pacman_engine.cli.watch import show_replay
 from pacman_engine.evidence import MAX_OPTIONS_LENGTH, Evidence, are_valid_options, build_evidence
 from pacman_engine.faults import Side
 from pacman_engine.fuel import FuelDoc
 from pacman_engine.layout import RANDOM_PREFIX, Layout, LayoutError, load_layout
-from pacman_engine.layout_file import read_layout_file
-from pacman_engine.layout_flaws import find_flaws
 from pacman_engine.pinned_runtime import runtime_of
-from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
+from pacman_engine.standalone_match import spec_of
 from pacman_engine.teams.backends import opener
-from pacman_engine.timeout_search import TeamTimeouts, is_timeout
 
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings
@@ -79,6 +78,7 @@ def run(options: argparse.Namespace) -> int:
 
 def _play_shared(options: argparse.Namespace, teams: LocalTeams, layout: Layout) -> None:
     from pacman_engine.cli import shared_rng  # lazy: imports the whole agent API
+    from pacman_engine.cli.watch import show_replay
 
     with breakpoints():
         replay, extra = shared_rng.play(options, teams, layout)
@@ -147,6 +147,9 @@ def find_layout(text: str, course: CourseSettings | None = None) -> Layout:
     path = Path(text)
     if not path.is_file():
         return course_layout(text, course) or _built_in_layout(text, course)
+    from pacman_engine.layout_file import read_layout_file
+    from pacman_engine.layout_flaws import find_flaws
+
     layout = read_layout_file(path, path.stem[:MAX_NAME_LENGTH])
     for flaw in find_flaws(layout):
         print(f"Note: {flaw}", file=sys.stderr)
@@ -190,10 +193,13 @@ def _play(
             progress=None if screen else progress,
             watch=screen.show if screen else None,
         )
-        for side, team, given in zip(Side, teams, passed, strict=True):
-            if image and is_timeout(record.logs[side]):
-                progress(1.0, _SEARCHING)
-                TeamTimeouts(team.archive, image, given).update_log(record, side)
+        if image and record.replay["faults"]:
+            from pacman_engine.timeout_search import TeamTimeouts, is_timeout
+
+            for side, team, given in zip(Side, teams, passed, strict=True):
+                if is_timeout(record.logs[side]):
+                    progress(1.0, _SEARCHING)
+                    TeamTimeouts(team.archive, image, given).update_log(record, side)
         return record
     finally:
         progress.done()

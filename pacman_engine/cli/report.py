@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from pacman_engine.cli.failure_text import failure_lines
+from pacman_engine.escape import escape_controls
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import fuel_to_seconds
-from pacman_engine.playback.escape import escape_controls
 from pacman_engine.replay import Replay, Winner
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
 from pacman_engine.trial_text import format_count

@@ -12,8 +12,8 @@ from pacman_engine.cli.course_defaults import condition_arguments
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault
+from pacman_engine.escape import escape_controls
 from pacman_engine.layout import Layout
-from pacman_engine.playback.escape import escape_controls
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.trial_matches import distinct_forfeits, play

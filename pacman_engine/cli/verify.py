@@ -11,10 +11,10 @@ from pacman_engine.cli.image_option import ensure_compiled, given_image
 from pacman_engine.cli.match_source import LoadedMatch, load_match
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.site_images import site_image
-from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256
+from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
 from pacman_engine.replay import Replay, Winner, unsupported_rules_error
 from pacman_engine.replay import verify as verify_replay
-from pacman_engine.rerun import first_difference, rerun_match, unsupported_version_error
+from pacman_engine.rerun import first_difference, fuel_note, rerun_match, unsupported_version_error
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.trial_text import format_count
@@ -76,7 +76,9 @@ def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, repl
     moves = format_count(len(replay["moves"]), "move")
     result = "draw" if winner is Winner.DRAW else f"{winner} wins"
     print(f"{name}: verified{again}, {moves}, {result}, digest {replay['digest']}")
-    if "evidence" in replay:
+    if replayed and (note := fuel_note(replay["evidence"]["runtime"])):
+        print(f"  {note}")
+    elif "evidence" in replay:
         print(f"  evidence digest {replay['evidence']['evidence_digest']}")
 
 
@@ -139,7 +141,7 @@ def _teams(options: argparse.Namespace, replay: Replay) -> list[TeamArchive]:
 
 def _image(options: argparse.Namespace, match: LoadedMatch) -> Image | None:
     runtime = match.replay["evidence"]["runtime"]
-    pinned = {name: runtime[name] for name in ("image", "wasmtime")}
+    pinned = with_own_fuel_table(runtime)
     given = None if options.image is None else given_image(options.image)
     if given is None and match.on_site and is_sha256(runtime["image"]):
         given = site_image(match.on_site.site_url, runtime["image"])
@@ -156,5 +158,5 @@ def _rerun(replay: Replay, teams: list[TeamArchive], image: Image | None) -> lis
         played = rerun_match(replay, teams, image, progress=progress)
     finally:
         progress.done()
-    difference = first_difference(replay, played)
-    return [] if difference is None else [difference]
+    difference, note = first_difference(replay, played), fuel_note(replay["evidence"]["runtime"])
+    return [difference, *filter(None, [note])] if difference else []

@@ -38,7 +38,7 @@ def discover_site(typed: str) -> Site:
     `typed` only by using HTTPS, or another name for this computer. If the site is anywhere else,
     raise ClientError with its URL, because only the user can decide to trust that URL.
     """
-    origin, site = _describe_with_upgrade(typed)
+    origin, site = describe_with_upgrade(typed)
     own = parse_url(str(site["url"])).origin
     if is_local(own) and not is_local(origin):
         raise ClientError(
@@ -56,7 +56,7 @@ def discover_site(typed: str) -> Site:
     return {**site, "url": own}
 
 
-def _describe_with_upgrade(origin: str) -> tuple[str, Site]:
+def describe_with_upgrade(origin: str) -> tuple[str, Site]:
     """Describe the site, switching from HTTP to HTTPS on the same host if necessary."""
     try:
         return origin, describe_site(Connection(origin))

@@ -19,7 +19,7 @@ from pacman_engine.faults import Side
 from pacman_engine.layout import Layout
 from pacman_engine.practice import play_without_updates, practise, practise_against_recording
 from pacman_engine.replay import unsupported_rules_error, verify
-from pacman_engine.rerun import first_difference, rerun_match, unsupported_version_error
+from pacman_engine.rerun import first_difference, fuel_note, rerun_match, unsupported_version_error
 from pacman_engine.runtime import find_image
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_upload
@@ -168,7 +168,8 @@ def _compare(request: Document, slot: RequestIO) -> Document:
 def _verify(request: Document, slot: RequestIO) -> Document:
     """Verify a replay and return a dict with the first `difference` (None if it is valid).
 
-    If the request's `agents` is true, the agents are re-run as well.
+    If the request's `agents` is true, the agents are re-run as well. The dict then has a `note` if
+    their fuel could not be compared.
     """
     replay = request["replay"]
     if (
@@ -190,7 +191,8 @@ def _verify(request: Document, slot: RequestIO) -> Document:
         }
     image = find_image(replay["evidence"]["runtime"]["image"])
     played = rerun_match(replay, teams, image, progress=slot.progress)
-    return {"difference": first_difference(replay, played)}
+    note = fuel_note(replay["evidence"]["runtime"])
+    return {"difference": first_difference(replay, played), **({"note": note} if note else {})}
 
 
 _HANDLERS = {

@@ -16,12 +16,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pacman_engine.debug_draw import read_drawing
+from pacman_engine.escape import escape_controls
 from pacman_engine.faults import BEFORE_THE_GAME, FaultKind, Side
 from pacman_engine.fuel import fuel_to_seconds
 from pacman_engine.layout import Cell, Layout
 from pacman_engine.match_log import LogDoc, log_for_display
 from pacman_engine.observation import in_sight, match_noise, observe
-from pacman_engine.playback.escape import escape_controls
 from pacman_engine.playback.rle import encode_runs
 from pacman_engine.replay import faults_of, play_through
 from pacman_engine.state import AGENTS, State

@@ -1,25 +1,28 @@
-"""Builds runtime images. A build can take minutes, so each image is built once, under a lock."""
+"""Builds runtime images. A build takes a while, so each image is built once, under a lock."""
 
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import importlib.metadata
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from pymw_bridge.interpreter.binary.linked_image import LinkedImage
+from pymw_bridge.interpreter.build_folder import write_inputs
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.fastpaths import add_fast_paths
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.labels import with_label
 from pymw_bridge.interpreter.progress import Progress, reporting
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION, Recipe
+from pymw_bridge.interpreter.reproducible.snapshot import erase_build_traces
 
-__all__ = ["Progress", "ensure"]
+__all__ = ["Progress", "ensure", "rebuild"]
 
 BUILD_TIMEOUT = 3600.0
 _PROGRAM = "from componentize_py import script; script()"
@@ -47,6 +50,12 @@ def ensure(
             with reporting("Building the runtime image", report):
                 found = store.add(_build(recipe, packages), recipe.key)
     return found
+
+
+def rebuild(recipe: Recipe, progress: Progress, packages: Path | None = None) -> str:
+    """Build the image without using or changing any store, and return its SHA-256."""
+    with reporting("Building the runtime image from source", progress, once=False):
+        return hashlib.sha256(_build(recipe, packages)).hexdigest()
 
 
 @contextlib.contextmanager
@@ -78,11 +87,11 @@ def _build(recipe: Recipe, packages: Path | None) -> bytes:
     _require_builder()
     with tempfile.TemporaryDirectory(prefix="image-") as name:
         folder = Path(name)
-        if packages is not None:
-            shutil.copytree(packages, folder / "guest")
-        _write_sources(recipe, folder)
-        _run(folder)
-        return with_label(add_fast_paths((folder / "image.wasm").read_bytes()), recipe.label)
+        _run(folder, write_inputs(recipe, packages, folder))
+        image = LinkedImage((folder / "image.wasm").read_bytes())
+    erase_build_traces(image)
+    add_fast_paths(image)
+    return with_label(bytes(image), recipe.label)
 
 
 def _require_builder() -> None:
@@ -98,20 +107,15 @@ def _require_builder() -> None:
         )
 
 
-def _write_sources(recipe: Recipe, folder: Path) -> None:
-    (folder / "world.wit").write_bytes(recipe.world)
-    for name, data in recipe.files.items():
-        path = folder / "guest" / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(data)
-
-
-def _run(folder: Path) -> None:
+def _run(folder: Path, search_path: Sequence[str]) -> None:
     arguments = ["-d", "world.wit", "-w", "interpreter", "componentize"]
+    arguments += [f"--python-path={name}" for name in search_path]
     program = "pymw_bridge.interpreter.guest.program"
-    # componentize-py would include any virtual environment that it finds, so hide ours.
-    environment = {k: v for k, v in os.environ.items() if k not in ("VIRTUAL_ENV", "PYTHONPATH")}
-    command = [sys.executable, "-c", _PROGRAM, *arguments, "-p", "guest", program]
+    # componentize-py adds the packages of the virtual environment, or else those of the system.
+    (folder / "empty" / "lib" / "site-packages").mkdir(parents=True)
+    environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH"}
+    environment["VIRTUAL_ENV"] = str(folder / "empty")
+    command = [sys.executable, "-c", _PROGRAM, *arguments, program]
     try:
         done = subprocess.run(  # noqa: S603 - our own program and arguments
             [*command, "-o", "image.wasm"],

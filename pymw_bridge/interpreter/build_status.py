@@ -13,7 +13,7 @@ from time import sleep
 from typing import IO
 
 from pymw_bridge.atomic_file import PUBLIC, write_atomically
-from pymw_bridge.interpreter.build import Progress
+from pymw_bridge.interpreter.progress import Progress
 
 _POLL_INTERVAL = 0.5
 _STARTING_TEXT = "about to start"

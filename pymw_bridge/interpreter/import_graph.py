@@ -2,51 +2,55 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Callable, Iterable, Iterator
+from functools import cache
 from pathlib import Path
 
-_IMPORT = re.compile(
-    r"^(?:from ([\w.]+) import (?:\(([^)]*)\)|([^#\n]*))|import ([^#\n]*))", re.MULTILINE
-)
+_IMPORT = re.compile(r"\n(?:from ([\w.]+) import (?:\(([^)]*)\)|([^#\n]*))|import ([^#\n]*))")
 Locate = Callable[[str], "Path | None"]
 
 
-def find_imported(modules: Iterable[str], locate: Locate) -> dict[str, Path]:
-    """Return the paths of these modules and of everything they import, keyed by module name.
-
-    `locate(name)` returns a module's path, or None if the module should be skipped.
-    """
-    found: dict[str, Path] = {}
-    names = list(modules)
-    while names:
-        name = names.pop()
-        path = None if name in found else locate(name)
-        if path is not None:
-            found[name] = path
-            names += [name.rpartition(".")[0], *_imported_names(path.read_text("utf-8"))]
-    return found
-
-
 def module_file(root: Path, module: str) -> Path | None:
-    path = root / module.replace(".", "/")
-    return next(filter(Path.is_file, (path.with_suffix(".py"), path / "__init__.py")), None)
+    """Return the path of a module or of a package's `__init__.py`, or None if there is neither."""
+    package, _, name = module.rpartition(".")
+    if f"{name}.py" in _names_in(root, package):
+        return root / f"{module.replace('.', '/')}.py"
+    if name in _names_in(root, package) and "__init__.py" in _names_in(root, module):
+        return root / f"{module.replace('.', '/')}/__init__.py"
+    return None
+
+
+@cache
+def _names_in(root: Path, package: str) -> frozenset[str]:
+    """List each folder once. Most imported names are not modules, and every command tests them."""
+    folder = os.path.join(root, *package.split("."))
+    return frozenset(os.listdir(folder) if os.path.isdir(folder) else ())
 
 
 def sources(modules: Iterable[str], locate: Locate) -> dict[str, bytes]:
     """Return the source of these modules and of everything they import, for use in a `Recipe`.
 
-    The keys are file paths relative to the import root.
+    `locate(name)` returns a module's path, or None if the module should be skipped. The keys are
+    file paths relative to the import root.
     """
-    return {
-        f"{name.replace('.', '/')}{'/__init__' * (path.stem == '__init__')}.py": path.read_bytes()
-        for name, path in sorted(find_imported(modules, locate).items())
-    }
+    found: dict[str, bytes] = {}
+    waiting, seen = list(modules), set()
+    while waiting:
+        name = waiting.pop()
+        path = None if name in seen else locate(name)
+        seen.add(name)
+        if path is not None:
+            source = path.read_bytes()
+            found[f"{name.replace('.', '/')}{'/__init__' * (path.stem == '__init__')}.py"] = source
+            waiting += [name.rpartition(".")[0], *_imported_names(source.decode())]
+    return dict(sorted(found.items()))
 
 
 def _imported_names(source: str) -> Iterator[str]:
     """Yield every name in the source's module-level imports that could be a module name."""
-    for package, many, some, plain in _IMPORT.findall(source):
+    for package, many, some, plain in _IMPORT.findall(f"\n{source}"):
         names = [each.split()[0] for each in (many or some or plain).split(",") if each.strip()]
         yield from (f"{package}.{name}" if package else name for name in names)
         yield package

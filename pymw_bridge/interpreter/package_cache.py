@@ -11,8 +11,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from pymw_bridge.atomic_file import PUBLIC, write_atomically
-from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.build_status import SharedBuild
+from pymw_bridge.interpreter.progress import Progress
 
 
 class PackageCache:

@@ -13,7 +13,7 @@ INTERVAL = 5.0  # seconds
 
 
 @contextmanager
-def reporting(step: str, progress: Progress) -> Iterator[None]:
+def reporting(step: str, progress: Progress, *, once: bool = True) -> Iterator[None]:
     """Announce a step, and report its elapsed time from another thread until the block ends."""
     elapsed, is_over = wall_timer(), threading.Event()
 
@@ -21,7 +21,7 @@ def reporting(step: str, progress: Progress) -> Iterator[None]:
         while not is_over.wait(max(INTERVAL, elapsed() / 4)):
             progress(f"{step}: {elapsed():.0f} s so far")
 
-    progress(f"{step} (first time only)")
+    progress(f"{step} (first time only)" if once else step)
     thread = threading.Thread(target=repeat, name="progress", daemon=True)
     thread.start()
     try:

@@ -10,7 +10,7 @@ import os
 from collections.abc import Callable
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pymw_bridge.interpreter import code_cache, guest_thread, system_memory_check
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND, MEMORY, WASM_STACK
@@ -19,12 +19,13 @@ from pymw_bridge.interpreter.errors import ImageError, InterpreterError
 from pymw_bridge.interpreter.host_functions import HostFunctions, Refused, Write
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
+from pymw_bridge.interpreter.text_function import TextFunction
 from pymw_bridge.interpreter.traps import TrapInfo, classify_trap
-from pymw_bridge.interpreter.wasmtime_versions import RELEASE, is_compatible
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE, installed_release, is_compatible
 
 if TYPE_CHECKING:
     from wasmtime import Engine, Store
-    from wasmtime.component import Component, Linker
+    from wasmtime.component import Component, Func, Linker
 
 BIRTH_FUEL = FUEL_PER_SECOND
 # The limit on CPU time is only a safety net: `WALL_FACTOR` times the reference time, plus a minute.
@@ -35,13 +36,11 @@ WALL_FACTOR, WALL_SPARE = 30, 60.0
 
 def unavailable_reason() -> str | None:
     """Return a message that explains why this machine cannot run guests, or None if it can."""
-    from importlib.metadata import PackageNotFoundError, version
-
-    try:
-        found = version("wasmtime")
-        import wasmtime  # noqa: F401 - its native library may be missing on this platform
-    except PackageNotFoundError:
+    found = installed_release()
+    if not found:
         return f"wasmtime is not installed. Run `pip install wasmtime=={RELEASE}`."
+    try:
+        import wasmtime  # noqa: F401 - its native library may be missing on this platform
     except (ImportError, OSError, RuntimeError) as error:
         return f"wasmtime does not run on this machine: {error}."
     if not is_compatible(found):
@@ -91,9 +90,9 @@ class Guest:
         linker.define_unknown_imports_as_traps(component)
         self._imports = HostFunctions(seed, self._used, self._charge, write, metering)
         self._imports.link(linker)
-        self._function = self._instantiate(linker, component)
+        self._function = TextFunction(self._instantiate(linker, component))
 
-    def _instantiate(self, linker: Linker, component: Component) -> Callable[..., Any]:
+    def _instantiate(self, linker: Linker, component: Component) -> Func:
         from wasmtime import WasmtimeError
 
         store = self._require_store()
@@ -103,7 +102,7 @@ class Guest:
             self.close()
             reason = str(error).strip().splitlines()[-1].strip()
             raise InterpreterError(f"this machine could not start the sandbox: {reason}") from error
-        function: Callable[..., Any] | None = instance.get_func(store, "call")
+        function = instance.get_func(store, "call")
         if function is None:
             self.close()
             raise ImageError(
@@ -125,7 +124,7 @@ class Guest:
         store.set_fuel(fuel)
         guest_thread.start_deadline(WALL_FACTOR * fuel / FUEL_PER_SECOND + WALL_SPARE)
         try:
-            reply: str = self._function(store, request)
+            reply = self._function(store, request)
         except Exception as error:
             raise self._error_for(error) from None
         finally:
@@ -219,7 +218,5 @@ def _compile(engine: Engine, image: Image) -> bytes:
 
 
 def _code_path(image: Image) -> Path:
-    from importlib.metadata import version
-
-    settings = f"{version('wasmtime')} {WASM_STACK}"
+    settings = f"{installed_release()} {WASM_STACK}"
     return code_cache.path_of(image, settings, image.path.parent / "compiled")

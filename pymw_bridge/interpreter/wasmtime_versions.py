@@ -8,6 +8,9 @@ earliest of these releases, `constants.WASMTIME`, to identify the costs.
 from __future__ import annotations
 
 from datetime import date
+from functools import cache
+from importlib.util import find_spec
+from pathlib import Path
 
 from pymw_bridge.interpreter.constants import WASMTIME
 
@@ -16,6 +19,23 @@ RELEASE = "51.0.0"
 SUPPORTED_UNTIL = date(2027, 1, 20)
 """The date until which security fixes for `RELEASE` appear, in its release series or the next."""
 _COMPATIBLE_RELEASES = (WASMTIME, RELEASE)
+
+
+@cache
+def installed_release() -> str:
+    """Return the version of the installed wasmtime package, or "" if there is none.
+
+    `importlib.metadata` is only the fallback, because importing it slows every match command down.
+    """
+    spec = find_spec("wasmtime")
+    if spec is None or spec.origin is None:
+        return ""
+    found = [*Path(spec.origin).parents[1].glob("wasmtime-*.dist-info")]
+    if len(found) == 1:
+        return found[0].stem.removeprefix("wasmtime-")
+    from importlib.metadata import distributions
+
+    return next((one.version for one in distributions(name="wasmtime")), "")
 
 
 def is_compatible(release: str) -> bool:

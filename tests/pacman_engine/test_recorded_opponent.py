@@ -12,11 +12,12 @@ import pytest
 from pacman_engine.agents import good_team_names
 from pacman_engine.faults import Side
 from pacman_engine.layout import layout_names, load_layout
-from pacman_engine.practice import practise_against_recording, spec_of
+from pacman_engine.practice import practise_against_recording
 from pacman_engine.recorded_opponent import RecordedMatch, error_status, find_divergence
 from pacman_engine.referee import Contestant, play_match
 from pacman_engine.replay import verify
 from pacman_engine.runtime import current_image
+from pacman_engine.standalone_match import spec_of
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team

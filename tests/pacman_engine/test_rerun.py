@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 import shutil
 
 import pytest
@@ -281,13 +282,34 @@ def test_forged_start_up_fuel_is_detected_although_no_digest_covers_it(tmp_path,
     assert "Agent 2 used" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(
-    ("field", "value"), [("wasmtime", "1.2.3"), ("image", "0123456789abcdef" * 4)]
-)
-def test_the_runtime_that_a_match_needs_is_named(tmp_path, capsys, replay, field, value):
-    replay["evidence"]["runtime"][field] = value
+def test_the_image_that_a_match_needs_is_named(tmp_path, capsys, replay):
+    replay["evidence"]["runtime"]["image"] = missing = "0123456789abcdef" * 4
     assert rerun(write_replay(tmp_path, with_valid_digests(replay))) == 1
-    assert value in capsys.readouterr().out
+    assert missing in capsys.readouterr().out
+
+
+def with_another_fuel_table(replay):
+    fuel, starter = replay["evidence"]["fuel"], replay["starter"]
+    startup, moves = ([count + 5 for count in fuel[name]] for name in ("startup", "moves"))
+    replay["evidence"]["fuel"] = fuel_document(startup, moves, starter)
+    replay["evidence"]["runtime"]["wasmtime"] = "1.2.3"
+    return with_valid_digests(replay)
+
+
+def test_a_match_with_another_fuel_table_is_verified_by_its_moves(tmp_path, capsys, replay):
+    assert rerun(write_replay(tmp_path, with_another_fuel_table(replay))) == 0
+    out = capsys.readouterr().out
+    assert "verified by re-running the agents" in out
+    assert re.search(r"Fuel could not be compared.*1\.2\.3", out)
+    assert replay["evidence"]["evidence_digest"] not in out
+
+
+def test_another_fuel_table_does_not_hide_a_forged_move(tmp_path, capsys, replay):
+    forged = with_another_fuel_table(with_another_last_move(replay))
+    assert rerun(write_replay(tmp_path, forged)) == 1
+    out = capsys.readouterr().out
+    assert f"Move {len(replay['moves']) - 1} " in out
+    assert "Fuel could not be compared" in out
 
 
 def test_a_different_image_is_rejected(tmp_path, capsys, replay, image):

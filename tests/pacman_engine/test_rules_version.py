@@ -21,7 +21,6 @@ CONSTANTS_BY_VERSION = {
         "MEMORY": 268_435_456,
         "WASM_STACK": 67_108_864,
         "overlay": (16_000_000, 5_000, 60, 64),
-        "wasmtime": "50.0.1",
         "limits": {
             "startup": 15.0,
             "move": 3.0,
@@ -43,7 +42,6 @@ def current_constants():
         **found,
         **rules,
         "overlay": (files.OVERLAY_BYTES, files.MAX_ENTRIES, files.MAX_DEPTH, open_files.MAX_OPEN),
-        "wasmtime": constants.WASMTIME,
         "limits": TimeLimits().document(),
     }
 

@@ -10,9 +10,9 @@ import pytest
 from pacman_engine import timeout_search
 from pacman_engine.faults import Side
 from pacman_engine.layout import load_layout
-from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, play_match
 from pacman_engine.runtime import current_image
+from pacman_engine.standalone_match import spec_of
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.timeout_location import Cause, location_in, with_location
 from pacman_engine.teams.helper_teams import IdleTeam

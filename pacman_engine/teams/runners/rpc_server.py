@@ -60,7 +60,7 @@ class TeamServer:
             _flush_output()
 
     def _load(self, setup: Mapping[str, Any]) -> list[MissingModule]:
-        self.reserve = bytearray(RESERVE)
+        self.reserve = self.reserve or bytearray(RESERVE)
         self._setup = setup
         self._layout = Layout.stored(setup["layout"], setup["layout_name"])
         self._rules = Rules.named(setup["rules"])

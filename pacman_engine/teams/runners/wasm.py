@@ -29,6 +29,7 @@ from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.wasm import Guest
 
 REPLY_CHARACTERS = 64_000
+_text = json.JSONEncoder(separators=(",", ":")).encode
 
 
 class WasmTeam(RpcTeam):
@@ -135,10 +136,6 @@ def _incompatible_image(image: Image) -> ImageError:
         f"The runtime image {image.sha256[:12]} was built for a different version of the engine. "
         "Install the engine from the site that the image came from."
     )
-
-
-def _text(request: list[Any]) -> str:
-    return json.dumps(request, separators=(",", ":"))
 
 
 @dataclass(frozen=True)

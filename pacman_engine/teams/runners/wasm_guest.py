@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import base64
 import json
-from importlib import import_module, resources
+from importlib import import_module
 from typing import Any, Protocol
 
 from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.diagnosis.tracebacks import OUT_OF_MEMORY
 from pacman_engine.teams.runners import warmup
-from pacman_engine.teams.runners.rpc_server import TeamServer
+from pacman_engine.teams.runners.rpc_server import RESERVE, TeamServer
 from pacman_engine.teams.runners.wire import PROTOCOL
 
 HOME = "/home"
@@ -50,19 +50,18 @@ _guest = _SandboxServer(HOME)
 
 
 def prepare(machine: _Machine) -> None:
-    """Import the agent API and add the built-in layouts to the sandbox's in-memory file system.
+    """Import the agent API.
 
     This is called while the runtime image is built, before the emulated operating system `machine`
     is installed.
     """
     importing.install()
     debug_draw.note = machine.note
-    for module in set(importing.FLAT_NAMES.values()):
+    for module in importing.FLAT_NAMES.values():
         import_module(module)
-    for layout in (resources.files("pacman_engine") / "layouts").iterdir():
-        machine.files.mount(str(layout), layout.read_bytes())
     _guest.machine = machine
     _guest.link = machine.files.link
+    _guest.reserve = bytearray(RESERVE)  # In the snapshot, it costs a match no page faults.
 
 
 def rehearse(machine: _Machine) -> None:

@@ -13,7 +13,6 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
-from pacman_engine.teams.diagnosis.python2 import python2_lines
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.main_file import main_file
 from pacman_engine.teams.upload.safe_paths import check_clashes, check_name
@@ -60,6 +59,8 @@ class TeamArchive:
     @cached_property
     def notes(self) -> tuple[str, ...]:
         """Messages for the student about files that were changed, skipped or look like Python 2."""
+        from pacman_engine.teams.diagnosis.python2 import python2_lines  # slow to import
+
         old = (
             f"{name}, line {line}, looks like Python 2 code. Convert the file to Python 3, for "
             "example with the 2to3 tool."

@@ -1,45 +1,77 @@
 """Speeds up CPython in a built runtime image by patching its WebAssembly, without a C compiler.
 
-Start with `add_fast_paths` below. The replacement functions are in `comparisons.wat`.
+Start with `add_fast_paths` below. The replacement functions are in the `.wat` files.
 """
 
 from __future__ import annotations
 
-import hashlib
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from pymw_bridge.interpreter.errors import ImageError
-from pymw_bridge.interpreter.fastpaths.binary import Kind, assemble, sections
+from pymw_bridge.interpreter.binary.encoding import Kind
+from pymw_bridge.interpreter.binary.instructions import Body
+from pymw_bridge.interpreter.binary.linked_image import LIBPYTHON, LinkedImage, unsupported_build
+from pymw_bridge.interpreter.binary.module import Function
+from pymw_bridge.interpreter.fastpaths.constant_folding import fold_addresses
 from pymw_bridge.interpreter.fastpaths.function_patcher import replace_functions
-from pymw_bridge.interpreter.fastpaths.module import Module
+from pymw_bridge.interpreter.fastpaths.inlining import inline_calls
 
-__all__ = ["add_fast_paths", "key"]
+__all__ = ["SCRATCH_FILE", "add_fast_paths", "scratch_library"]
 
-_HERE = Path(__file__).parent
-_MODULE_SECTION = 1
-_MARKER_EXPORT = "PyObject_RichCompare"
+SCRATCH_FILE = "scratch.abi3.so"
+_SCRATCH = """(module (@dylink.0 (mem-info (memory 1040 4)))
+  (import "env" "__memory_base" (global i32)))"""
+_EVERYWHERE = ""
+_INLINED = (
+    ("take_block keep_block small_value asked is_dict subscript_of", _EVERYWHERE),
+    ("known_hash first_coordinate", _EVERYWHERE),
+    ("_Py_NewReference PyObject_GC_UnTrack _PyThreadState_PopFrame", _EVERYWHERE),
+    ("relation", "PyObject_RichCompare PyObject_RichCompareBool"),
+    ("find", "PyObject_GetItem PyDict_GetItemRef"),
+    ("PyObject_Hash", "tuple_hash"),
+    ("PyObject_RichCompareBool", "list_count unsafe_tuple_compare"),
+    ("PyObject_Malloc", "long_alloc _PyType_AllocNoTrack"),
+    ("PyMem_Malloc", "list_new_prealloc"),
+    ("PyObject_Free PyMem_Free", "PyObject_GC_Del list_dealloc long_dealloc float_dealloc"),
+    ("_PyFrame_ClearExceptCode", "_PyEval_FrameClearAndPop"),
+    ("PyIter_Next", "min_max builtin_sum"),
+)
+"""Pairs of callees and callers, in the order in which they are inlined.
+
+They come from profiles of the teams in `benchmarks/students`. Inlining more made matches slower.
+"""
 
 
-def key() -> str:
-    """Return the SHA-256 hex digest of this package's source, which identifies the patches."""
-    digest = hashlib.sha256()
-    for path in sorted(path for path in _HERE.iterdir() if path.suffix in (".py", ".wat")):
-        digest.update(f"{path.name}\0".encode() + path.read_bytes())
-    return digest.hexdigest()
+def scratch_library() -> bytes:
+    """Return a library that only reserves memory for `allocation.wat`, to link into the image."""
+    from wasmtime import wat2wasm
+
+    return bytes(wat2wasm(_SCRATCH))
 
 
-def add_fast_paths(image: bytes) -> bytes:
-    """Return a copy of the runtime image in which CPython's comparison functions are faster.
+def add_fast_paths(image: LinkedImage) -> None:
+    """Make the image's CPython faster. Python code behaves the same, but may use less fuel.
 
-    Python code behaves the same. Raises `ImageError` if the image does not contain the CPython
-    build that the patches were written for.
+    Raises `ImageError` if the image does not contain the CPython build that the patches were
+    written for.
     """
-    parts = list(sections(image))
-    for index, (kind, content) in enumerate(parts):
-        if kind == _MODULE_SECTION and _MARKER_EXPORT in (module := Module(content)).exports(
-            Kind.FUNCTION
-        ):
-            replace_functions(module, (_HERE / "comparisons.wat").read_text("utf-8"))
-            parts[index] = _MODULE_SECTION, bytes(module)
-            return assemble(image, parts)
-    raise ImageError("This runtime image contains no Python interpreter to optimise.")
+    module = image.module_named(LIBPYTHON)
+    texts = [path.read_text("utf-8") for path in sorted(Path(__file__).parent.glob("*.wat"))]
+    scratch = image.address(f"{SCRATCH_FILE}:memory_base")
+    added = replace_functions(module, "".join(texts), {"scratch": scratch})
+    functions, first = module.functions(), len(module.imports(Kind.FUNCTION))
+    signatures = {index: one.signature for index, one in enumerate(functions, first)}
+    bodies = {index: Body.decode(one.body) for index, one in enumerate(functions, first)}
+    fold_addresses(image, LIBPYTHON, [*bodies.values()])
+    indices = module.function_indices() | added
+    for callees, callers in _INLINED:
+        copied = {i: (signatures[i], bodies[i]) for i in _find(callees.split(), indices)}
+        for i in _find(callers.split(), indices) or signatures:
+            bodies[i] = inline_calls(bodies[i], signatures[i], copied)
+    module.replace_functions([Function(signatures[i], bytes(body)) for i, body in bodies.items()])
+
+
+def _find(names: Sequence[str], indices: Mapping[str, int]) -> list[int]:
+    if missing := [name for name in names if name not in indices]:
+        raise unsupported_build(f"it has no {missing[0]}")
+    return [indices[name] for name in names]

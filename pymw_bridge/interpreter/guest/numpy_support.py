@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from importlib import import_module
 from typing import Any
 
-_IMAGE_ROOT = __file__.partition("/pymw_bridge/")[0]
+from pymw_bridge.interpreter.guest import build_imports
+
 MODULES = [
     "numpy",
     "numpy.fft",
@@ -27,12 +27,8 @@ MODULES = [
 
 
 def modules() -> list[str]:
-    """Return the numpy modules to preload, or `[]` if the runtime image does not include numpy.
-
-    The test looks for numpy's folder in the image. A trial import could find the numpy of the build
-    machine's own Python, which is not compiled for WebAssembly.
-    """
-    if not os.path.isdir(f"{_IMAGE_ROOT}/numpy"):
+    """Return the numpy modules to preload, or `[]` if the runtime image does not include numpy."""
+    if not build_imports.exists(f"{build_imports.ROOT}/numpy/__init__.py"):
         return []
     numpy: Any = import_module("numpy")
     # f2py needs a compiler, and `from numpy import *` would try to import it.

@@ -9,7 +9,7 @@ provides. `guest_entry` is the application's request handler, chosen by `Recipe.
 
 from __future__ import annotations
 
-from pymw_bridge.interpreter.guest import stdlib
+from pymw_bridge.interpreter.guest import build_imports, stdlib
 
 MISSING = stdlib.import_all()
 
@@ -20,7 +20,11 @@ from pymw_bridge.interpreter.guest.bootstrap import Machine  # noqa: E402
 from pymw_bridge.interpreter.guest.scheduler import SCHEDULER  # noqa: E402
 
 _machine = Machine(wit_world)
+for _name in guest_entry.DATA_FILES:
+    _path = f"{build_imports.ROOT}/{_name}"
+    _machine.files.mount(_path, build_imports.read(_path))
 guest_entry.prepare(_machine)
+build_imports.uninstall()
 _machine.install()
 guest_entry.rehearse(_machine)
 _machine.freeze()

@@ -162,6 +162,8 @@ MODULES = [
     "_ast_unparse",
     "_pylong",
     "_strptime",
+    "importlib.readers",
+    "importlib.resources._adapters",
     "encodings.ascii",
     "encodings.charmap",
     "encodings.base64_codec",

@@ -16,6 +16,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+from pymw_bridge.interpreter.binary.encoding import Kind
+from pymw_bridge.interpreter.binary.module import Module
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION
 
@@ -32,9 +34,9 @@ MARKER_EXPORTS = {
 """Maps each library's file name to a function that only that library exports."""
 _SETTINGS = "_sysconfig_vars__wasi_wasm32-wasi.json"
 _ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
-_WASM, _EXPORTS = b"\0asm", 7
+_WASM = b"\0asm"
 _MAX_EXPORTS = 4_000
-"""Number of exports from which a WebAssembly module is skipped instead of taken for a library.
+"""Number of exported functions from which a module is skipped instead of taken for a library.
 
 Only the combined module that contains all the libraries has that many.
 """
@@ -49,7 +51,7 @@ def unpack(folder: Path) -> dict[str, Any]:
     missing, settings = dict(MARKER_EXPORTS), None
     for piece in _zstd_frames(_builder().read_bytes()):
         if piece.startswith(_WASM):
-            exported = _exports(piece)
+            exported = Module(piece).exports(Kind.FUNCTION)
             names = [name for name, function in missing.items() if function in exported]
             if names and len(exported) < _MAX_EXPORTS:
                 (folder / names[0]).write_bytes(piece)
@@ -92,30 +94,3 @@ def _read_settings(piece: bytes) -> dict[str, Any] | None:
     with tarfile.open(fileobj=io.BytesIO(piece)) as archive:
         file = archive.extractfile(_SETTINGS)
         return None if file is None else json.load(file)
-
-
-def _exports(module: bytes) -> set[str]:
-    """Return the names that a WebAssembly module exports."""
-    at, names = 8, set()
-    while at < len(module):
-        section = module[at]
-        size, at = _read_uint(module, at + 1)
-        if section == _EXPORTS:
-            count, offset = _read_uint(module, at)
-            for _ in range(count):
-                length, offset = _read_uint(module, offset)
-                names.add(module[offset : offset + length].decode())
-                _, offset = _read_uint(module, offset + length + 1)
-        at += size
-    return names
-
-
-def _read_uint(module: bytes, at: int) -> tuple[int, int]:
-    """Decode the unsigned LEB128 integer at offset `at`. Return its value and the next offset."""
-    value = shift = 0
-    while True:
-        value |= (module[at] & 127) << shift
-        shift += 7
-        at += 1
-        if module[at - 1] < 128:
-            return value, at

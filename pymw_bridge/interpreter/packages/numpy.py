@@ -6,21 +6,18 @@ the features that a guest lacks: threads, SIMD instructions and BLAS.
 
 from __future__ import annotations
 
-import hashlib
 import re
 import shutil
 import sys
 import tarfile
-from functools import cache
 from pathlib import Path
 
-from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.cpus import usable_cpus
 from pymw_bridge.interpreter.errors import ImageError
-from pymw_bridge.interpreter.packages import compiler, headers, libraries
+from pymw_bridge.interpreter.packages import compiler, headers, key, libraries
 from pymw_bridge.interpreter.packages.build_helpers import atomic_folder, run
 from pymw_bridge.interpreter.packages.tools import Tools, download_source
-from pymw_bridge.interpreter.recipe import BUILDER_VERSION
+from pymw_bridge.interpreter.progress import Progress
 
 HERE = Path(__file__).parent
 MIN_FREE_BYTES = 2 * 10**9
@@ -36,18 +33,8 @@ _OPTIONS = (
 _EXCLUDED = {"tests", "f2py", "distutils", "_pyinstaller", "doc", "include"}
 _COMPILED = re.compile(r"^(numpy/\S+\.so): ", re.MULTILINE)
 _NOT_NEEDED = re.compile("test|_simd")
+_BUILD_MACHINE = re.compile(r'"commands": .*,|"(?:build|Python Information)": \{[^}]*\},')
 _DONE = re.compile(r"\[(\d+)/(\d+)\]")
-
-
-@cache
-def key() -> str:
-    """Return the SHA-256 hex digest of this package's files and the image builder's version."""
-    digest = hashlib.sha256(BUILDER_VERSION.encode())
-    for path in sorted(
-        path for path in HERE.rglob("*") if path.suffix in (".py", ".txt", ".c", ".h")
-    ):
-        digest.update(f"{path.relative_to(HERE).as_posix()}\0".encode() + path.read_bytes())
-    return digest.hexdigest()
 
 
 def make(store: Path, progress: Progress) -> Path:
@@ -229,3 +216,13 @@ class _Build:
                         inner = inner.with_name(path.name.partition(".")[0] + SUFFIX)
                     (made / inner).parent.mkdir(parents=True, exist_ok=True)
                     shutil.copyfile(path, made / inner)
+        configuration = made / "numpy" / "__config__.py"
+        configuration.write_text(without_build_machine(configuration.read_text("utf-8")), "utf-8")
+
+
+def without_build_machine(configuration: str) -> str:
+    """Remove the build machine's paths, processor and Python from numpy's `__config__.py`.
+
+    The file becomes part of the runtime image, which must not depend on where it was built.
+    """
+    return _BUILD_MACHINE.sub("", configuration)

@@ -12,12 +12,13 @@ async function verifyMatch(url, options) {
   const { replay, images, archives, reason } = JSON.parse(new TextDecoder().decode(await fetchBytes(url, options.signal)));
   if (!images[0]) throw new Refusal("This match cannot be verified yet because the site's sandbox has not been set up.");
   const [red, blue] = await Promise.all(archives.map((archive) => fetchBytes(archive, options.signal)));
-  const { difference } = await callEngine(images, { do: "prove", replay, agents: !reason }, reason ? {} : { red, blue }, options);
+  const { difference, note } = await callEngine(images, { do: "prove", replay, agents: !reason }, reason ? {} : { red, blue }, options);
+  if (difference && note) return [verdict("warn", "Not verified: your browser got a different result."), element("p", {}, `${difference} ${note}`)];
   if (difference) return [verdict("bad", "Verification failed: your browser got a different result."), element("p", {}, `${difference} Please tell an instructor.`)];
   const moves = `${replay.moves.length} move${replay.moves.length === 1 ? "" : "s"}`;
   const [headline, details, digest] = reason
     ? [`Verified against the rules: ${moves}, same digest.`, `${reason} For that reason, only the recorded moves were checked, without running the agents again. Every move was legal and the score is correct, but this does not prove that these agents chose the moves.`, replay.digest]
-    : [`Verified: same ${moves}, same digest.`, "Both teams were re-run in your browser. They made the same moves and used the same number of instructions for each move.", replay.evidence.evidence_digest];
+    : [`Verified: same ${moves}, same digest.`, `Both teams were re-run in your browser. They made the same moves${note ? `. ${note}` : " and used the same number of instructions for each move."}`, note ? replay.digest : replay.evidence.evidence_digest];
   return [verdict("good", headline), element("p", {}, details), element("p", { className: "mono soft" }, digest)];
 }
 

@@ -112,6 +112,23 @@ def test_a_wrong_score_is_detected_with_and_without_agents(agents):
     assert "the replay records 9" in prove({**play()["replay"], "score": 9}, agents=agents)
 
 
+def test_a_match_with_another_fuel_table_is_verified_with_a_note():
+    replay = play()["replay"]
+    evidence = replay["evidence"]
+    files = {"red": GREEDY.to_zip(), "blue": TEAM.to_zip()}
+    assert send_request("prove", files, replay=replay, agents=True) == {"difference": None}
+    evidence["runtime"]["wasmtime"] = "1.2.3"
+    evidence["evidence_digest"] = evidence_digest(
+        replay,
+        runtime=evidence["runtime"],
+        archives=evidence["archives"],
+        fuel=evidence["fuel"]["moves"],
+    )
+    reply = send_request("prove", files, replay=replay, agents=True)
+    assert reply["difference"] is None
+    assert "1.2.3" in reply["note"]
+
+
 def test_a_swapped_team_is_detected_only_by_rerunning_the_agents():
     replay, other = play()["replay"], find_team("wanderer")
     evidence = replay["evidence"]

@@ -7,7 +7,6 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from wasmtime.component._types import String
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.runtime import current_image
@@ -50,11 +49,11 @@ def test_a_host_failure_is_not_blamed_on_the_guest():
     assert not isinstance(caught.value, Interrupted)
 
 
-@pytest.mark.parametrize("way", ["convert_to_c", "convert_from_c"])
+@pytest.mark.parametrize("way", ["ctypes.c_char_p", "ctypes.string_at"])
 def test_a_host_memory_error_in_string_conversion_is_not_blamed_on_the_guest(monkeypatch, way):
     def call_guest() -> None:
         guest = Guest(current_image(), seed=b"seed", write=lambda stream, data: None)
-        monkeypatch.setattr(String, way, no_memory)
+        monkeypatch.setattr(way, no_memory)
         guest.call('["hello"]', 10**10)
 
     with pytest.raises(InterpreterError, match="MemoryError") as caught:

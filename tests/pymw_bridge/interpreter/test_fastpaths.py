@@ -7,10 +7,13 @@ import wasmtime
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pymw_bridge.interpreter.binary.instructions import Body
+from pymw_bridge.interpreter.binary.linked_image import LinkedImage
+from pymw_bridge.interpreter.binary.module import Function, Module
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.fastpaths import add_fast_paths
 from pymw_bridge.interpreter.fastpaths.function_patcher import replace_functions
-from pymw_bridge.interpreter.fastpaths.module import Module
+from pymw_bridge.interpreter.fastpaths.inlining import inline_calls
 
 from .guests import result_of
 
@@ -54,13 +57,86 @@ NUMBER = st.sampled_from(NUMBERS)
 VALUE = NUMBER | tuples(NUMBER) | st.recursive(NUMBER | st.sampled_from(OTHERS), tuples)
 
 
-@settings(max_examples=30)
-@given(st.lists(VALUE, min_size=2, max_size=12))
-def test_values_compare_in_a_guest_as_in_standard_python(texts):
-    source = f"texts = {texts!r}\n{COMPARE}"
+def assert_same_as_standard_python(source):
     outside: dict[str, object] = {}
     exec(source, outside)
     assert result_of(source) == outside["result"]
+
+
+@settings(max_examples=30)
+@given(st.lists(VALUE, min_size=2, max_size=12))
+def test_values_compare_in_a_guest_as_in_standard_python(texts):
+    assert_same_as_standard_python(f"texts = {texts!r}\n{COMPARE}")
+
+
+POSITIONS = """
+import collections, random
+pick = random.Random(1).choice
+numbers = [-6, -5, -2, -1, -1.0, -0.0, 0, False, 1, True, 1.0, 1.5, 255, 255.0]
+numbers += [256, 257, 2**30, 2.0**32, *range(2, 30)]
+class Own(dict):
+    def __getitem__(self, key): return "own"
+class Missing(dict):
+    def __missing__(self, key): return "missing"
+
+def key():
+    return pick([(pick(numbers), pick(numbers))] * 8 + [pick(numbers), (pick(numbers),), (), "a"])
+
+def value_in(table, key):
+    try: return table[key]
+    except KeyError: return None
+
+result = []
+for size in (0, 1, 5, 80, 90, 400, 22_000):  # Slots take one, two or four bytes.
+    keys = [key() for _ in range(min(size, 400))]
+    for kind in (dict, Own, Missing, collections.OrderedDict):
+        table = kind((one, number) for number, one in enumerate([*keys, *range(999, size)]))
+        for one in keys[::3]:
+            table.pop(one, None)
+        for one in [*keys[:40], *(key() for _ in range(40))]:
+            hash(one)
+            result.append([value_in(table, one), one in keys, keys.count(one)])
+result.append([hash(-1), hash(-2), hash(0), hash(2**30 - 1), hash((1, -1)) == hash((1.0, -2))])
+"""
+
+
+def test_positions_are_found_in_lists_and_dicts_as_in_standard_python():
+    assert_same_as_standard_python(POSITIONS)
+
+
+ALLOCATIONS = """
+import random, zlib
+dice = random.Random(2)
+kept, digest = {}, 0
+for step in range(20_000):
+    size, slot = dice.randrange(1100), dice.randrange(50)
+    digest = zlib.crc32(bytes(kept.get(slot, b"")), digest)
+    if step % 4 == 0: kept[slot] = bytes([step % 256]) * size
+    elif step % 4 == 1: kept[slot] = [step % 256] * (size // 4)
+    elif step % 4 == 2: kept[slot] = [int(digit) for digit in str(step) * (size // 20)]
+    else:
+        kept[slot] = bytearray(kept.get(slot, b""))[: size // 2]
+        kept[slot] += bytes(size // 3)
+result = digest
+"""
+
+
+def test_reused_memory_never_changes_a_live_object():
+    assert_same_as_standard_python(ALLOCATIONS)
+
+
+def test_tracemalloc_sees_every_allocation_although_freed_blocks_are_reused():
+    source = """
+        import tracemalloc
+        [bytes(100) for _ in range(50)]
+        tracemalloc.start()
+        blocks = [bytes(100) for _ in range(50)]
+        result = [tracemalloc.get_traced_memory()[0]]
+        del blocks
+        result.append(tracemalloc.get_traced_memory()[0])
+    """
+    allocated, freed = result_of(source)
+    assert allocated > 50 * 100 > 10 * freed
 
 
 PLAIN = """
@@ -72,11 +148,10 @@ PLAIN = """
   (func (export "quarter") (param i32) (result i32) (call $half (call $half (local.get 0)))))
 """
 FAST_PATHS = """
-(module
   (func $is_ten (param i32) (result i32) (i32.eq (local.get 0) (global.get $Ten)))
   (func $half (param $x i32) (result i32)
     (if (call $is_ten (local.get $x)) (then (return (i32.const 55))))
-    (call $plain:half (local.get $x))))
+    (call $plain:half (local.get $x)))
 """
 
 
@@ -100,5 +175,36 @@ def test_a_replacement_function_can_call_the_original():
 def test_an_unexpected_interpreter_build_is_rejected_with_a_reason():
     with pytest.raises(ImageError, match="it has no Ten"):
         replace_functions(module("(module)"), FAST_PATHS)
-    with pytest.raises(ImageError, match="no Python interpreter"):
-        add_fast_paths(b"\0asm\x0d\0\x01\0")
+    with pytest.raises(ImageError, match="it has no libpython"):
+        add_fast_paths(LinkedImage(b"\0asm\x0d\0\x01\0"))
+
+
+CALLS = """
+(module
+  (func $sum (param $n i32) (param $limit i32) (result i32) (local $total i32)
+    (loop $next
+      (local.set $total (i32.add (local.get $total) (local.get $n)))
+      (if (i32.gt_s (local.get $total) (local.get $limit)) (then (return (i32.const -1))))
+      (br_if $next (local.tee $n (i32.sub (local.get $n) (i32.const 1)))))
+    (block (block (br_table 0 1 (i32.and (local.get $total) (i32.const 1))))
+      (br 1 (i32.const 7)))
+    (local.get $total))
+  (func (export "twice") (param $n i32) (result i32)
+    (i32.sub (call $sum (local.get $n) (i32.const 20)) (call $sum (i32.const 2) (local.get $n)))))
+"""
+
+
+def test_an_inlined_function_starts_with_fresh_locals_and_returns_early():
+    changed = module(CALLS)
+    callee, caller = changed.functions()
+    copied = {0: (callee.signature, Body.decode(callee.body))}
+    body = inline_calls(Body.decode(caller.body), caller.signature, copied)
+    trap = Function(callee.signature, b"\0\0\x0b")
+    changed.replace_functions([trap, Function(caller.signature, bytes(body))])
+
+    def results(one):
+        store = wasmtime.Store()
+        made = wasmtime.Instance(store, wasmtime.Module(store.engine, bytes(one)), [])
+        return [made.exports(store)["twice"](store, n) for n in range(1, 8)]
+
+    assert results(changed) == results(module(CALLS)) == [2, 4, 4, 4, 12, -4, -4]

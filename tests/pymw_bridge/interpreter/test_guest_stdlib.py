@@ -226,6 +226,7 @@ def test_random_values_depend_only_on_the_key_and_differ_by_source():
     assert one == again
     assert not set(map(str, one[:7])) & set(map(str, other[:7]))
     assert len(set(map(str, one[:7]))) == 7
+    assert one[8] != other[8]
     assert one[9:] == other[9:]  # Hash values are fixed by the image.
 
 

@@ -9,8 +9,8 @@ from threading import Event
 
 import pytest
 
-from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.package_cache import PackageCache
+from pymw_bridge.interpreter.progress import Progress
 from tests.timeouts import LONG_TIMEOUT
 
 

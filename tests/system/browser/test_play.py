@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from pacman_engine.digests import evidence_digest
 from pacman_engine.teams.upload.archive import TeamArchive
 from tests.live_site import Site
 from tests.seed_site import PASSWORD
@@ -242,8 +243,14 @@ def test_verifying_a_match_succeeds_or_reports_the_first_difference(
     verify(f"Verified: same {moves} moves, same digest.*{digest}")
     page.route("**/images/*.wasm", lambda route: route.abort())  # the browser has cached the image
     plan = page.request.get("/matches/1/proof.json").json()
-    plan["replay"]["score"] = 99
     page.route("**/proof.json", lambda route: route.fulfill(json=plan))
+    evidence = plan["replay"]["evidence"]
+    evidence["runtime"]["wasmtime"] = "1.2.3"
+    inputs = {name: evidence[name] for name in ("runtime", "archives")}
+    fuel = evidence["fuel"]["moves"]
+    evidence["evidence_digest"] = evidence_digest(plan["replay"], **inputs, fuel=fuel)
+    verify(f"Verified: same {moves} moves.*Fuel could not be compared")
+    plan["replay"]["score"] = 99
     verify("Verification failed.*the replay records 99")
 
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 import socket
 from collections.abc import Callable
+from datetime import datetime, time, timedelta
 from io import StringIO
 from typing import Any
 
@@ -12,8 +14,9 @@ from django.core import checks
 from django.core.management import CommandError, call_command
 from django.core.signing import TimestampSigner
 from django.test import Client
+from django.utils import timezone
 
-from pymw_bridge.interpreter.wasmtime_versions import RELEASE
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE, SUPPORTED_UNTIL
 from tournament.core import sandbox_backends
 from tournament.processes.checks import demo_accounts_error
 from tournament.web.pages.proxy_check import HEADER, new_token
@@ -116,6 +119,30 @@ def test_an_available_sandbox_is_reported_with_its_image(settings, runtime_image
     call_command("doctor", stdout=out)
     assert f"backend wasm: available, image {runtime_image.sha256[:12]}" in out.getvalue()
     assert "backend for checking submissions: wasm" in out.getvalue()
+
+
+def doctor_output():
+    call_command("doctor", stdout=(out := StringIO()))
+    return out.getvalue()
+
+
+def test_doctor_warns_about_an_unexpected_image_that_the_site_still_uses(
+    runtime_image, monkeypatch
+):
+    monkeypatch.setattr("pacman_engine.expected.IMAGE", runtime_image.sha256)
+    assert "tournament.W060" not in doctor_output()
+    monkeypatch.setattr("pacman_engine.expected.IMAGE", "5" * 64)
+    out = doctor_output()
+    assert re.search(f"tournament.W060: .*{runtime_image.sha256[:12]}.*{'5' * 12}", out)
+    assert "backend wasm: available" in out
+
+
+def test_doctor_warns_once_the_support_for_wasmtime_has_ended(time_machine):
+    last_day = datetime.combine(SUPPORTED_UNTIL, time(12), timezone.get_current_timezone())
+    time_machine.move_to(last_day)
+    assert "tournament.W061" not in doctor_output()
+    time_machine.move_to(last_day + timedelta(days=1))
+    assert "tournament.W061" in doctor_output()
 
 
 def test_missing_layers_of_the_native_jail_are_listed(settings, monkeypatch):

@@ -17,8 +17,9 @@ from django.db import transaction
 from django.utils import timezone
 
 from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.pinned_runtime import with_own_fuel_table
 from pacman_engine.replay import Replay
-from pacman_engine.rerun import first_difference
+from pacman_engine.rerun import first_difference, fuel_note
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.core.plurals import counted
@@ -75,8 +76,9 @@ class DisputeRunner:
         except ObjectDoesNotExist:  # the tournament has just been deleted
             return True
         match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
+        spec = _rerun_spec(job.spec, contest)
         problem = (
-            blocking_reason(job.spec)
+            blocking_reason(spec)
             if match
             else (
                 "The pairing was requeued after this re-run was requested, so the match no longer"
@@ -84,8 +86,6 @@ class DisputeRunner:
             )
         )
         if match and not problem:
-            # Volunteer hosts only receive tasks named after a job, so use a different name.
-            spec = {**job.spec, "job": f"contest {contest.pk}"}
             with suppress(store.Missing):
                 is_pruned = bool(match.pruned_replay_digest)
                 original = None if is_pruned else json.loads(store.get(match.replay_sha256))
@@ -100,6 +100,14 @@ class DisputeRunner:
         return True
 
 
+def _rerun_spec(spec: dict[str, Any], contest: Contest) -> dict[str, Any]:
+    # Volunteer hosts only receive tasks named after a job, so use a different name.
+    spec = {**spec, "job": f"contest {contest.pk}"}
+    if "runtime" in spec:  # An older format has none, and `blocking_reason` rejects it.
+        spec["runtime"] = with_own_fuel_table(spec["runtime"])
+    return spec
+
+
 def _lease_half_expired(rerun: _Rerun) -> bool:
     until = rerun.contest.lease_until
     return until is None or until - timezone.now() < work.LEASE / 2
@@ -110,6 +118,8 @@ def _difference(rerun: _Rerun, played: Replay) -> str | None:
     if rerun.original_replay is not None:
         return first_difference(rerun.original_replay, played)
     if played["evidence"]["evidence_digest"] == rerun.match.evidence_digest:
+        return None
+    if fuel_note(rerun.contest.job.spec["runtime"]) and played["digest"] == rerun.match.digest:
         return None
     return "The original replay has expired, so the first different move is not known."
 
@@ -132,6 +142,7 @@ def _record_outcome(rerun: _Rerun) -> None:
         answer = f"The re-run differed from the original match. {difference}"
         if job.spec["backend"] != METERED_BACKEND:
             answer += " This can happen when agents run outside the sandbox."
+    answer = f"{answer} {fuel_note(job.spec['runtime'])}".rstrip()
     with transaction.atomic():
         work.finish(contest, answer=answer[:MAX_TEXT], is_same=not difference)
         if contest.team_id:

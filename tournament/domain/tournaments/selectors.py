@@ -5,11 +5,12 @@ The number of queries does not depend on the number of jobs.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
+from django.db.models.fields.json import KT
 from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Team
@@ -219,6 +220,16 @@ def completed_tournaments() -> list[Tournament]:
     """
     open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
     return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))
+
+
+def images_used(tournament: Tournament) -> Counter[str]:
+    """Count the finished jobs by the runtime image that played them.
+
+    A job that was reused from an earlier tournament, or added later, may have another image than
+    the tournament.
+    """
+    done = tournament.jobs.filter(state=JobState.DONE).order_by("pk")
+    return Counter(filter(None, done.values_list(KT("spec__runtime__image"), flat=True)))
 
 
 def pinned_images(

@@ -7,6 +7,7 @@ import shlex
 import sys
 from collections.abc import Iterable
 
+from pacman_engine import expected
 from pacman_engine.agents import good_team_names
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
@@ -46,7 +47,9 @@ def verification_lines(tournament: Tournament) -> list[str]:
         ]
     played = [
         f"The matches ran in the sandbox with runtime image {tournament.image[:12]}.",
-        "With the same version and image, the demo gives identical results on any machine.",
+        "This version's demo gives the same results on every installation."
+        if tournament.image == expected.IMAGE
+        else "That is not the image that this version expects, so other installations will differ.",
         f"Fingerprint of all results: {fingerprint(tournament)}",
     ]
     match = _verifiable_match(tournament)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from django.core.checks import CheckMessage
 
-from . import broker, identity_provider, mail, proxy
+from . import broker, identity_provider, mail, proxy, sandbox
 
 
 def findings() -> list[CheckMessage]:
@@ -16,4 +16,5 @@ def findings() -> list[CheckMessage]:
 
     This takes several seconds if a service does not respond.
     """
-    return [*proxy.findings(), *mail.findings(), *broker.findings(), *identity_provider.findings()]
+    parts = (proxy, mail, broker, identity_provider, sandbox)
+    return [finding for part in parts for finding in part.findings()]

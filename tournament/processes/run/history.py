@@ -15,11 +15,12 @@ from typing import Any
 
 from django.db import transaction
 
-from tournament.core.plurals import listed
+from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.selectors import images_used
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament
@@ -63,6 +64,19 @@ def previous_ranks(tournament: Tournament) -> dict[int, int] | None:
     if previous is None:
         return None
     return {line.entry.team_id: line.rank for line in standings(previous) if line.rank}
+
+
+def mixed_images_note(tournament: Tournament) -> str:
+    """Return a message if the tournament has results from another image than a new run uses."""
+    used = images_used(tournament)
+    if used.keys() <= {tournament.image}:
+        return ""
+    parts = [f"{sha256[:12]} ({counted(count, 'pairing')})" for sha256, count in used.most_common()]
+    return (
+        f"This run uses the runtime image {tournament.image[:12]}, but has kept results of another "
+        f"one. The results are from {listed(parts)}. To play every pairing with one image, use a "
+        "new --out folder."
+    )
 
 
 def _digest(agents: Sequence[Agent], settings: dict[str, Any]) -> str:

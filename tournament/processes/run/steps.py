@@ -68,6 +68,8 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
     if note := tournament.unplayed_layouts_note:
         output.write(f"Note: {note}")
     matches.play(tournament, options.workers)
+    if note := history.mixed_images_note(tournament):
+        output.write(f"Note: {note}")
     ranks = history.previous_ranks(tournament)
     output.write("", *format_standings(tournament, ranks).splitlines(), "")
 

@@ -14,7 +14,6 @@ from django.urls import reverse
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.replay import Replay
 from pacman_engine.rerun import unsupported_version_error
-from pymw_bridge.interpreter.constants import WASMTIME
 from tournament.core.files.runtime_images import store
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent
@@ -51,7 +50,7 @@ def rerun_blocker(replay: Replay) -> str:
     runtime = replay["evidence"]["runtime"]
     if runtime["backend"] != METERED_BACKEND:
         return "The match was played outside the sandbox."
-    if runtime["wasmtime"] != WASMTIME or store().get(runtime["image"]) is None:
+    if store().get(runtime["image"]) is None:
         return "The site no longer has the runtime image that the match was played in."
     return unsupported_version_error(replay) or ""
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from threading import Lock
 
+from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
@@ -22,6 +23,7 @@ from pymw_bridge.boinc.transfer.compression import compress, compressed_copy
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.wasmtime_versions import RELEASE
+from tournament import __version__
 from tournament.core.files.downloads import download as send
 from tournament.core.files.runtime_images import store
 from tournament.core.plurals import listed
@@ -76,6 +78,8 @@ def runtime(request: HttpRequest) -> HttpResponse:
         "older": [one for one in rows if not one.is_current],
         "wasmtime": RELEASE,
         "fuel_table": WASMTIME,
+        "version": __version__,
+        "site_url": settings.SITE_URL,
         "python": PYTHON_VERSION,
         "build": BUILD_COMMAND,
         "missing_numpy": missing_numpy(),

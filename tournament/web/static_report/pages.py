@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from tournament.domain.tournaments.models import Entry, Job, Match, Winner
+from tournament.domain.tournaments.selectors import images_used
 from tournament.results.standings.selectors import StandingsLine, tables
 from tournament.web.standings.cross_table import (
     BLOCK_SIZE,
@@ -76,6 +77,7 @@ class Pages:
             "downloads": EXPORTED_TABLES.items(),
             "has_ratings": bool(self.ratings),
             "has_movement": bool(self.previous_ranks),
+            "images": images_used(self.contents.tournament).most_common(),
         }
         return self._render("index.html", context)
 

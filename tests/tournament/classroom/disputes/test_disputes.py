@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from pymw_bridge.interpreter.constants import WASMTIME
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import HOUR, notifications_of, play_to_completion
 from tournament.classroom.disputes.models import Contest
@@ -25,7 +26,7 @@ from tournament.results.replays.models import Gif
 from tournament.volunteers.jobs.workunit_terms import terms_of
 
 REPLAY = {"moves": "NS", "starter": 0, "end": "length", "faults": [], "score": 3, "digest": "d"}
-REPLAY["evidence"] = {"fuel": None, "evidence_digest": "e"}
+REPLAY["evidence"] = {"fuel": None, "evidence_digest": "e", "runtime": {"wasmtime": WASMTIME}}
 
 
 @pytest.fixture
@@ -78,6 +79,27 @@ def test_a_dispute_survives_a_master_restart_and_reports_the_first_difference(
     assert "Early Birds has disputed" in client_of(ada).get("/instructor/").text
     student.post(f"{page}contest/", {"accept": ""})
     assert "has disputed" not in client_of(ada).get("/instructor/").text
+
+
+@pytest.mark.parametrize("is_pruned", [False, True])
+def test_a_match_with_an_earlier_fuel_table_is_rerun_without_comparing_fuel(
+    matches, client_of, eve, is_pruned
+):
+    job = Job.objects.get()
+    runtime = {**job.spec["runtime"], "wasmtime": "1.2.3"}
+    Job.objects.update(spec={**job.spec, "runtime": runtime})
+    old = REPLAY | {"evidence": {"fuel": None, "evidence_digest": "old", "runtime": runtime}}
+    Match.objects.update(replay_sha256=store.put(json.dumps(old).encode()), digest=REPLAY["digest"])
+    client_of(eve).post(f"{matches[0].get_absolute_url()}contest/")
+    if is_pruned:
+        Match.objects.update(pruned_replay_digest="0" * 64)
+    master = DisputeRunner(machine := FakeMaster())
+    master.step()
+    assert machine.task.call.args[0]["runtime"] == job.spec["runtime"]
+    machine.task.set_result({"matches": [{"replay": REPLAY}]})
+    master.step()
+    assert Contest.objects.get().is_same
+    assert "Fuel could not be compared" in notifications_of(eve)[-1]
 
 
 def test_a_failed_rerun_is_reported_and_can_be_requested_again(matches, client_of, ada):

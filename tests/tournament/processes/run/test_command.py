@@ -9,6 +9,9 @@ import sys
 
 import pytest
 
+from pacman_engine.runtime import current_image, recipe
+from pymw_bridge.interpreter.images import ImageStore
+from pymw_bridge.interpreter.labels import with_label
 from tests.live_site import ROOT
 from tests.pymw_bridge.celery.brokers import Redis, running
 from tests.subprocesses import Program
@@ -40,6 +43,23 @@ def test_a_dry_run_lists_the_submissions_and_writes_nothing(workspace):
     assert len(found["skipped"]) == 3
     assert "ghostbusters7" in workspace.run("--dry-run", submissions=SAMPLES / "canvas.zip").stdout
     assert not any(workspace.path.iterdir())
+
+
+def test_the_report_names_its_image_and_a_run_says_when_it_mixes_two(three_teams, tmp_path):
+    workspace, image = three_teams, current_image()
+    assert "runtime image" not in workspace.run().stdout
+    assert image.sha256 in (workspace.out / "index.html").read_text("utf-8")
+
+    # An empty custom section changes the image's SHA-256 but not its program.
+    upgraded = ImageStore(tmp_path / "upgraded")
+    other = upgraded.add(with_label(image.read() + b"\0\2\1x", image.label), recipe().key)
+    workspace.environment["IMAGES_DIR"] = str(upgraded.folder)
+    workspace.add("Late", "greedy")
+    printed = workspace.run().stdout
+    report = (workspace.out / "index.html").read_text("utf-8")
+    for one in (image, other):
+        assert f"{one.sha256[:12]} (3 pairings)" in printed
+        assert one.sha256 in report
 
 
 def test_bad_submissions_are_listed_and_private_data_stays_out_of_the_report(three_teams):

@@ -8,8 +8,9 @@ from django.http import HttpRequest
 from django.urls import reverse
 from ninja import Field, Router, Schema, Status
 
-from pacman_engine import ENGINE_VERSION
+from pacman_engine import ENGINE_VERSION, numpy_image
 from tournament import __version__
+from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.accounts.models import TokenScope
 from tournament.domain.accounts.tokens import revoke_token
 from tournament.domain.permissions import Resource
@@ -28,6 +29,8 @@ class Site(Schema):
     url: str
     package_url: str = Field(description="The package for students, for `pip install`.")
     tokens_url: str = Field(description="The page on which users create tokens.")
+    image: str | None = Field(description="The SHA-256 of the runtime image for new matches.")
+    numpy_image: str | None = Field(description="The SHA-256 of the one with numpy, if it exists.")
 
 
 class Token(Schema):
@@ -44,7 +47,8 @@ class Account(Schema):
 
 @router.get("/", auth=BearerToken(Resource.IMAGE), response=Site)
 def get_site(request: HttpRequest) -> Site:
-    """Return the site's URL and version."""
+    """Return the site's URL, version and runtime images."""
+    plain, with_numpy = current_image_or_none(numpy=False), numpy_image.find()
     return Site(
         software=PROJECT,
         version=__version__,
@@ -52,6 +56,8 @@ def get_site(request: HttpRequest) -> Site:
         url=absolute_url(""),
         package_url=absolute_url(reverse("kit", args=[WHEEL])),
         tokens_url=absolute_url(TOKENS_PATH),
+        image=plain.sha256 if plain and plain != with_numpy else None,
+        numpy_image=with_numpy.sha256 if with_numpy else None,
     )
 
 

@@ -1,4 +1,4 @@
-"""Reads and writes the parts of the WebAssembly binary format needed to patch a compiled module."""
+"""The numbers, vectors and sections of the WebAssembly binary format."""
 
 from __future__ import annotations
 
@@ -11,11 +11,14 @@ HEADER_SIZE = 8
 class Section(IntEnum):
     """IDs of the WebAssembly module sections that this package reads."""
 
+    CUSTOM = 0
     TYPES = 1
     IMPORTS = 2
     FUNCTIONS = 3
+    GLOBALS = 6
     EXPORTS = 7
     CODE = 10
+    DATA = 11
 
 
 class Kind(IntEnum):
@@ -49,6 +52,13 @@ class Reader:
             if byte < 128:
                 return value
 
+    def read_int(self) -> int:
+        """Read a signed LEB128 integer."""
+        began = self.at
+        value = self.read_uint()
+        bits = 7 * (self.at - began)
+        return value - (1 << bits) if value >> (bits - 1) else value
+
     def read_bytes(self) -> bytes:
         return self.take(self.read_uint())
 
@@ -67,6 +77,15 @@ def encode_uint(value: int) -> bytes:
         written.append(value & 127 | 128)
         value >>= 7
     return bytes([*written, value])
+
+
+def encode_int(value: int) -> bytes:
+    """Encode a signed integer as LEB128."""
+    written = bytearray()
+    while not -64 <= value < 64:
+        written.append(value & 127 | 128)
+        value >>= 7
+    return bytes([*written, value & 127])
 
 
 def encode_bytes(content: bytes) -> bytes:
