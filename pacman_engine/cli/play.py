@@ -193,7 +193,7 @@ def _play(
             progress=None if screen else progress,
             watch=screen.show if screen else None,
         )
-        if image and record.replay["faults"]:
+        if image and any(log["fault"] for log in record.logs.values()):
             from pacman_engine.timeout_search import TeamTimeouts, is_timeout
 
             for side, team, given in zip(Side, teams, passed, strict=True):
