@@ -53,3 +53,5 @@ def _logical_lines(source: str, *, keep_blank_lines: bool) -> Iterator[str]:
         elif not piece.startswith("#"):
             depth += (piece in "([{") - (piece in ")]}")
             line += piece
+    if line:  # A bracket is unbalanced, which the compiler must see in order to report it.
+        yield line

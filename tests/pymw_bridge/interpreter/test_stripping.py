@@ -89,3 +89,9 @@ def test_the_agent_api_keeps_its_docstrings_and_line_numbers():
 def test_rewording_changes_nothing(old, new):
     assert old in SOURCE
     assert without_documentation(SOURCE.replace(old, new)) == without_documentation(SOURCE)
+
+
+@pytest.mark.parametrize("strip", [without_comments, without_documentation])
+@pytest.mark.parametrize("broken", ["def f(:\n", "x = 1)\ny = 2\n", "x = 'open\n"])
+def test_a_syntax_error_is_kept(strip, broken):
+    assert broken.strip() in strip(broken)
