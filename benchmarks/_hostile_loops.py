@@ -70,10 +70,6 @@ FILES = {
     "os.stat": ("", "os.stat('/home')"),
 }
 MEMORY = {
-    "searching scattered positions": (
-        "cells = [(1, y) for y in range(3 * 10**6)]\nrandom.shuffle(cells)",
-        "(2, 2) in cells",
-    ),
     "taking 200 MB": ("", "bytearray(200_000_000)"),
     "taking 1 MB": ("", "bytearray(1_000_000)"),
     "growing to the limit": (

@@ -4,9 +4,11 @@ The build is replaced by its known result. `test_reproducible_builds.py` runs a 
 """
 
 import json
+import re
 from pathlib import Path
 
 import pytest
+from django.utils.html import strip_tags
 
 from pacman_engine import expected
 from tests.pacman_engine.cli_runner import run
@@ -63,3 +65,10 @@ def test_a_target_without_an_image_is_rejected_before_the_build(builds, capsys):
     for target in ("m.json", "other.json", "missing.json", "missing.wasm", "."):
         assert run("image", "verify", target) == 2
     assert "names no runtime image" in capsys.readouterr().err
+
+
+def test_the_volunteers_page_leads_to_a_command_that_verifies_the_site(site_url, anonymous):
+    assert 'href="/runtime/#rebuild"' in anonymous.get("/volunteer/").text
+    section = strip_tags(anonymous.get("/runtime/").text.partition('id="rebuild"')[2])
+    (command,) = re.findall(r"pacman-engine (image .*)", section)
+    assert run(*command.split()) == 0
