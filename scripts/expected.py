@@ -1,6 +1,6 @@
 """Script that records the runtime image's SHA-256 and the demo's fingerprint: `make expected`.
 
-It takes about two minutes, and rewrites `pacman_engine/expected.py` and the README.
+It rewrites `pacman_engine/expected.py` and the README.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Calls a guest's function from text to text, with less overhead than wasmtime's Python package.
 
-The package looks up the function's type and copies the text twice on every call, which takes
-longer than the rest of the referee's work on a move.
+The package looks up the function's type and copies the text twice on every call, and the referee
+makes one call per move.
 """
 
 from __future__ import annotations

@@ -21,7 +21,7 @@ from pymw_bridge.interpreter.binary.instructions import Op
 
 _FUNCTION_NAMES = 1
 _ZEROS = re.compile(rb"\0{32,}")
-"""A gap between two data segments. Shorter gaps would make too many segments for a browser."""
+"""A gap between two data segments."""
 
 
 @dataclass(frozen=True)

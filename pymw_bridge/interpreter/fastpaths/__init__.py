@@ -38,7 +38,7 @@ _INLINED = (
 )
 """Pairs of callees and callers, in the order in which they are inlined.
 
-They come from profiles of the teams in `benchmarks/students`. Inlining more made matches slower.
+They come from profiles of the teams in `benchmarks/students`. Inlining more gained nothing.
 """
 
 
