@@ -2,8 +2,8 @@
 
 The viewer's JavaScript modules are bundled into one script, in which each module becomes a function
 that returns its exports. The bundler supports only the syntax that the viewer uses. An import must
-be a single line with named imports, or none, from a file in the same folder, and `export` must
-directly precede a declaration.
+be a single line with named imports, or none, from a relative path, and `export` must directly
+precede a declaration.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from typing import Any
 from pacman_engine.playback.debug_log import DebugLog
 from pacman_engine.playback.document import Playback
 
-_IMPORT = re.compile(r'^import (?:\{ (.+) \} from )?"\./([\w-]+\.js)";$', re.MULTILINE)
+_IMPORT = re.compile(r'^import (?:\{ (.+) \} from )?"(\.\.?/[\w/-]+\.js)";$', re.MULTILINE)
 _EXPORT = re.compile(r"^export ((?:async )?function|class|const) (\w+)", re.MULTILINE)
 
 
@@ -32,15 +32,22 @@ def bundle_modules(entry: Path) -> str:
 def _add(path: Path, parts: dict[str, str]) -> None:
     """Add a JavaScript module to `parts`, after the modules that it imports."""
     text = path.read_text("utf-8")
-    for _, name in _IMPORT.findall(text):
-        if name not in parts:
-            _add(path.with_name(name), parts)
+    imported = {name: (path.parent / name).resolve() for _, name in _IMPORT.findall(text)}
+    for module in imported.values():
+        if _key(module) not in parts:
+            _add(module, parts)
     exported = ", ".join(name for _, name in _EXPORT.findall(text))
-    text = _IMPORT.sub(r'const { \1 } = modules["\2"];', text)
-    text = _EXPORT.sub(r"\1 \2", text)
-    parts[path.name] = (
-        f'modules["{path.name}"] = (() => {{\n{text}\nreturn {{ {exported} }};\n}})();'
+    text = _IMPORT.sub(
+        lambda line: f'const {{ {line[1] or ""} }} = modules["{_key(imported[line[2]])}"];', text
     )
+    text = _EXPORT.sub(r"\1 \2", text)
+    parts[_key(path)] = (
+        f'modules["{_key(path)}"] = (() => {{\n{text}\nreturn {{ {exported} }};\n}})();'
+    )
+
+
+def _key(path: Path) -> str:
+    return f"{path.parent.name}/{path.name}"
 
 
 _ROOT = Path(__file__).parents[2]

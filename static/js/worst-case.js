@@ -30,6 +30,10 @@ function countEntrants() {
 function countJobs(teams, baselines) {
   const [system] = checkedValues("system");
   if (system === "baselines") return teams * baselines * value("rounds");
+  if (system === "knockout") {
+    const seeds = Math.min(teams, value("top") || teams);
+    return Math.max(0, seeds - 1) + Number(input("third_place").checked && seeds >= 4);
+  }
   if (system === "swiss") return teams * baselines + Math.floor(teams / 2) * Math.min(value("rounds"), teams - 1 + (teams % 2));
   if (system !== "groups") return roundRobins(teams + baselines);
   const groups = Math.ceil(teams / Math.max(1, value("group_size")));

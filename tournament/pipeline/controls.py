@@ -39,6 +39,7 @@ from tournament.domain.tournaments.models import (
 from tournament.domain.tournaments.previous_result import result_summary
 from tournament.domain.tournaments.states import (
     OPEN_JOB_STATES,
+    STARTED_STATES,
     EntryState,
     JobState,
     TournamentState,
@@ -47,6 +48,7 @@ from tournament.domain.tournaments.transitions import IllegalTransition, move, m
 from tournament.pipeline import timeout_searches
 from tournament.pipeline.discarded_results import discard_matches
 from tournament.pipeline.job_specs import with_new_seeds
+from tournament.pipeline.knockout_work import knockout_work
 from tournament.results.notices.result_notifications import notify_job_change, notify_ranks
 from tournament.results.replays.gif_rendering import render_all
 from tournament.results.totals import update_totals
@@ -72,6 +74,7 @@ UNPLAYED_FIELDS: dict[str, Any] = {
     "first_logs": "",
     "second_logs": "",
     "pruned_after_days": None,
+    "revealed_at": None,
 }
 NO_REASON = "no reason was given."
 STOPPED_FIELDS = {"owner": "", "lease_until": None, "progress": 0.0}
@@ -131,6 +134,8 @@ def set_visibility(
     with locked_tournament(tournament) as row:
         row.shown_until, row.public_at = shown_until, shown_until and public_at
         row.save(update_fields=["shown_until", "public_at"])
+        if row.is_knockout and not row.withholds:  # so that hiding it again hides everything
+            row.jobs.update(revealed_at=None)
         clock = partial(format_moment, zone=row.course.zone)
         visibility = f"frozen from {clock(shown_until)}" if shown_until else "public"
         visibility = "hidden" if shown_until == HIDDEN else visibility
@@ -332,6 +337,8 @@ def finish_if_complete(*, tournament: Tournament) -> bool:
     with locked_tournament(tournament) as row:
         if not row.is_live or row.unpaired or row.jobs.filter(state__in=OPEN_JOB_STATES).exists():
             return False
+        if _bracket_needs_work(row):
+            return False
         move(row, TournamentState.FINISHED, finished_at=timezone.now())
         left = row.jobs.filter(state=JobState.UNDECIDED).count()
         undecided = f", with {counted(left, 'pairing')} awaiting a decision" if left else ""
@@ -357,13 +364,22 @@ def locked_tournament(tournament: Tournament) -> Iterator[Tournament]:
 
     When the block exits without an exception, the same transaction updates the tournament's stored
     totals, queues any rating update that is due, and notifies students of their final ranks once
-    those are public.
+    those are public. A knockout goes on if the change has affected its bracket.
     """
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         yield row
+        if row.is_knockout:
+            row.refresh_from_db()  # a nested block may have reopened it
+            if _bracket_needs_work(row):
+                reopen(row, pair=True)
         update_totals(row)
         notify_ranks(row)
+
+
+def _bracket_needs_work(tournament: Tournament) -> bool:
+    is_paired = tournament.state in STARTED_STATES and not tournament.unpaired
+    return tournament.is_knockout and is_paired and knockout_work(tournament).is_due
 
 
 def reject_if_cancelled(tournament: Tournament) -> None:

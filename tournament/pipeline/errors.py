@@ -71,6 +71,12 @@ def size_error(schedule: Schedule, teams: int, baselines: int) -> str:
     elif teams < 2:
         return TOO_FEW_TEAMS
     maximum = schedule.max_teams(baselines)
+    if schedule.system == System.KNOCKOUT:
+        too_many = (
+            f"This tournament has {teams} teams, but a knockout allows at most {maximum}. Let only"
+            " the highest seeds play."
+        )
+        return too_many if schedule.qualified(teams) > maximum else ""
     if teams <= maximum:
         return ""
     return (

@@ -3,7 +3,7 @@
 import { GLIDE_MOVES } from "./agents.js";
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4, 8, 16];
-const MOVES_PER_SECOND = 12;
+export const MOVES_PER_SECOND = 12;
 // Maximum time by which one tick advances the playback. Time that a hidden or busy page loses beyond this
 // limit is dropped, so no move is skipped at speeds up to 1x.
 const MAX_TICK_MS = 1000 / MOVES_PER_SECOND;

@@ -25,6 +25,7 @@ from tournament.pipeline import controls
 from tournament.results.notices.result_notifications import notify_job_change
 from tournament.results.replays.models import Gif
 from tournament.results.standings import aggregates, tournament_formats
+from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.points import RankedTeam
 
 from .models import Contest
@@ -40,11 +41,13 @@ class Preview:
     """The effect that an instructor's ruling on a match would have.
 
     `job` is an unsaved copy of the `Job` that contains the match, with the ruling applied.
-    `changes` has a (before, after) pair for each row of the standings that would change.
+    `changes` has a (before, after) pair for each row of the standings that would change. A
+    knockout has `effects` on its bracket instead.
     """
 
     job: Job
     changes: list[tuple[RankedTeam, RankedTeam]]
+    effects: list[str] | None = None
 
 
 @transaction.atomic
@@ -87,6 +90,8 @@ def preview(match: Match, ruling: str) -> Preview:
     """Return the effect of a ruling on the job and the standings, without saving anything."""
     job, tournament = copy(match.job), match.job.tournament.in_full()
     _apply(job, match, ruling)
+    if tournament.is_knockout:
+        return Preview(job, [], Knockout.of(tournament).effects_of(job))
     entries, before = (
         list(tournament.entries.select_related("team")),
         aggregates.counted_results(tournament),

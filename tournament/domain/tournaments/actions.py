@@ -35,6 +35,7 @@ class Action(StrEnum):
     DISPUTE = "contest"
     RULING = "rule"
     VISIBILITY_CHANGED = "show"
+    REVEAL = "reveal"
     WEEKLY_PUBLICATION = "weekly_rule"
     PUBLISH_CODE = "publish"
     GRADES = "grade"

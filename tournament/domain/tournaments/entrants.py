@@ -41,6 +41,7 @@ class NotPlayingReason(StrEnum):
     LATE = "was submitted after the deadline"
     NOT_CHOSEN = "is not the team's active submission"
     NOTHING = "no code has been submitted"
+    NOT_QUALIFIED = "not among the highest seeds"
 
 
 PENDING_REASONS = (NotPlayingReason.CHECKING, NotPlayingReason.BROKEN)
@@ -236,6 +237,8 @@ def candidates(tournament: Tournament) -> QuerySet[Team]:
         teams = Team.objects.filter(plays, course=tournament.course_id).distinct()
     else:
         teams = tournament.teams.all()
+    if tournament.is_knockout:
+        teams = teams.filter(is_baseline=False)
     if tournament.series_id:
         teams = teams.exclude(pk__in=removals_from_series(tournament).values("team"))
     return teams.only("name", "slug", "is_baseline")

@@ -9,6 +9,8 @@ from itertools import chain
 
 from django.db import models
 
+from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS
+
 Pairing = tuple[int, int]
 MAX_JOBS = 20_000
 MAX_TEAMS = 1_000
@@ -19,6 +21,7 @@ class System(models.TextChoices):
     SWISS = "swiss", "Swiss"
     GROUPS = "groups", "Groups and a final"
     BASELINES = "baselines", "Against baselines only"
+    KNOCKOUT = "knockout", "Knockout"
 
 
 @dataclass(frozen=True)
@@ -27,13 +30,16 @@ class Schedule:
 
     In the Swiss and group formats, baselines (the course's reference opponents) are not paired like
     teams. Instead, every team meets each baseline once. In the baselines-only format, every team
-    meets each baseline once per round, and there are no other pairings.
+    meets each baseline once per round, and there are no other pairings. In a knockout, baselines do
+    not play.
     """
 
     system: str = System.ROUND_ROBIN
     rounds: int = 1
     group_size: int = 10
     finalists: int = 1  # per group
+    top: int | None = None  # the most teams that qualify for a knockout
+    third_place: bool = False
 
     def jobs(self, teams: int, baselines: int = 0) -> int:
         """Return the number of jobs for `teams` student teams and `baselines` reference teams.
@@ -44,6 +50,9 @@ class Schedule:
             return job_count(teams + baselines, self.rounds)
         if self.system == System.BASELINES:
             return teams * baselines * self.rounds
+        if self.system == System.KNOCKOUT:  # without tie-breaks
+            teams = self.qualified(teams)
+            return max(0, teams - 1) + (self.third_place and teams >= 4)
         if self.system == System.SWISS:
             return teams * baselines + teams // 2 * self.swiss_rounds(teams)
         groups = self.groups(teams)
@@ -55,10 +64,15 @@ class Schedule:
         """Return the number of Swiss rounds, capped at the number needed for all teams to meet."""
         return min(self.rounds, teams - 1 + teams % 2)
 
+    def qualified(self, teams: int) -> int:
+        return min(teams, self.top or teams)
+
     def groups(self, teams: int) -> int:
         return -(-teams // self.group_size)
 
     def max_teams(self, baselines: int = 0) -> int:
+        if self.system == System.KNOCKOUT:
+            return MAX_KNOCKOUT_TEAMS
         sizes = range(1, MAX_TEAMS + 1)
         return bisect_right(sizes, MAX_JOBS, key=lambda teams: self.jobs(teams, baselines))
 

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from django.db.models import Count, Subquery, Sum
+from django.db.models import Count, F, Subquery, Sum
 
 from tournament.domain.courses.models import AnyCourse, Course
 from tournament.domain.tournaments.labels import format_estimate
@@ -92,7 +92,11 @@ def job_counts(tournaments: Sequence[Tournament]) -> dict[int, Progress]:
         one.pk: Counter({JobState.WAITING.value: one.unpaired if one.is_live else 0})
         for one in tournaments
     }
-    rows = Job.objects.filter(tournament__in=counts).order_by().values_list("tournament", "state")
+    jobs = Job.objects.filter(tournament__in=counts)
+    # A knockout's tie-break would give away that a pairing was drawn.
+    if secret := [one for one in tournaments if one.is_knockout and one.cutoff]:
+        jobs = jobs.exclude(tournament__in=secret, first__number__gt=F("second__number"))
+    rows = jobs.order_by().values_list("tournament", "state")
     for pk, state, number in rows.annotate(number=Count("pk")):
         counts[pk][state] += number
     return {pk: Progress(**found) for pk, found in counts.items()}  # type: ignore[arg-type]

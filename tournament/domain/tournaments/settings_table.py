@@ -15,6 +15,7 @@ from typing import Any
 from django.db import models
 
 from pacman_engine.teams.limits import TimeLimits
+from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS
 from tournament.domain.tournaments.formats import MAX_TEAMS, Schedule, System, max_teams
 
 MIN_LENGTH, MAX_LENGTH, DEFAULT_LENGTH = 4, 6000, 1200
@@ -59,6 +60,7 @@ class Kind(Enum):
     CHOICE = auto()
     TIME = auto()
     DEADLINE = auto()
+    TOURNAMENT = auto()
     TEAM_KEYS = auto()
     LAYOUT_NAMES = auto()
     SEEDS = auto()
@@ -71,6 +73,7 @@ class Section(StrEnum):
     SCHEDULE = auto()
     VISIBILITY = auto()
     FORMAT = auto()
+    KNOCKOUT = auto()
     COMPUTING = auto()
     LIMITS = auto()
 
@@ -175,6 +178,8 @@ _TABLE = (
                 f"Groups: the best teams of each group play a final (up to {MAX_TEAMS} teams)",
             System.BASELINES:
                 f"Against baselines only: teams never play each other (up to {MAX_TEAMS} teams)",
+            System.KNOCKOUT:
+                f"Knockout: the winner of each pairing advances (up to {MAX_KNOCKOUT_TEAMS} teams)",
         },
         api=ApiKey("format", "Who plays whom."),
         flag=Flag("format", "`baselines`: teams play only against baselines"),
@@ -183,7 +188,7 @@ _TABLE = (
         "rounds", Kind.INTEGER, Section.FORMAT, "Rounds",
         "How many times a team meets each of its opponents. In the Swiss format, this is the number"
         " of opponents that each team plays.",
-        default=Schedule.rounds, range=(1, MAX_ROUNDS),
+        default=Schedule.rounds, range=(1, MAX_ROUNDS), css_class="not-of-knockout",
         api=ApiKey(
             "rounds", "How often two teams meet. In the Swiss format, the number of opponents."
         ),
@@ -200,6 +205,28 @@ _TABLE = (
         default=Schedule.finalists, range=(1, 10), optional=True, css_class="of-groups",
         api=ApiKey("finalists", "Finalists per group, in the format `groups`."),
         flag=Flag("finalists", "finalists per group", "N"),
+    ),
+    Setting(
+        "seeded_from", Kind.TOURNAMENT, Section.KNOCKOUT, "Seed from",
+        default="", optional=True,
+        api=ApiKey(
+            "seeded_from",
+            "The slug of the tournament whose ranks give a knockout's seeds. By default, the"
+            " leaderboard gives them.",
+        ),
+    ),
+    Setting(
+        "top", Kind.INTEGER, Section.KNOCKOUT, "Number of teams",
+        "The highest seeds play. Leave blank for all teams.",
+        range=(2, MAX_KNOCKOUT_TEAMS), optional=True,
+        api=ApiKey("top", "Only this many of the highest seeds play in a knockout."),
+        flag=Flag("top", "only the best N teams of the previous run play in a knockout", "N"),
+    ),
+    Setting(
+        "third_place", Kind.SWITCH, Section.KNOCKOUT, "Play for third place",
+        default=Schedule.third_place,
+        api=ApiKey("third_place", "The losers of a knockout's semi-finals play for third place."),
+        flag=Flag("third_place", "the losers of the semi-finals play for third place"),
     ),
     Setting(
         "rules", Kind.CHOICE, Section.FORMAT, "Rules",
@@ -327,4 +354,5 @@ _TABLE = (
     ),
 )  # fmt: skip
 SETTINGS = {setting.name: setting for setting in _TABLE}
+KNOCKOUT = tuple(setting.name for setting in _TABLE if setting.section is Section.KNOCKOUT)
 LIMITS = tuple(setting.name for setting in _TABLE if setting.is_limit)

@@ -29,8 +29,11 @@ class PossibleChange:
 def possible_changes(tournament: Tournament, team: Team) -> list[PossibleChange]:
     """Return the other teams whose results can change when `team` enters a new submission.
 
-    The list is in rank order, and is empty before the tournament starts.
+    The list is in rank order, and is empty before the tournament starts. It is also empty for a
+    knockout, in which points decide nothing.
     """
+    if tournament.is_knockout:
+        return []
     tournament = tournament.in_full()
     lines = [line for line in standings(tournament) if line.entry.is_active]
     entries = [line.entry for line in lines]

@@ -221,6 +221,9 @@ def _validate_extension(tournament: Tournament, team: Team, until: datetime) -> 
     if until < closes:
         deadline = deadlines.format_moment(closes, tournament.course.zone)
         raise Refusal(f"Choose a time after the tournament's deadline ({deadline}).")
+    is_fixed = tournament.is_knockout and tournament.started_at
+    if is_fixed and not tournament.entries.filter(team=team).exists():
+        raise Refusal(f"{team} is not in the bracket, which was fixed at the start.")
     if not tournament.started_at and not entrants_of(tournament, team):
         raise Refusal(f"{team} is not in this tournament. Edit the draft to add the team first.")
 

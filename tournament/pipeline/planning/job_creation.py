@@ -66,9 +66,13 @@ def add_jobs(tournament: Tournament) -> None:
             Job.objects.bulk_create(jobs, batch_size=BATCH_SIZE)
             result_reuse.copy_matches(reused)
             Entry.objects.bulk_update(step.changed, ["byes", "in_final_since"])
+            Job.objects.bulk_update(step.changed_jobs, ["annulled"])
             written += len(jobs)
-            row.unpaired = 0 if step.is_last and batch is batches[-1] else max(1, planned - written)
+            remaining = planned - written if step.remaining is None else step.remaining
+            row.unpaired = 0 if step.is_last and batch is batches[-1] else max(1, remaining)
             row.save(update_fields=["unpaired"])
+            if step.blocker:
+                pause(row.pk, step.blocker)
 
 
 def _count_events_and_jobs(tournament: Tournament) -> tuple[int, int]:
@@ -93,7 +97,7 @@ def _build_job(tournament: Tournament, pairing: PlannedPairing, layouts: list[La
     A job against a removed team is created as cancelled, so that it can be played if the team is
     reinstated.
     """
-    if tournament.incremental:
+    if tournament.incremental and not tournament.is_knockout:  # whose order marks a tie-break
         pairing = result_reuse.in_fixed_order(pairing)
     first, second = pairing.first, pairing.second
     key = f"{tournament.slug}.{pairing.round}.{first.number}-{second.number}"

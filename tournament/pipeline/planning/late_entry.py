@@ -1,7 +1,8 @@
 """Entering a submission into a tournament that has started.
 
 By default the entry is one-sided: its new pairings count only for its own team. The pairings of a
-replaced submission are kept and still count for the opponents.
+replaced submission are kept and still count for the opponents. In a knockout, only one team can
+advance, so the new pairings always replace the old ones.
 """
 
 from __future__ import annotations
@@ -48,6 +49,8 @@ def enter(
         return mention(agent.team) + kept
     if existing and not existing.is_active:
         raise Refusal("the team was removed from the tournament.")
+    if not existing and tournament.is_knockout:
+        raise Refusal("a knockout's bracket is fixed at the start.")
     if not existing and removals_from_series(tournament).filter(team=agent.team_id).exists():
         raise Refusal("the team was removed from all runs.")
     entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
@@ -57,7 +60,7 @@ def enter(
     if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
         raise Refusal(why)
     controls.reopen(tournament, pair=True)
-    entry.one_sided = not (counts_for_all or agent.team.is_baseline)
+    entry.one_sided = not (counts_for_all or agent.team.is_baseline or tournament.is_knockout)
     entry.joined_late = entry.one_sided and (entry.joined_late or not existing)
     others_stand = " The other teams' results stand." if entry.one_sided else ""
     if not existing:

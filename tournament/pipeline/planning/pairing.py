@@ -16,13 +16,19 @@ from django.utils import timezone
 from pacman_engine.job_random import JobRandom
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System, round_robin
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES
+from tournament.pipeline.knockout_work import knockout_work
 from tournament.pipeline.planning import swiss
+from tournament.pipeline.planning.seeding import leaderboard_ranks
 from tournament.results.ratings.bradley_terry import UNKNOWN, Fit
-from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.ratings.pair_counts import count_job_outcomes
 from tournament.results.standings import aggregates, tournament_formats
+
+UNDECIDED_IN_KNOCKOUT = (
+    "The knockout cannot go on, because a pairing could not be played. Re-run or annul that"
+    " pairing, and then resume the tournament."
+)
 
 
 class PlannedPairing(NamedTuple):
@@ -55,13 +61,17 @@ class PairingStep:
     """The pairings that can be created next.
 
     `changed` lists the tournament entries (participating teams) that received a bye or qualified
-    for the final.
+    for the final. `remaining` is the number of pairings that will follow, if the format knows it.
+    `blocker` is the reason why the tournament cannot go on without an instructor.
     """
 
     pairings: list[PlannedPairing] = field(default_factory=list)
     changed: list[Entry] = field(default_factory=list)
     is_round: bool = False  # a round must be stored in a single transaction
     is_last: bool = False
+    changed_jobs: list[Job] = field(default_factory=list)
+    remaining: int | None = None
+    blocker: str = ""
 
 
 def assign_groups(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
@@ -70,13 +80,10 @@ def assign_groups(tournament: Tournament, teams: Sequence[Team]) -> dict[int, in
     Teams are sorted by leaderboard rank, with ties broken at random. They are then dealt to the
     groups back and forth (1, 2, 3, 3, 2, 1, ... for three groups). The dict is empty unless the
     tournament uses the group format.
-
-    An incremental tournament ignores the leaderboard, which its own earlier runs have changed.
     """
     if tournament.system != System.GROUPS:
         return {}
-    lines = [] if tournament.incremental else leaderboard(course=tournament.course_id)
-    ranks = {line.team.pk: line.rank for line in lines}
+    ranks = leaderboard_ranks(tournament)
     order = sorted(
         (ranks.get(team.pk, len(ranks) + 1), _tiebreaker(tournament, team, number), team.pk)
         for number, team in enumerate(teams, 1)
@@ -112,6 +119,8 @@ class Pairer:
         self.has_open_jobs = bool(self.jobs) and open_jobs.exists()
 
     def next_step(self) -> PairingStep:
+        if self.tournament.is_knockout:
+            return self._next_knockout_step()
         missing = list(self._missing_pairings())
         is_swiss = self.tournament.system == System.SWISS
         has_groups = len({entry.group for entry in self.teams}) > 1
@@ -119,6 +128,17 @@ class Pairer:
         if missing or self.has_open_jobs or not (is_swiss or final_pending):
             return PairingStep(missing, is_last=not (is_swiss or final_pending))
         return self._next_swiss_step() if is_swiss else self._choose_finalists()
+
+    def _next_knockout_step(self) -> PairingStep:
+        work, by_seed = knockout_work(self.tournament), {one.number: one for one in self.entries}
+        return PairingStep(
+            [PlannedPairing(number, by_seed[a], by_seed[b]) for number, a, b in work.needed],
+            is_round=True,
+            is_last=not work.later,
+            changed_jobs=work.changed_jobs,
+            remaining=work.later,
+            blocker=UNDECIDED_IN_KNOCKOUT if work.is_blocked else "",
+        )
 
     def _missing_pairings(self) -> Iterator[PlannedPairing]:
         """Yield the fixed pairings for which one or both teams have no job that counts for them.

@@ -19,6 +19,7 @@ from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.settings_table import SETTINGS, Backend
+from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility_settings import visibility_settings
 
 
@@ -40,6 +41,7 @@ class SettingChoices:
             **{name: one.choices for name, one in SETTINGS.items() if one.choices},
             "teams": {key: name for key, name, _ in self._teams},
             "baselines": {key: name for key, name, is_baseline in self._teams if is_baseline},
+            "seeded_from": {"": "The leaderboard", **self._seeding_sources},
             "layouts": {layout.name: _layout_label(layout) for layout in self._layouts},
             "backend": {one.name: backends[one.name] for one in self.backends if _is_usable(one)},
             "computed_by": computed_by_choices(),
@@ -90,6 +92,12 @@ class SettingChoices:
         has_submitted |= Q(pk__in=self.earlier.get("teams") or ())
         teams = Team.objects.filter(has_submitted, course=self.course).distinct()
         return list(teams.order_by(Folded("name"), "pk").values_list("pk", "name", "is_baseline"))
+
+    @cached_property
+    def _seeding_sources(self) -> dict[str, str]:
+        found = Q(state__in=STARTED_STATES) | Q(slug=self.earlier.get("seeded_from") or "")
+        rows = Tournament.objects.filter(found, course=self.course).values_list("slug", "name")
+        return dict(rows)
 
     @cached_property
     def _layouts(self) -> list[Layout]:

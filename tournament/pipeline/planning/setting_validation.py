@@ -18,6 +18,7 @@ from tournament.domain.agents.models import PLAYS, Team
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import GRANTED, Tournament
 from tournament.domain.tournaments.settings_table import (
+    KNOCKOUT,
     LIMITS,
     MAX_MAZES,
     MAX_NAME,
@@ -36,6 +37,7 @@ INVALID_SEEDS = f"Enter whole numbers below {MAX_SEED:,}, such as 7, 42."
 _NOT_OFFERED = {
     "teams": "Each team must have a submission that is accepted or being checked.",
     "baselines": "Each of these teams must be a baseline with a submission.",
+    "seeded_from": "This course has no started tournament with the slug {!a}.",
     "layouts": "This course has no layout with the name {!a}.",
 }
 
@@ -86,7 +88,7 @@ class _Proposal:
             return self._clean_name(value or "")
         if setting.name == "mazes":
             return _clean_seeds(value)
-        if setting.range:
+        if setting.range and value is not None:
             MinValueValidator(setting.range[0])(value)
             MaxValueValidator(setting.range[1])(value)
         if value is not None and (offered := self.choices.offered.get(setting.name)) is not None:
@@ -147,6 +149,15 @@ class _Proposal:
         if schedule.system == System.GROUPS and schedule.finalists >= schedule.group_size:
             yield "finalists", "A group must have more teams than finalists."
 
+    def check_knockout(self) -> Errors:
+        if self.values["system"] != System.KNOCKOUT:
+            for name in filter(self.values.get, KNOCKOUT):
+                yield name, "This setting applies only to a knockout."
+        elif self.values["rounds"] != 1:
+            yield "rounds", "In a knockout, the number of teams decides the number of rounds."
+        elif self.values["teams"] and self._count_teams()[0] < 2:
+            yield "teams", "Select at least two student teams. Baselines do not play in a knockout."
+
     def check_baselines(self) -> Errors:
         """A draft for everyone that starts manually needs no baseline yet: one can be added."""
         if self.values["system"] != System.BASELINES:
@@ -195,6 +206,7 @@ _RULES: tuple[tuple[Callable[[_Proposal], Errors], tuple[str, ...]], ...] = (
     (_Proposal.check_layouts, ("layouts", "mazes")),
     (_Proposal.check_warning, ("warning", "move")),
     (_Proposal.check_groups, SCHEDULE),
+    (_Proposal.check_knockout, ("system", "rounds", "teams", "baselines")),
     (_Proposal.check_baselines, ("system", "teams", "baselines", "starts_itself")),
     (_Proposal.check_deadline, ("submissions_close_at", "starts_itself")),
     (_Proposal.check_size, (*SCHEDULE, "teams", "baselines", "starts_itself")),

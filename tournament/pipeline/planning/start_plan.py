@@ -20,6 +20,7 @@ from tournament.domain.tournaments.time_estimates import (
     estimate_duration,
 )
 from tournament.pipeline.errors import backend_unavailable_message, size_error
+from tournament.pipeline.planning.seeding import seed_entrants
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 
@@ -33,10 +34,11 @@ class Plan:
     estimate: Estimate
     worst_case: WorstCase
     backend_problem: str
+    seeding_problem: str = ""
 
     @cached_property
     def agents(self) -> list[Agent]:
-        """The submissions that would play, ordered by team name."""
+        """The submissions that would play, ordered by team name, or in a knockout by seed."""
         return agents_of(self.entrants)
 
     @cached_property
@@ -77,7 +79,8 @@ class Plan:
         return self._problem_with(self.entering)
 
     def _problem_with(self, entrants: list[Entrant]) -> str:
-        return size_error(self.schedule, *_count_teams(entrants)) or self.backend_problem
+        size_problem = size_error(self.schedule, *_count_teams(entrants))
+        return size_problem or self.seeding_problem or self.backend_problem
 
 
 def _count_teams(entrants: list[Entrant]) -> tuple[int, int]:
@@ -86,7 +89,9 @@ def _count_teams(entrants: list[Entrant]) -> tuple[int, int]:
 
 
 def plan_of(tournament: Tournament) -> Plan:
-    entrants = entrants_of(tournament)
+    entrants, seeding_problem = entrants_of(tournament), ""
+    if tournament.is_knockout:
+        entrants, seeding_problem = seed_entrants(tournament, entrants)
     jobs = tournament.schedule.jobs(
         *_count_teams([entrant for entrant in entrants if entrant.agent])
     )
@@ -100,6 +105,7 @@ def plan_of(tournament: Tournament) -> Plan:
             limits={**TimeLimits().document(), **tournament.limits},
         ),
         backend_problem=_backend_problem(tournament) or _numpy_problem(tournament, entrants),
+        seeding_problem=seeding_problem,
     )
 
 

@@ -41,7 +41,7 @@ def wait_for_checks(site: SiteProcess) -> None:
     watch(site, "Checks", lambda: _task_progress(checks, "submissions"))
 
 
-def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
+def wait_for_matches(site: SiteProcess, tournament: Tournament, label: str = "Matches") -> None:
     """Wait until the tournament is finished.
 
     The remaining time is shown only if the server plays. The estimate is far too high for
@@ -49,7 +49,7 @@ def wait_for_matches(site: SiteProcess, tournament: Tournament) -> None:
     """
     is_local = tournament.computed_by == ComputedBy.SERVER
     probe = partial(tournament_progress, tournament, in_matches=True, with_estimate=is_local)
-    watch(site, "Matches", probe)
+    watch(site, label, probe)
 
 
 def wait_for_gifs(site: SiteProcess, tournament: Tournament) -> None:

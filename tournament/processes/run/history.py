@@ -19,14 +19,17 @@ from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST
 from tournament.domain.layouts.selectors import layouts_named
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.selectors import images_used
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
+from tournament.pipeline.errors import CannotStart
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.pinned_versions import pins_for
 from tournament.pipeline.planning.start import start_tournament
 from tournament.processes.run import output
+from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import SETTING_OPTIONS, flag
 from tournament.processes.run.private_folder import PrivateFolder
 from tournament.results.standings.selectors import standings
@@ -45,6 +48,8 @@ def tournament_for(
     last = Tournament.objects.exclude(started_at=None).order_by("pk").last()
     secret = hashlib.sha256(os.fsencode(seed)).hexdigest() if seed else last and last.secret
     settings = {**settings, "secret": secret or secrets.token_hex(32)}
+    if settings["system"] == System.KNOCKOUT:
+        settings["seeded_from"] = _seeding_source(settings["top"], agents)
     inputs = _digest(agents, settings)
     if last and last.pk == folder.tournament_for(inputs) and _can_continue(last):
         resuming = "Resuming the interrupted run."
@@ -55,6 +60,23 @@ def tournament_for(
     if last:
         output.write(*_changes(last, tournament))
     return tournament
+
+
+def _seeding_source(top: int | None, agents: Sequence[Agent]) -> str:
+    """Return the slug of the last finished run in another format, or "" for random seeds.
+
+    An earlier knockout is no source, or else running the same command twice would change the seeds.
+    """
+    finished = Tournament.objects.filter(state=TournamentState.FINISHED)
+    source = finished.exclude(system=System.KNOCKOUT).order_by("pk").last()
+    if source:
+        output.write(f"The seeds are the ranks of an earlier run ({source.get_system_display()}).")
+        return source.slug
+    advice = "first run a round robin with the same --out folder."
+    if top and top < sum(not agent.team.is_baseline for agent in agents):
+        raise RunError(f"--top needs ranks. To rank the teams, {advice}")
+    output.write(f"The seeds are random. To seed by rank, {advice}")
+    return ""
 
 
 def previous_ranks(tournament: Tournament) -> dict[int, int] | None:
@@ -107,7 +129,10 @@ def _start(agents: Sequence[Agent], settings: dict[str, Any]) -> Tournament:
         )
         # Release the name, so that the next run can use it too.
         Tournament.objects.filter(pk=draft.pk).update(name_key=f" {draft.pk}")
-    return start_tournament(tournament=draft, actor=None, wait=False)
+    try:
+        return start_tournament(tournament=draft, actor=None, wait=False)
+    except CannotStart as problem:
+        raise RunError(str(problem)) from problem
 
 
 def _changes(last: Tournament, current: Tournament) -> list[str]:
@@ -118,7 +143,9 @@ def _changes(last: Tournament, current: Tournament) -> list[str]:
     changes = {
         "Changed teams": [name for name in after if before.get(name, after[name]) != after[name]],
         "New teams": [name for name in after if name not in before],
-        "Removed teams": [name for name in before if name not in after],
+        "Teams that do not play" if current.is_knockout else "Removed teams": [
+            name for name in before if name not in after
+        ],
         "Changed options": [option for option in new if old[option] != new[option]],
     }
     return [f"{title}: {listed(names)}" for title, names in changes.items() if names]

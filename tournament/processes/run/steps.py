@@ -77,7 +77,7 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
     write_report(tournament, out, previous_ranks=ranks)
     searches = TimeoutSearch.objects.filter(entry__tournament=tournament)
     run_tasks(searches, run_whole_search, label="Timeouts", workers=options.workers)
-    write_private_files(tournament, folder.teams, agents=entrants.rejected)
+    write_private_files(tournament, folder.teams, agents=[*entrants.ready, *entrants.rejected])
     output.write(
         f"Report (safe to publish):      {_short(out / 'index.html')}",
         f"Code, logs and check reports:  {_short(folder.teams)}",
@@ -102,7 +102,7 @@ def _size_problem(schedule: Schedule, baselines: list[bool]) -> str:
         needed = 1 if schedule.system == System.BASELINES else 2
         teams = counted(baselines.count(False), "team")
         return f"{teams} can play, but this tournament needs at least {needed}."
-    return problem
+    return f"{problem} Use --top." if problem and schedule.system == System.KNOCKOUT else problem
 
 
 def _render_gifs(tournament: Tournament, workers: int, folder: PrivateFolder) -> bool:

@@ -1,4 +1,4 @@
-"""Export of a tournament's standings, jobs, matches and participants as CSV, JSON or Excel."""
+"""Export of a tournament's standings, bracket, jobs, matches and people as CSV, JSON or Excel."""
 
 from __future__ import annotations
 
@@ -13,12 +13,14 @@ from django.db.models import F, QuerySet
 
 from tournament.core.files.downloads import build_temp_file
 from tournament.domain.courses.models import AnyCourse
+from tournament.domain.tournaments.bracket import Pairing
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.exports import people
 from tournament.results.exports.xlsx import CONTENT_TYPE as WORKBOOK
 from tournament.results.exports.xlsx import write_workbook
+from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.points import Tally
 from tournament.results.standings.selectors import StandingsLine, standings
 
@@ -56,6 +58,28 @@ def standings_row(line: StandingsLine) -> Row:
         **tally_columns(line.tally),
         "faults": line.faults,
         "baseline": line.entry.team.is_baseline,
+    }
+
+
+def bracket_rows(tournament: Tournament) -> list[Row]:
+    knockout = Knockout.of(tournament)
+    return [bracket_row(knockout, pairing) for pairing in knockout.bracket.pairings]
+
+
+def bracket_row(knockout: Knockout, pairing: Pairing) -> Row:
+    """A team's columns are None while it is not known, and for a bye."""
+    row: Row = {"round": pairing.round, "position": pairing.position + 1, "stage": pairing.stage}
+    for side, seed in zip(("upper", "lower"), pairing.teams, strict=True):
+        entry = knockout.entry(seed)
+        row[side], row[f"{side}_seed"] = entry and entry.team.name, seed or None
+        row[f"{side}_wins"] = pairing.wins.get(seed or 0)
+    winner = knockout.entry(pairing.winner)
+    job, tie_break_job, *_ = [*(played.job for played in pairing.played), None, None]
+    return row | {
+        "winner": winner and winner.team.name,
+        "decided_by": pairing.decided_by and str(pairing.decided_by),
+        "job": job,
+        "tie_break_job": tie_break_job,
     }
 
 
@@ -162,6 +186,7 @@ def _fuel(match: Match) -> Row:
 FUEL_COLUMNS = {"": "total", "_largest": "largest", "_largest_move": "largest_move"}
 TABLES: dict[str, Callable[[Tournament], Iterable[Row]]] = {
     "standings": standings_rows,
+    "bracket": bracket_rows,
     "jobs": jobs_rows,
     "matches": matches_rows,
     "people": people.tournament_rows,

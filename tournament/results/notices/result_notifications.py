@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
@@ -87,9 +87,13 @@ def notify_ranks(tournament: Tournament) -> None:
     errors = _errors(Fault.objects.filter(entry__tournament=tournament))
     teams = dict(Membership.objects.filter(course=tournament.course_id).values_list("user", "team"))
     people = Participant.objects.filter(entry__in=totals).order_by()
+    with_rank = Counter(one.rank for one in totals.values())
     notifications = {
         user: _rank_notification(
-            tournament, totals[entry], errors[entry] if teams.get(user) == team else []
+            tournament,
+            totals[entry],
+            errors[entry] if teams.get(user) == team else [],
+            is_shared=with_rank[totals[entry].rank] > 1,
         )
         for user, entry, team in people.values_list("user", "entry", "entry__team")
     }
@@ -120,7 +124,7 @@ def notify_job_change(job: Job, sentence: str, match: Match | None = None) -> No
 
 
 def _rank_notification(
-    tournament: Tournament, totals: EntryTotals, errors: list[ErrorGroup]
+    tournament: Tournament, totals: EntryTotals, errors: list[ErrorGroup], *, is_shared: bool
 ) -> Notification:
     tally = totals.tally
     notification = Notification(
@@ -140,7 +144,7 @@ def _rank_notification(
             _describe_errors(errors),
             replace(notification, path=errors[0].path, link_words=_DEBUG_LINK),
         )
-    rank = f"Your team finished {ordinal(totals.rank)} of {totals.teams}."
+    rank = f"Your team finished {'joint ' * is_shared}{ordinal(totals.rank)} of {totals.teams}."
     return replace(notification, sentence=f"{rank} {details}")
 
 

@@ -1,9 +1,9 @@
-"""Ranking for each tournament format: round robin, Swiss, groups and baselines only."""
+"""Ranking for each tournament format: round robin, Swiss, groups, baselines only and knockout."""
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from django.db.models import Q
 
@@ -13,6 +13,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.standings import aggregates
 from tournament.results.standings.aggregates import COUNTS_FOR
+from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank, tally_of
 
 FINAL = 0
@@ -29,6 +30,8 @@ def rank_entries(
     table = aggregates.tallies(jobs)
     if tournament.system == System.ROUND_ROBIN:
         return aggregates.rank_entries(entries, table)
+    if tournament.is_knockout:
+        return _knockout(tournament, table)
     teams = [entry for entry in entries if not entry.team.is_baseline]
     baselines = aggregates.rank_entries(
         (entry for entry in entries if entry.team.is_baseline), table
@@ -109,6 +112,17 @@ def swiss_tallies(
     for key in walkovers:
         table[key] += WALKOVER
     return table
+
+
+def _knockout(tournament: Tournament, table: Mapping[int, Tally]) -> list[RankedTeam]:
+    """Rank teams by the round that they reached. Those that share a rank are ordered by seed."""
+    knockout = Knockout.of(tournament)
+    order = sorted((rank, seed) for seed, rank in knockout.bracket.ranks().items())
+    return [
+        RankedTeam(entry.pk, table.get(entry.pk, Tally()), entry.team.name, rank)
+        for rank, seed in order
+        for entry in [knockout.entries[seed]]
+    ]
 
 
 def _swiss(

@@ -29,6 +29,7 @@ _TYPES: dict[Kind, Any] = {
     Kind.SWITCH: bool,
     Kind.TIME: TimeText,
     Kind.DEADLINE: DeadlineText,
+    Kind.TOURNAMENT: Slug,
     Kind.TEAM_KEYS: list[Slug],
     Kind.LAYOUT_NAMES: list[Slug],
     Kind.SEEDS: list[Annotated[int, Field(ge=0, lt=MAX_SEED)]],
@@ -41,7 +42,7 @@ def _schema_field(setting: Setting) -> tuple[Any, Any]:
         return str, Field(description=description)
     if setting.range:
         description += f" From {setting.range[0]} to {setting.range[1]}."
-    if setting.default is not None:
+    if setting.default not in (None, ""):
         description += f" The default is `{setting.default_text}`."
     choices = tuple(map(str, setting.choices))
     annotation = Literal[choices] if choices else _TYPES[setting.kind]

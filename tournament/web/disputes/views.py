@@ -85,6 +85,7 @@ def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
                 "before": verdict_of(match.job),
                 "after": verdict_of(preview.job),
                 "changes": preview.changes,
+                "effects": preview.effects,
                 "annulled": preview.job.annulled,
             }
             return render(request, "disputes/ruling.html", context | data)

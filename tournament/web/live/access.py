@@ -13,12 +13,13 @@ from typing import NamedTuple
 
 from django.conf import settings
 from django.contrib import auth
-from django.db.models import Q
+from django.db.models import F, Q
 from django.http import HttpRequest
 from django.utils import timezone
 
 from tournament.core.cache import TimedCache
 from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import LIVE_STATES
 
@@ -52,7 +53,7 @@ class Scope(NamedTuple):
 
 @dataclass(frozen=True)
 class _Snapshot:
-    """The tournaments that are live or have just ended, and their courses."""
+    """The tournaments that have a feed or have just ended, and their courses."""
 
     scopes: dict[tuple[str, str], Scope]  # by the URL's course and tournament slugs, or ""
     members: frozenset[tuple[int, int]]  # (course, user), for private courses
@@ -96,6 +97,7 @@ def _remember(session_key: str, user: int) -> None:
 
 def _take_snapshot() -> _Snapshot:
     watched = Q(state__in=LIVE_STATES) | Q(finished_at__gte=timezone.now() - RECENTLY_ENDED)
+    watched |= Q(system=System.KNOCKOUT, shown_until__lt=F("finished_at"))
     started = Tournament.objects.filter(watched, started_at__isnull=False).order_by()
     scopes = {}
     for tournament in started.select_related("course"):

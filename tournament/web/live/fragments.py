@@ -18,7 +18,10 @@ from tournament.web.tournaments.views import cached_tables
 
 
 class TableChoice(NamedTuple):
-    """The table that a tournament's tab shows. `name` is the ID of its element, or "" for none."""
+    """The table that a tournament's tab shows. `name` is the ID of its element, or "" for none.
+
+    The name "revealed" stands for the standings as students see them, even on a page for staff.
+    """
 
     name: str = ""
     rows: int = 0
@@ -29,7 +32,7 @@ class TableChoice(NamedTuple):
         name = query.get("table")
         if name == "crosstable":
             return cls(name, *cached_tables.requested_blocks(query))
-        return cls("standings") if name == "standings" else cls()
+        return cls(name) if name in ("standings", "revealed") else cls()
 
 
 class Parts(NamedTuple):
@@ -63,10 +66,11 @@ class SpectatorFeeds:
 
     def _table(self, table: TableChoice) -> str:
         tournament = self._tournament
-        if tournament.is_hidden:
+        is_standings = table.name != "crosstable"
+        if tournament.is_hidden and not (tournament.is_knockout and is_standings):
             context = {"tournament": tournament, "id": table.name}
             return render_to_string("tournaments/_hidden_table.html", context)
-        if table.name == "standings":
+        if is_standings:
             return cached_tables.standings_table(tournament, None)
         in_rows, in_columns = axes(tournament, self._lines)
         available = blocks(len(in_rows)), blocks(len(in_columns))
@@ -88,6 +92,8 @@ def table_for(request: HttpRequest, tournament: Tournament, table: TableChoice) 
     """Render a table for one visitor. The caller must have checked that they may see results."""
     if table.name == "standings":
         return cached_tables.standings_table(tournament, request.user)
+    if table.name == "revealed":
+        return cached_tables.standings_table(tournament.in_public(), request.user)
     if table.name == "crosstable":
         available = cached_tables.blocks_of(tournament)
         rows, columns = cached_tables.nearest_blocks((table.rows, table.columns), available)

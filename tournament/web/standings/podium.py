@@ -68,6 +68,8 @@ def tournament_podium(
     Returns None if the tournament was cancelled, or if no ranked team has scored in the deciding
     stage.
     """
+    if tournament.is_knockout:
+        return _knockout_podium(tournament, tables.get("", []), url_of)
     lines, stage = _deciding_stage(tournament, tables)
     top = [(line.rank, line) for line in lines if line.rank and line.rank <= LAST_RANK]
     best = top[0][1].tally.points if top else 0
@@ -84,6 +86,19 @@ def tournament_podium(
     is_decided = tournament.has_ended and not tournament.cutoff
     title = _title(tournament, sum(step.rank == 1 for step in steps), is_decided=is_decided)
     return Podium(steps, title, " ".join(notes), is_decided)
+
+
+def _knockout_podium(
+    tournament: Tournament, lines: list[StandingsLine], url_of: Callable[[Team], str]
+) -> Podium | None:
+    """Nobody leads a knockout before its end."""
+    steps = [
+        Step(line.rank, line.entry.team, url_of(line.entry.team), f"Seed {line.entry.number}")
+        for line in lines
+        if line.rank and line.rank <= LAST_RANK
+    ]
+    is_decided = tournament.state == TournamentState.FINISHED and not tournament.cutoff
+    return Podium(steps, "Winner", is_decided=True) if steps and is_decided else None
 
 
 def _deciding_stage(

@@ -28,13 +28,14 @@ VIEWER_PAGE = "match.html"
 class MatchFiles:
     """The files for a tournament's matches, and their URLs relative to the report's folder.
 
-    `watch` and `replay` are keyed by match ID, and lack matches whose replay is missing from the
-    store. `gif` has the URLs of the GIF and of its still, keyed by job ID.
+    `watch`, `replay` and `script` are keyed by match ID, and lack matches whose replay is missing
+    from the store. `gif` has the URLs of the GIF and of its still, keyed by job ID.
     """
 
     files: Files = field(default_factory=dict)
     watch: dict[int, str] = field(default_factory=dict)
     replay: dict[int, str] = field(default_factory=dict)
+    script: dict[int, str] = field(default_factory=dict)
     gif: dict[int, tuple[str, str]] = field(default_factory=dict)
 
     def add_stored(self, folder: str, sha256: str, suffix: str) -> str:
@@ -70,7 +71,9 @@ def _add_pairing(found: MatchFiles, pairing: Pairing, matches: list[Match]) -> N
     job, digests = pairing.job, [one.replay_sha256 for one in matches]
     teams = job.first.team, job.second.team
     name = key_of([team.slug for team in teams], job.round, digests)
+    path = f"pairings/{name}.js"
     for match in matches:
+        found.script[match.pk] = path
         found.replay[match.pk] = found.add_stored("replays", match.replay_sha256, "json")
         found.watch[match.pk] = f"{VIEWER_PAGE}?pairing={name}&match={match.number}"
     document = {
@@ -80,7 +83,7 @@ def _add_pairing(found: MatchFiles, pairing: Pairing, matches: list[Match]) -> N
         "matches": [_describe(match, found.replay[match.pk]) for match in matches],
     }
     script = partial(_script, document, digests)
-    found.files[f"pairings/{name}.js"] = OutputFile(key_of(document), script)
+    found.files[path] = OutputFile(key_of(document), script)
 
 
 def _describe(match: Match, replay: str) -> dict[str, Any]:

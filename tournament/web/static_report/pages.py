@@ -1,4 +1,4 @@
-"""The pages of the public report: standings, cross-table, teams and the replay viewer."""
+"""The pages of the public report: standings, cross-table, teams, viewer and projector view."""
 
 from __future__ import annotations
 
@@ -6,9 +6,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from tournament.domain.tournaments.models import Entry, Job, Match, Winner
+from tournament.domain.tournaments.models import Entry, Job, Match, Tournament, Winner
 from tournament.domain.tournaments.selectors import images_used
+from tournament.domain.tournaments.states import TournamentState
+from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.selectors import StandingsLine, tables
+from tournament.web.projector.document import projector_document
+from tournament.web.standings.bracket import bracket_context
 from tournament.web.standings.cross_table import (
     BLOCK_SIZE,
     Cells,
@@ -29,8 +33,14 @@ from tournament.web.tournaments.summary import summary
 from tournament.web.tournaments.views.job import verdict_of
 
 CELLS_PER_PAGE = 1024
-EXPORTED_TABLES = {"standings": "Standings", "jobs": "Pairings", "matches": "Matches"}
+PROJECTOR_PAGE = "projector.html"
 _TABS = {"index.html": "Standings", "cross-table.html": "Cross-table"}
+
+
+def exported_tables(tournament: Tournament) -> dict[str, str]:
+    """Return the label of each table that the report offers for download."""
+    bracket = {"bracket": "Bracket"} if tournament.is_knockout else {}
+    return {"standings": "Standings", **bracket, "jobs": "Pairings", "matches": "Matches"}
 
 
 class Pages:
@@ -42,7 +52,11 @@ class Pages:
         self.contents, self.links, self.previous_ranks = contents, links, previous_ranks
         self.ratings = load_ratings(contents)
         self.team_pages = {line.entry.pk: team_page(line.entry.team) for line in contents.lines}
+        tournament = contents.tournament
+        self.knockout = Knockout.of(tournament) if tournament.is_knockout else None
+        self.has_projector = tournament.state == TournamentState.FINISHED and not tournament.cutoff
         self.shared = {
+            "projector_url": PROJECTOR_PAGE if self.has_projector else "",
             "tournament": contents.tournament,
             "lead": summary(contents.tournament),
             "assets": {role: path for role, (path, _) in assets().items()},
@@ -54,6 +68,7 @@ class Pages:
             VIEWER_PAGE: self._render("match.html", {}),
             **{self.team_pages[line.entry.pk]: self._team(line) for line in self.contents.lines},
             **self._cross_table(),
+            **({PROJECTOR_PAGE: self._projector()} if self.has_projector else {}),
             "index.html": self._standings(),
         }
 
@@ -62,6 +77,14 @@ class Pages:
             {"url": url, "word": word, "current": url == template} for url, word in _TABS.items()
         ]
         return render_page(template, {**self.shared, "tabs": tabs, **context})
+
+    def _projector(self) -> OutputFile:
+        show = projector_document(
+            self.contents.tournament,
+            lambda match: self.links.script.get(match.pk, ""),
+            self.knockout,
+        )
+        return self._render("projector/page.html", {"show": show})
 
     def _standings(self) -> OutputFile:
         axis = Axis.without_outliers(list(self.ratings.values()))
@@ -73,8 +96,9 @@ class Pages:
             ],
             "axis": axis,
             "podium": tournament_podium(self.contents.tournament, found, team_page),
+            "bracket": self.knockout and bracket_context(self.knockout, self._job_url),
             "featured": self._featured(),
-            "downloads": EXPORTED_TABLES.items(),
+            "downloads": exported_tables(self.contents.tournament).items(),
             "has_ratings": bool(self.ratings),
             "has_movement": bool(self.previous_ranks),
             "images": images_used(self.contents.tournament).most_common(),

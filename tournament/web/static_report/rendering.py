@@ -27,17 +27,19 @@ _SHEETS = (
     "ratings",
     "podium",
     "team",
+    "bracket",
 )
 _FONT_SHEET = STATIC / "fonts/inter.css"
 
 
 def render_page(template: str, context: dict[str, Any]) -> OutputFile:
-    """Render a template in `templates/static_report/`.
+    """Render a template, whose path is relative to `templates/static_report/` if it has no folder.
 
     The variable `offline` tells shared components not to refer to the site.
     """
     shared = {"offline": True, "symbols": _symbols(), "version": __version__}
-    return OutputFile.of(render_to_string(f"static_report/{template}", shared | context).encode())
+    path = template if "/" in template else f"static_report/{template}"
+    return OutputFile.of(render_to_string(path, shared | context).encode())
 
 
 @cache
@@ -64,6 +66,8 @@ def assets() -> dict[str, tuple[str, OutputFile]]:
         "script": ("js", _bundle("sort.js", "gif-toggle.js", "crosstab.js", "tabs.js")),
         "viewer_style": ("css", _joined_sheets("forms", "viewer")),
         "viewer_script": ("js", _bundle("viewer/static-report.js")),
+        "projector_style": ("css", _joined_sheets("forms", "projector")),
+        "projector_script": ("js", _bundle("projector/main.js")),
         "icon": ("svg", OutputFile.of((STATIC / "img/mark.svg").read_bytes())),
     }
     return {

@@ -25,7 +25,7 @@ from tournament.web.static_report.folder import (
     update_folder,
 )
 from tournament.web.static_report.match_files import match_files
-from tournament.web.static_report.pages import EXPORTED_TABLES, Pages
+from tournament.web.static_report.pages import Pages, exported_tables
 from tournament.web.static_report.rendering import assets, font_files
 
 
@@ -74,7 +74,7 @@ def _report_files(tournament: Tournament, previous_ranks: Mapping[int, int] | No
 
 def _exports(tournament: Tournament) -> Files:
     files = {}
-    for table in EXPORTED_TABLES:
+    for table in exported_tables(tournament):
         rows = list(tables.TABLES[table](tournament))
         for row in rows:
             if "reason" in row:  # Free text may name people or quote an error.

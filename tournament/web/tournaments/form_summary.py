@@ -20,12 +20,15 @@ _PLAYS = {
     System.SWISS: "a Swiss tournament",
     System.GROUPS: "in groups and a final",
     System.BASELINES: "against the baselines",
+    System.KNOCKOUT: "a knockout",
 }
 
 
 def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
     """Describe the entered values. `marks` is None if the form grades nothing."""
     teams = "The selected teams" if form.value("field") == CHOSEN else "All teams"
+    if form.value("system") == System.KNOCKOUT and (top := form.value("top")):
+        teams = f"The {top} highest seeds"
     grade = f", and {_grade(form, marks)}" if marks else ""
     return f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}. {_release(form)}{grade}."
 

@@ -12,9 +12,16 @@ from django.utils.functional import cached_property
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.courses.models import AnyCourse
-from tournament.domain.tournaments.formats import Schedule
+from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS, Backend, Kind, Section
+from tournament.domain.tournaments.settings_table import (
+    KNOCKOUT,
+    LIMITS,
+    SETTINGS,
+    Backend,
+    Kind,
+    Section,
+)
 from tournament.domain.tournaments.visibility_settings import VISIBILITY
 from tournament.pipeline.errors import backend_unavailable_message
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
@@ -151,6 +158,8 @@ class TournamentForm(ReleaseFields):
         data = self.cleaned_data
         given = {**data, **self._selected(data.get), **self.own_settings}
         given |= {name: self.value(name) for name in SCHEDULE}
+        # The page hides the fields that the format does not use.
+        given |= dict.fromkeys(["rounds"] if given["system"] == System.KNOCKOUT else KNOCKOUT)
         given["results"] = data.get("results") or None
         if self.has_choice and "starts_itself" not in self.own_settings:
             given["starts_itself"] = bool(

@@ -60,13 +60,16 @@ def render_tab(
     shared = {"tournament": source} if parts else header_context(request, source, schemes)
     shared |= {"feed": feed_url(request, source), "feed_parts": parts}
     if source.is_hidden and not source.shows_all:
+        if source.is_knockout and tab == "overview":  # the bracket, as far as it is revealed
+            return render(request, template, shared | context | {"is_hidden": True})
         return render(request, "tournaments/results_hidden.html", shared)
     if is_staff:
         shared["tabs"] = _staff_tabs(request, source, tab, schemes)
         if source.started_at and tab in (tables := _RESULTS | _STAFF_RESULTS):
             shared["tables"] = _links(source, tables, tab)
     else:
-        shared["tabs"] = _links(source, {"overview": ("Standings", "")} | _RESULTS, tab)
+        overview = "Bracket" if source.is_knockout else "Standings"
+        shared["tabs"] = _links(source, {"overview": (overview, "")} | _RESULTS, tab)
     return render(request, template, shared | context)
 
 
@@ -87,7 +90,7 @@ def header_context(
             *selectors.tournament_todos(tournament, context["progress"]),
         ]
         if tournament.started_at:
-            context |= _release_button(tournament, schemes or [])
+            context |= _release_button(tournament, schemes or []) | _projector_button(tournament)
     return context
 
 
@@ -106,8 +109,8 @@ def public_header_context(tournament: Tournament) -> dict[str, Any]:
 
 
 def feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) -> str:
-    """Return the URL that the visitor's page polls, or "" if the tournament is not live."""
-    if not tournament.is_live:
+    """Return the URL that the visitor's page polls, or "" if nothing can change."""
+    if not tournament.has_feed:
         return ""
     name = "tournaments:staff_feed" if may(request, Resource.STAFF) else "tournaments:feed"
     return reverse(name, args=[tournament.slug]) + (f"?{urlencode(query)}" if query else "")
@@ -132,6 +135,16 @@ def _release_button(source: Source, schemes: list[Grading]) -> dict[str, Any]:
     is_due = has_hidden or any(one.has_unpublished_changes or not one.published_at for one in own)
     is_running = isinstance(source, Tournament) and source.state != TournamentState.FINISHED
     return {"release_url": tab_url(source, "release"), "is_release_due": is_due and not is_running}
+
+
+def _projector_button(tournament: Tournament) -> dict[str, Any]:
+    """A hidden knockout is meant to be shown first, and to be released from the last slide."""
+    if tournament.state != TournamentState.FINISHED:
+        return {}
+    button = {"projector_url": reverse("tournaments:projector", args=[tournament.slug])}
+    if tournament.is_knockout and tournament.withholds:
+        return button | {"is_projector_due": True, "is_release_due": False}
+    return button if tournament.is_knockout or tournament.withholds else {}
 
 
 def _since(tournament: Tournament) -> datetime | None:

@@ -18,6 +18,7 @@ from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.settings_table import MAX_ROUNDS
 
 WEEKS, THURSDAY = 12, 3
+FINALISTS = 8
 _BY_RESULTS = {"for_place": 20, "for_points": 60, "for_playing": 20}
 
 
@@ -39,13 +40,15 @@ class Preset:
         values: dict[str, Any] = {
             "name": _unused_name(course, self.label),
             "system": self.system,
-            "results": "hidden" if self.is_graded else "public",
+            "results": "hidden" if self.is_graded or self.system == System.KNOCKOUT else "public",
             "weekdays": [THURSDAY],
             "at": time(23, 59),
             "last_day": timezone.localdate() + timedelta(weeks=WEEKS),
         }
         if self.system == System.BASELINES:  # enough rounds to play every layout
             values["rounds"] = min(MAX_ROUNDS, -(-len(offered_layouts(course=course)) // 2))
+        if self.system == System.KNOCKOUT:
+            values |= {"top": FINALISTS, "third_place": True}
         return values
 
     def grading(self, course: Course) -> Grading:
@@ -60,6 +63,7 @@ PRESETS = {
     "graded-league": Preset(
         "Graded league", repeats=True, is_graded=True, marks=_BY_RESULTS | {"best_runs": 3}
     ),
+    "final": Preset("Final", system=System.KNOCKOUT),
 }
 
 

@@ -41,10 +41,10 @@ def form_field(setting: Setting) -> forms.Field:
             return number_fields.FloatField(**one_value | bounds | text)
         case Kind.SWITCH:
             return forms.BooleanField(**one_value | {"required": False})
-        case Kind.CHOICE:
+        case Kind.CHOICE | Kind.TOURNAMENT:
             return forms.ChoiceField(
                 choices=setting.choices,
-                widget=forms.RadioSelect,
+                widget=forms.RadioSelect if setting.choices else forms.Select,
                 error_messages={"invalid_choice": "This option is not available on this server."},
                 **one_value,
             )

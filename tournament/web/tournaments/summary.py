@@ -28,7 +28,7 @@ def summary(tournament: Tournament) -> str:
     """Return a summary of the tournament's size, format and rules."""
     parts = [
         *_size_and_format(tournament),
-        counted(tournament.rounds, "round"),
+        "" if tournament.is_knockout else counted(tournament.rounds, "round"),
         f"{tournament.rules} rules",
         f"{tournament.length} moves per match",
         COMPUTED_BY_PHRASES[effective_computed_by(tournament)] if computed_by_choices() else "",

@@ -4,6 +4,7 @@ from django.urls import path, re_path
 
 from tournament.web.deletion.views import delete_tournament
 from tournament.web.live import views as live
+from tournament.web.projector import views as projector
 from tournament.web.release import views as release
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
@@ -30,6 +31,8 @@ urlpatterns = [
     path(f"{_SLUG}jobs/", views.jobs, name="jobs"),
     path(f"{_SLUG}statistics/", views.statistics_tab, name="numbers"),
     path(f"{_SLUG}report.zip", report_views.report, name="report"),
+    path(f"{_SLUG}projector/", projector.projector, name="projector"),
+    path(f"{_SLUG}projector/reveal/", projector.report_progress, name="reveal"),
     path(f"{_SLUG}audit/", views.audit, name="audit"),
     path(f"{_SLUG}settings/", settings.settings, name="settings"),
     path(f"{_SLUG}results/", settings.set_visibility, name="results"),
@@ -46,7 +49,7 @@ urlpatterns = [
         name="control",
     ),
     re_path(
-        r"^tournaments/(?P<slug>[-\w]+)/(?P<table>standings|jobs|matches|people)\.(?P<form>csv|json|xlsx)$",
+        r"^tournaments/(?P<slug>[-\w]+)/(?P<table>standings|jobs|matches|people|bracket)\.(?P<form>csv|json|xlsx)$",
         views.export,
         name="export",
     ),

@@ -14,7 +14,7 @@ from tournament.domain.tournaments.models.extensions import (
     Extension,
     PlannedExtension,
 )
-from tournament.domain.tournaments.models.jobs import Failure, Job
+from tournament.domain.tournaments.models.jobs import SUPERSEDED, Failure, Job
 from tournament.domain.tournaments.models.master_seat import MasterSeat
 from tournament.domain.tournaments.models.matches import Fault, Match, Ruling, Side, Winner
 from tournament.domain.tournaments.models.queue_sweep import QueueSweep
@@ -46,6 +46,7 @@ __all__ = [
     "MAX_REASON",
     "MAX_ROUNDS",
     "MIN_LENGTH",
+    "SUPERSEDED",
     "Accommodation",
     "AuditEvent",
     "Backend",

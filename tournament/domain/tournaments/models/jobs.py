@@ -20,6 +20,9 @@ from tournament.domain.tournaments.states import (
 if TYPE_CHECKING:
     from tournament.domain.agents.models import Agent
 
+# Stored in `Job.annulled` and compared later, so a new wording needs a data migration.
+SUPERSEDED = "an earlier round has changed, so these teams no longer meet."
+
 
 class Job(models.Model):
     """One pairing of two teams in one round: three matches that are all played on the same machine.
@@ -80,6 +83,9 @@ class Job(models.Model):
     former = models.JSONField(null=True, default=None, editable=False)
     # The instructor's reason for annulling the job, shown to both teams. Empty if the job counts.
     annulled = models.CharField(max_length=200, blank=True, default="")
+    # When the projector view showed the result. Students then see it in the bracket, and only
+    # there, although the tournament's results are hidden.
+    revealed_at = models.DateTimeField(null=True, editable=False)
     # File store digests of each team's private output and tracebacks.
     first_logs = models.CharField(max_length=64, blank=True, default="")
     second_logs = models.CharField(max_length=64, blank=True, default="")
@@ -138,6 +144,11 @@ class Job(models.Model):
     @property
     def is_final(self) -> bool:
         return self.state in FINAL_JOB_STATES
+
+    @property
+    def is_superseded(self) -> bool:
+        """True for a knockout's job that is no longer part of the bracket."""
+        return self.annulled == SUPERSEDED
 
     @property
     def counts(self) -> bool:

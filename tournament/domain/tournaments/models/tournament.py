@@ -16,6 +16,7 @@ from django.utils import timezone
 from tournament.core.database.fields import ExactField
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.bracket import DRAW_RULE
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.settings_table import (
     DEFAULT_LENGTH,
@@ -87,6 +88,11 @@ class Tournament(models.Model):
     system = models.CharField(max_length=12, choices=System, default=System.ROUND_ROBIN)
     group_size = models.PositiveSmallIntegerField(default=Schedule.group_size)
     finalists = models.PositiveSmallIntegerField(default=Schedule.finalists)
+    # The slug of the tournament that gives a knockout's seeds, or "" for the leaderboard. Slugs
+    # are never reused, so a deleted tournament is noticed.
+    seeded_from = models.CharField(max_length=90, blank=True, default="", db_default="")
+    top = models.PositiveSmallIntegerField(null=True, blank=True)
+    third_place = models.BooleanField(default=False, db_default=False)
     # Approximate number of jobs still to be paired. The tournament cannot finish until this is 0.
     unpaired = models.PositiveIntegerField(default=0, editable=False)
     submissions_close_at = models.DateTimeField(null=True, blank=True)
@@ -164,7 +170,21 @@ class Tournament(models.Model):
 
     @property
     def schedule(self) -> Schedule:
-        return Schedule(self.system, self.rounds, self.group_size, self.finalists)
+        return Schedule(*(getattr(self, name) for name in vars(Schedule())))
+
+    @property
+    def is_knockout(self) -> bool:
+        return self.system == System.KNOCKOUT
+
+    @property
+    def draw_rule(self) -> str:
+        return DRAW_RULE if self.is_knockout else ""
+
+    @property
+    def has_feed(self) -> bool:
+        """True while pages must poll: for new results, or for those that a projector reveals."""
+        is_finished = self.state == TournamentState.FINISHED
+        return self.is_live or (self.is_knockout and is_finished and self.withholds)
 
     @property
     def unplayed_layouts_note(self) -> str:
@@ -226,6 +246,12 @@ class Tournament(models.Model):
         whole.shows_all = True
         return whole
 
+    def in_public(self) -> Tournament:
+        """Return a copy of this tournament that omits hidden results, even for staff."""
+        public = copy(self)
+        public.shows_all = False
+        return public
+
 
 class Entry(models.Model):
     """A team's entry in a tournament, pinned to one of the team's submissions."""
@@ -235,7 +261,7 @@ class Entry(models.Model):
     tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="entries")
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="entries")
     agent = models.ForeignKey("agents.Agent", on_delete=models.PROTECT, related_name="entries")
-    number = models.PositiveSmallIntegerField()
+    number = models.PositiveSmallIntegerField()  # in a knockout, the seed
     state = models.CharField(max_length=12, choices=EntryState.choices, default=EntryState.ACTIVE)
     reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
     # Set if the team was removed from all runs of the series, so that it enters no further run.

@@ -10,7 +10,6 @@ from django.core.management.base import CommandError
 
 from tournament.core.listen_address import add_bind_arguments, base_url, export_address, is_loopback
 from tournament.core.plurals import counted
-from tournament.domain.tournaments.states import TournamentState
 from tournament.processes.demo import people, progress, report
 from tournament.processes.demo import tournament as demo_tournament
 from tournament.processes.demo.base_command import DemoCommand
@@ -64,7 +63,8 @@ class Command(DemoCommand):
             if options["again"] or not self._is_finished():
                 self._play(site, options)
             if serve:
-                self._announce(site, base_url(options["host"], options["port"]))
+                url = base_url(options["host"], options["port"])
+                self._announce(site, url, *self._final_note(url))
                 site.wait()
 
     def _play(self, site: SiteProcess, options: dict[str, Any]) -> None:
@@ -75,7 +75,15 @@ class Command(DemoCommand):
         )
         progress.wait_for_matches(site, tournament)
         progress.wait_for_gifs(site, tournament)
+        final = demo_tournament.ensure_final_started(tournament)
+        progress.wait_for_matches(site, final, "Final")
         self._show(tournament)
+
+    def _final_note(self, url: str) -> list[str]:
+        cup = demo_tournament.latest()
+        if not (final := cup and demo_tournament.final_of(cup)):
+            return []
+        return [f"To watch the final, sign in as ada at {url}{final.get_absolute_url()}projector/"]
 
     def _show_finished(self) -> bool:
         if not self._is_finished():
@@ -88,7 +96,8 @@ class Command(DemoCommand):
 
     def _is_finished(self) -> bool:
         tournament = demo_tournament.latest()
-        return tournament is not None and tournament.state == TournamentState.FINISHED
+        final = tournament and demo_tournament.final_of(tournament)
+        return final is not None and final.has_ended
 
     def _check_local_only(self, host: str) -> None:
         if not settings.DEBUG or not is_loopback(host):

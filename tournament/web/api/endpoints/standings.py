@@ -1,4 +1,4 @@
-"""Endpoints for standings and ratings."""
+"""Endpoints for standings, brackets and ratings."""
 
 from __future__ import annotations
 
@@ -7,25 +7,27 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from django.http import HttpRequest
+from django.http import Http404, HttpRequest
 from ninja import Field, Query, Router, Schema
 
 from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.bracket import DecidedBy
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 from tournament.results.exports.leaderboard import leaderboard_row
-from tournament.results.exports.tables import Row, standings_row, tally_columns
+from tournament.results.exports.tables import Row, bracket_row, standings_row, tally_columns
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
 from tournament.results.ratings.selectors import plausible_ranks
 from tournament.results.standings.caching import cached_while_live
+from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.selectors import stage_tables, standings
 from tournament.web.api.access import BearerToken
 from tournament.web.api.pagination import Page, PageQuery, paginate
 from tournament.web.api.schemas import TeamReference, TournamentReference
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
-from tournament.web.common.tournament_lookups import get_tournament_with_results
+from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
 
 router = Router(tags=["Results"])
 _KEYS_BY_COLUMN = {
@@ -35,6 +37,7 @@ _KEYS_BY_COLUMN = {
     "baseline": "is_baseline",
 }
 """The API's names for the columns of the exports, where they differ."""
+_TEAM_KEYS = ("upper", "lower", "winner")
 _LIKELY = "With 95% confidence, the team's true rank is from `likely_best` to `likely_worst`."
 
 
@@ -88,6 +91,22 @@ class Standings(Page[StandingsRow]):
     )
 
 
+class BracketPairing(Schema):
+    """A pairing of a knockout. A team is null while it is not known, and for a bye."""
+
+    round: int
+    position: int = Field(description="From 1. Third place is position 2 of the last round.")
+    stage: str = Field(description="A name such as `Semi-final`.")
+    upper: TeamReference | None
+    upper_seed: int | None
+    upper_wins: int | None = Field(description="The matches won in the three that were last.")
+    lower: TeamReference | None
+    lower_seed: int | None
+    lower_wins: int | None
+    winner: TeamReference | None
+    decided_by: DecidedBy | None
+
+
 class Rating(PairingTotals):
     """A row of the leaderboard. The totals cover all of the team's submissions."""
 
@@ -129,6 +148,31 @@ def get_standings(request: HttpRequest, slug: str, query: Query[PageQuery]) -> d
         "is_final": tournament.state == TournamentState.FINISHED and not tournament.cutoff,
         "frozen_at": tournament.cutoff,
     }
+
+
+@router.get(
+    "/tournaments/{slug:slug}/bracket",
+    auth=BearerToken(Resource.STANDINGS),
+    response=Page[BracketPairing],
+)
+def get_bracket(request: HttpRequest, slug: str, query: Query[PageQuery]) -> dict[str, Any]:
+    """List a knockout's pairings, round by round.
+
+    While results are hidden from you, it has only those that the projector view has shown.
+    """
+    tournament = get_tournament(request, slug)
+    if not (tournament.is_knockout and tournament.started_at):
+        raise Http404("This tournament has no bracket.")
+    knockout = Knockout.of(tournament, with_revealed=True)
+    rows = [
+        bracket_row(knockout, pairing)
+        | {
+            name: (entry := knockout.entry(seed)) and entry.team
+            for name, seed in zip(_TEAM_KEYS, (*pairing.teams, pairing.winner), strict=True)
+        }
+        for pairing in knockout.bracket.pairings
+    ]
+    return paginate(request, query, rows)
 
 
 @router.get(

@@ -19,7 +19,9 @@ from tournament.domain.tournaments.states import EntryState
 from tournament.results.exports.people import participants
 from tournament.results.ratings.selectors import plausible_ranks
 from tournament.results.standings.caching import cached_while_live
+from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.selectors import StandingsLine, standings, tables
+from tournament.web.standings.bracket import bracket_context
 from tournament.web.standings.cross_table import Block, blocks, cross_table, format_rows
 from tournament.web.standings.podium import tournament_podium
 
@@ -28,11 +30,14 @@ if TYPE_CHECKING:
 
 
 def standings_table(tournament: Tournament, user: Person | None) -> str:
-    """Return the standings.
+    """Return the standings, or a knockout's bracket.
 
     Once the tournament has ended, they name the members that `user` may see. They name nobody
     without a user, or for staff, who find real names on the tab for teams.
     """
+
+    if tournament.is_knockout:
+        return _bracket(tournament)
 
     def make() -> str:
         has_names = user and tournament.has_ended and not _is_staff(user, tournament)
@@ -59,6 +64,18 @@ def standings_table(tournament: Tournament, user: Person | None) -> str:
         return render_to_string("tournaments/_standings.html", context)
 
     return cached_while_live(tournament, "standings", make)
+
+
+def _bracket(tournament: Tournament) -> str:
+    """This is not cached, because revealing a result does not change the cache version."""
+    knockout = Knockout.of(tournament, with_revealed=True)
+    context = {
+        "tournament": tournament,
+        "podium": tournament_podium(tournament, {} if tournament.cutoff else tables(tournament)),
+        "bracket": bracket_context(knockout) if knockout.entries else None,
+        "late": [entry for entry in knockout.entries.values() if entry.secret],
+    }
+    return render_to_string("tournaments/_standings.html", context)
 
 
 def _is_staff(user: Person, tournament: Tournament) -> bool:

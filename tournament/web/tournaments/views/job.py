@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from copy import copy
 from dataclasses import dataclass
 from typing import Any
 
@@ -22,6 +23,7 @@ from tournament.domain.tournaments.models import Entry, Job, Match, Ruling
 from tournament.domain.tournaments.states import JobWinner, TournamentState
 from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.replays.models import Gif
+from tournament.results.standings.knockout import Knockout
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import current_access
@@ -100,6 +102,8 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
     logs, own_team = _logs(request, job), current_access(request).team
     own = next((one.matches for one in logs if one.entry.team_id == own_team), [])
     debug_urls = {log["number"]: log["debug_url"] for log in own}
+    is_closed = job.is_superseded or job.tournament.state == TournamentState.CANCELLED
+    may_correct = may_manage and job.is_final and not is_closed
     return {
         "job": job,
         "tournament": job.tournament,
@@ -128,10 +132,16 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "where": job_attempts(job, visitor),
         "before": _previous_result(job, visitor) if may_manage else None,
         "may_manage": may_manage,
-        "may_correct": may_manage
-        and job.is_final
-        and job.tournament.state != TournamentState.CANCELLED,
+        "may_correct": may_correct,
+        "effects": _annulment_effects(job) if may_correct and job.tournament.is_knockout else None,
     }
+
+
+def _annulment_effects(job: Job) -> list[str]:
+    """Preview how annulling the job, or restoring it if it is annulled, changes the bracket."""
+    changed = copy(job)
+    changed.annulled = "" if job.annulled else "preview"
+    return Knockout.of(job.tournament.in_full()).effects_of(changed)
 
 
 def _previous_result(job: Job, viewer: Visitor) -> PreviousResult | None:

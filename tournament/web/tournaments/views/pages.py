@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django.core.paginator import Paginator
-from django.http import HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 from django.urls import reverse
@@ -95,8 +95,14 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
             "tournaments/draft.html",
             **_draft_context(request, tournament),
         )
-    context = _table_context(request, tournament, TableChoice("standings"))
-    context["feed"] = feed_url(request, tournament, table="standings")
+    # Staff may open this page with the projector already connected.
+    spares_staff = tournament.is_knockout and tournament.shows_all and "all" not in request.GET
+    table = TableChoice("revealed" if spares_staff else "standings")
+    context = _table_context(request, tournament, table)
+    context |= {
+        "feed": feed_url(request, tournament, table=table.name),
+        "spares_staff": spares_staff,
+    }
     return render_tab(request, tournament, "overview", "tournaments/standings.html", **context)
 
 
@@ -176,6 +182,8 @@ def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpRespon
     if table in tables.STAFF_ONLY_TABLES:
         require(request.user, Resource.STAFF, course_of(request))
     tournament = get_tournament_with_results(request, slug)
+    if table == "bracket" and not tournament.is_knockout:
+        raise Http404("This tournament has no bracket.")
     response = download(
         request,
         lambda: tables.write(tournament, table, form, for_staff=may(request, Resource.STAFF)),
@@ -204,7 +212,7 @@ def _table_context(
 ) -> dict[str, Any]:
     """Return a tab's table. Spectators get it, the header and the banner from the live feed."""
     parts = None
-    if tournament.is_live and not may(request, Resource.STAFF):
+    if tournament.has_feed and not may(request, Resource.STAFF):
         expect_polls(request)
         parts = watched_parts(Scope.of(course_of(request), tournament), table)
     html = parts.table if parts else table_for(request, tournament, table)
@@ -222,6 +230,7 @@ def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
         "no_host": host_shortage.host_shortage_stall(tournament),
         "entering": entering,
         "versions": list(zip(entering, agents_of(entering), strict=True)),
+        "has_seeds": tournament.is_knockout and not plan.seeding_problem,
         "left_out": Paginator(plan.left_out, PREVIEW_TEAMS_PER_PAGE).get_page(
             request.GET.get("out")
         ),

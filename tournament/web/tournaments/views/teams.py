@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from copy import copy
 from dataclasses import dataclass
 
 from django.core.paginator import Paginator
@@ -18,8 +19,9 @@ from tournament.domain.agents.selectors import teams_matching
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
-from tournament.domain.tournaments.states import STARTED_STATES
+from tournament.domain.tournaments.states import STARTED_STATES, EntryState
 from tournament.pipeline.planning import extensions
+from tournament.results.standings.knockout import Knockout
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
@@ -34,11 +36,15 @@ PER_PAGE = 20
 
 @dataclass(frozen=True)
 class TeamRow:
-    """`entry` is None if the team has not played. `people` took part, or else are its members."""
+    """`entry` is None if the team has not played. `people` took part, or else are its members.
+
+    In a knockout, `effects` previews removing or reinstating the team.
+    """
 
     team: Team
     entry: Entry | None
     people: list[Enrolment]
+    effects: list[str] | None = None
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -84,6 +90,7 @@ def _tab(request: SignedInRequest, source: Source) -> HttpResponse:
     if isinstance(source, Tournament) and source.state in STARTED_STATES:
         plays = Exists(source.entries.filter(team=OuterRef("pk")))
         teams = source.course.teams.annotate(plays=plays).order_by("plays", Folded("name"))
+        teams = teams.filter(plays=True) if source.is_knockout else teams
         context["addable"] = teams.values_list("pk", "name", "plays")
         context["sources_published"] = has_published_code(source)
     response = render_tab(request, source, "teams", "tournaments/teams.html", **context)
@@ -120,11 +127,20 @@ def _rows(source: Source, teams: list[Team]) -> list[TeamRow]:
         Participant.objects.filter(entry__in=latest.values()).values_list("user", "entry")
     )
     enrolled = source.course.enrolments.filter(user__in=took_part).select_related("user")
+    knockout = Knockout.of(source) if source.is_knockout else None
     return [
         TeamRow(
             team,
             entries[team.pk],
             [one for one in enrolled if took_part[one.user_id] == latest[team.pk]],
+            knockout.effects_of(_toggled(entries[team.pk])) if knockout else None,
         )
         for team in teams
     ]
+
+
+def _toggled(entry: Entry) -> Entry:
+    """Return an unsaved copy that is removed if `entry` is active, and active if it is not."""
+    changed = copy(entry)
+    changed.state = EntryState.WITHDRAWN if entry.is_active else EntryState.ACTIVE
+    return changed

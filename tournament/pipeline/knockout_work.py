@@ -1,0 +1,54 @@
+"""The work that brings a knockout's jobs into line with its bracket."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from tournament.domain.tournaments.bracket import JobKey
+from tournament.domain.tournaments.models import SUPERSEDED, Job, Tournament
+from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
+from tournament.results.standings.knockout import Knockout
+
+
+@dataclass(frozen=True)
+class KnockoutWork:
+    """The jobs to create, and the played jobs whose unsaved `annulled` must change.
+
+    `later` counts the pairings whose teams are not known yet.
+    """
+
+    needed: list[JobKey]
+    changed_jobs: list[Job]
+    later: int
+    is_waiting: bool
+    is_complete: bool
+
+    @property
+    def is_due(self) -> bool:
+        return not self.is_waiting and (not self.is_complete or bool(self.changed_jobs))
+
+    @property
+    def is_blocked(self) -> bool:
+        """True if only an instructor's decision on a failed job can complete the bracket."""
+        return not (self.is_waiting or self.is_complete or self.needed)
+
+
+def knockout_work(tournament: Tournament) -> KnockoutWork:
+    """Nothing is done while a job is open, because its result may keep later rounds valid."""
+    knockout = Knockout.of(tournament.in_full())
+    pairings, jobs = knockout.bracket.pairings, knockout.jobs.values()
+    later = sum(None in one.teams for one in pairings)
+    if any(job.state in OPEN_JOB_STATES for job in jobs):
+        return KnockoutWork([], [], later, is_waiting=True, is_complete=False)
+    in_bracket, changed = knockout.bracket.jobs, []
+    active = {entry.pk for entry in knockout.entries.values() if entry.is_active}
+    for job in jobs:
+        is_outside = job.pk not in in_bracket and {job.first_id, job.second_id} <= active
+        wanted = SUPERSEDED if is_outside else ""
+        if job.state == JobState.DONE and job.annulled in {"", SUPERSEDED} - {wanted}:
+            job.annulled = wanted
+            changed.append(job)
+    needed = [one.needs for one in pairings if one.needs]
+    return KnockoutWork(
+        needed, changed, later, is_waiting=False, is_complete=knockout.bracket.is_complete
+    )

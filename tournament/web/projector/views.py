@@ -1,0 +1,79 @@
+"""The page of the projector view, and the request with which it reports its progress."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.http import Http404, HttpResponse, JsonResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.cache import never_cache
+from django.views.decorators.gzip import gzip_page
+from django.views.decorators.http import require_POST, require_safe
+
+from tournament.core.errors import Refusal
+from tournament.core.files import store
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.deadlines import open_extensions
+from tournament.domain.tournaments.models import Match
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline import reveal
+from tournament.results.standings.knockout import Knockout
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.tournament_lookups import get_tournament
+from tournament.web.projector.document import projector_document
+
+
+class _RevealForm(forms.Form):
+    count = forms.IntegerField(min_value=0)
+    version = forms.CharField()
+
+
+@gzip_page
+@never_cache
+@require_safe
+@requires(Resource.MANAGE)
+def projector(request: SignedInRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    if tournament.state != TournamentState.FINISHED:
+        messages.error(request, "The projector view opens once all pairings have been played.")
+        return redirect(tournament)
+    knockout = Knockout.of(tournament) if tournament.is_knockout else None
+    context: dict[str, Any] = {
+        "tournament": tournament,
+        "show": projector_document(tournament, _playback_url, knockout),
+        "may_release": tournament.withholds,
+        "has_extra_time": open_extensions().filter(tournament=tournament).exists(),
+    }
+    if knockout and tournament.withholds:
+        context["reveal"] = {
+            "version": reveal.results_version(knockout),
+            "count": reveal.revealed_count(knockout),
+        }
+    return render(request, "projector/page.html", context)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def report_progress(request: SignedInRequest, slug: str) -> HttpResponse:
+    """Reveal results to students, or hide them all again if `hide` is posted."""
+    tournament = get_tournament(request, slug)
+    if not (tournament.is_knockout and tournament.started_at):
+        raise Http404("This tournament has no bracket.")
+    if "hide" in request.POST:
+        reveal.hide_revealed(tournament=tournament, actor=request.user)
+        return redirect("tournaments:projector", slug)
+    form = _RevealForm(request.POST)
+    if not form.is_valid():
+        return JsonResponse({"message": "The request was not valid. Reload this page."}, status=400)
+    try:
+        count = reveal.reveal(tournament=tournament, actor=request.user, **form.cleaned_data)
+    except Refusal as refusal:
+        return JsonResponse({"message": str(refusal)}, status=409)
+    return JsonResponse({"count": count})
+
+
+def _playback_url(match: Match) -> str:
+    return reverse("replays:film", args=[match.pk]) if store.has(match.replay_sha256) else ""
