@@ -44,6 +44,7 @@ CONSTRAINTS = ROOT / "constraints.txt"
 EVIDENCE = """
     SELECT job.key, match.number, match.digest, match.evidence_digest, match.fuel
     FROM tournaments_match AS match JOIN tournaments_job AS job ON job.id = match.job_id
+    WHERE job.key NOT LIKE '%-final.%'
     ORDER BY job.id, match.number
 """
 
@@ -188,6 +189,7 @@ def assert_demo_completed(out: str) -> None:
     assert f"{len(ENTRANTS)} of {len(ENTRANTS)} submissions passed the check." in out
     assert f"{3 * jobs} of {3 * jobs} matches" in out
     assert f"{jobs} of {jobs} GIFs" in out
+    assert re.search(r"^Final .* 24 of 24 matches", out, re.MULTILINE)
     for name in ENTRANTS:
         assert label(name) in out
 

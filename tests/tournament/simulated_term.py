@@ -107,8 +107,8 @@ def play_to_completion(play=play_jobs, **how):
     while has_waiting_jobs():
         play(**how)
         add_due_jobs()
-    for tournament in completed_tournaments():
-        finish_if_complete(tournament=tournament)
+        for tournament in completed_tournaments():
+            finish_if_complete(tournament=tournament)
 
 
 def run_queued_rating_updates():

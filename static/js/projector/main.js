@@ -1,14 +1,16 @@
 // Entry point of the projector view (templates/projector/page.html).
 //
-// The options and the place in the show are kept in the URL's fragment, so that a reload continues from there.
+// The options and the place in the show are kept in the history entry, so that a reload continues from there. They
+// are not in the URL, because the address bar might suggest one that opens at the podium.
 import { Presenter } from "./presenter.js";
 import { Reveal } from "./reveal.js";
 import { Setup } from "./setup.js";
 
-const SAVE_INTERVAL_MS = 1000; // Browsers limit how often a page may change its URL.
+const SAVE_INTERVAL_MS = 1000; // Browsers limit how often a page may replace its history entry.
 
 const part = (id) => document.getElementById(id);
 const show = JSON.parse(part("show").textContent);
+const version = part("reveal")?.dataset.version;
 const setup = new Setup(show);
 const state = { presenter: null, isRehearsal: false, problem: "", saved: {} };
 const reveal = part("reveal") && new Reveal(part("reveal"), (problem) => showStatus({ problem }));
@@ -23,8 +25,7 @@ function savePlace(slide, frame) {
   const now = performance.now();
   if (slide === state.saved.slide && now - state.saved.at < SAVE_INTERVAL_MS && frame < setup.plan.slides[slide].match?.playback?.moves) return;
   state.saved = { slide, at: now };
-  const place = { ...setup.values, live: state.isRehearsal ? "" : "1", slide, frame };
-  window.history.replaceState(null, "", `#${new URLSearchParams(place)}`);
+  window.history.replaceState({ options: setup.values, version, isRehearsal: state.isRehearsal, slide, frame }, "");
 }
 
 function keepAwake() {
@@ -48,7 +49,7 @@ function backToSetup() {
   state.presenter.close();
   state.presenter = null;
   [part("setup").hidden, part("screen").hidden] = [false, true];
-  window.history.replaceState(null, "", "#");
+  window.history.replaceState(null, "");
 }
 
 function setPaused(isPaused, isBlank = false) {
@@ -90,12 +91,13 @@ setup.form.addEventListener("submit", (event) => {
 });
 
 async function open() {
-  const place = Object.fromEntries(new URLSearchParams(window.location.hash.slice(1)));
-  if (place.slide) setup.values = place;
+  const place = window.history.state;
+  if (place) setup.values = place.options;
   // The typeface's subsets load only when a name needs them, which may be after the network has gone.
   const names = Object.values(show.teams).map((team) => team.name).join("");
   await Promise.all([setup.prepare(), document.fonts.load("1em Inter", `${names}0–`).catch(() => {})]);
-  if (place.slide && setup.plan) begin(Boolean(reveal) && !place.live, Number(place.slide) || 0, Number(place.frame) || 0);
+  // After a correction, the same place could reveal results that nobody has watched.
+  if (place && setup.plan && place.version === version) begin(place.isRehearsal, place.slide, place.frame);
 }
 
 open();

@@ -26,12 +26,12 @@ export class Setup {
   }
 
   get values() {
-    return { minutes: field("minutes").value.trim(), from: field("from")?.value ?? "", automatic: field("automatic").checked ? "1" : "" };
+    return { minutes: field("minutes").value.trim(), from: field("from")?.value ?? "", automatic: field("automatic").checked };
   }
 
-  set values({ minutes = "", from, automatic }) {
+  set values({ minutes, from, automatic }) {
     field("minutes").value = minutes;
-    field("automatic").checked = Boolean(automatic);
+    field("automatic").checked = automatic;
     if ([...(field("from")?.options ?? [])].some((option) => option.value === from)) field("from").value = from;
   }
 
@@ -58,7 +58,7 @@ export class Setup {
     const content = [slides.reduce((total, slide) => total + slide.seconds, 0), matches.map((match) => match.weights)];
     const seconds = 60 * entered || Math.min(60 * MAX_SUGGESTED_MINUTES, normalLength(...content));
     const pace = fitPace(seconds, ...content);
-    return say(this.describe(seconds, pace.seconds), { slides, pace, isAutomatic: Boolean(automatic) });
+    return say(this.describe(seconds, pace.seconds), { slides, pace, isAutomatic: automatic });
   }
 
   describe(wanted, actual) {

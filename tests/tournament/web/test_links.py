@@ -68,7 +68,13 @@ def broken_links(client):
     return broken, views
 
 
-@pytest.mark.parametrize("role", Audience)
+SLOW_ROLES = (Audience.ASSISTANT, Audience.OWNER)  # their pages differ little from an instructor's
+
+
+@pytest.mark.parametrize(
+    "role",
+    [pytest.param(one, marks=pytest.mark.slow if one in SLOW_ROLES else ()) for one in Audience],
+)
 def test_every_link_works_for_the_role_that_sees_it(term, people, role):
     broken, views = broken_links(people[role])
     assert not broken, "\n".join(broken)

@@ -27,7 +27,7 @@ def projector_document(
     """`knockout` is None for other formats. Teams are referred to by their entry's number."""
     found = tables(tournament)
     lines = {line.entry.team_id: line for part in found.values() for line in part}
-    podium = tournament_podium(tournament, found)
+    podium = tournament_podium(tournament, found, url_of=lambda team: "")
     document: Document = {
         "name": tournament.name,
         "teams": {line.entry.number: _team(line.entry) for line in lines.values()},

@@ -27,9 +27,10 @@ _PLAYS = {
 def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
     """Describe the entered values. `marks` is None if the form grades nothing."""
     teams = "The selected teams" if form.value("field") == CHOSEN else "All teams"
+    grade = f", and {_grade(form, marks)}" if marks else ""
     if form.value("system") == System.KNOCKOUT and (top := form.value("top")):
         teams = f"The {top} highest seeds"
-    grade = f", and {_grade(form, marks)}" if marks else ""
+        grade += grade and ", or 0 if their team does not qualify"
     return f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}. {_release(form)}{grade}."
 
 

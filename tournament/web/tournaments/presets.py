@@ -63,7 +63,7 @@ PRESETS = {
     "graded-league": Preset(
         "Graded league", repeats=True, is_graded=True, marks=_BY_RESULTS | {"best_runs": 3}
     ),
-    "final": Preset("Final", system=System.KNOCKOUT),
+    "final": Preset("Final", system=System.KNOCKOUT, marks={"for_place": 80, "for_playing": 20}),
 }
 
 

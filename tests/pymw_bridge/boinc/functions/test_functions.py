@@ -16,6 +16,8 @@ from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 
+pytestmark = pytest.mark.slow  # builds a runtime image
+
 
 @pytest.fixture(scope="session")
 def image() -> Any:
@@ -142,7 +144,6 @@ def test_runs_are_deterministic_and_the_seed_changes_only_random_numbers(
     assert other.value[3:] == first.value[3:]
 
 
-@pytest.mark.slow
 def test_long_output_is_truncated_in_the_middle(run: Any) -> None:
     ran = run("def f():\n    for n in range(40_000): print(n)")
     assert ran.stdout.startswith("0\n1\n")

@@ -20,6 +20,8 @@ from tests.pymw_bridge.boinc.interface.test_example_programs import EXAMPLES
 from tests.pymw_bridge.master import jobs
 from tests.pymw_bridge.master.test_typical_programs import PROGRAMS, check_results, results_of
 
+pytestmark = pytest.mark.slow  # builds a runtime image
+
 
 @pytest.fixture(scope="module")
 def image():

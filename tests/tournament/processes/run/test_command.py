@@ -199,3 +199,17 @@ def test_a_lab_machine_checks_and_plays(three_teams, tmp_path):
         for _ in range(3):
             lab.await_line("job:play_job computed in")
     assert three_teams.played() == 3
+
+
+def test_a_knockout_is_seeded_from_the_run_before_it(three_teams):
+    workspace, knockout = three_teams, ("--format", "knockout", "--top", "2")
+    assert "first run a round robin" in workspace.run(*knockout, code=2).stderr
+    workspace.run()
+    ranks = {row["team"]: row["rank"] for row in workspace.export("standings")}
+    workspace.run(*knockout)
+    (final,) = workspace.export("bracket")
+    assert [ranks[final[side]] for side in ("upper", "lower")] == sorted(ranks.values())[:2]
+    assert final["winner"] == workspace.export("standings")[0]["team"]
+    assert len(list((workspace.private / "teams").glob("*/source-v1.zip"))) == 3
+    assert "Nothing has changed" in workspace.run(*knockout).stdout
+    assert (workspace.out / "projector.html").exists()

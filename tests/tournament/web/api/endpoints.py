@@ -65,6 +65,10 @@ def _extension(names):
     return {"team": names["teams/slug"], "deadline": deadline, "reason": "Illness"}
 
 
+def _make_knockout(names):
+    Tournament.objects.filter(slug=names["tournaments/slug"]).update(system="knockout")
+
+
 def _fail_check(names):
     Check.objects.filter(agent=names["agents/pk"]).update(state="failed")
     Agent.objects.filter(pk=names["agents/pk"]).update(state="checking", published=False)
@@ -192,6 +196,7 @@ COURSE_ENDPOINTS = [
     read(CUP, EVERYBODY, f"{CUP}/"),
     ApiEndpoint(DRAFT, INSTRUCTORS, page=f"{DRAFT}/edit/", is_concealed=True),
     read(f"{CUP}/standings", EVERYBODY, f"{CUP}/standings.csv"),
+    ApiEndpoint(f"{CUP}/bracket", EVERYBODY, page=f"{CUP}/bracket.csv", prepare=_make_knockout),
     read(f"{COURSE}/ratings", EVERYBODY, "/leaderboard/"),
     read(f"{COURSE}/matches", EVERYBODY, f"{CUP}/jobs/"),
     read(f"{COURSE}/matches?team={{teams/slug}}", EVERYBODY, f"{OWN_TEAM}/"),

@@ -15,10 +15,11 @@ from django.test.utils import CaptureQueriesContext
 
 from tests.timeouts import LONG_TIMEOUT
 from tests.tournament.factories import finish_job, make_teams
+from tests.tournament.knockouts import play_knockout, started_knockout
 from tests.tournament.pipeline.real_tournament import started_tournament
-from tests.tournament.simulated_term import make_baselines, play_jobs, play_to_completion
+from tests.tournament.simulated_term import DAY, make_baselines, play_jobs, play_to_completion
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.pipeline import controls
 from tournament.web.live import copies
 from tournament.web.live.access import SNAPSHOT_REFRESH
@@ -175,3 +176,15 @@ def test_invalid_requests_get_no_copy(tournament, anonymous, ada, client_of, adv
     Tournament.objects.update(state="draft", started_at=None)
     advance(SNAPSHOT_REFRESH)
     assert client_of(ada).get(FEED).status_code == 404
+
+
+def test_phones_poll_a_hidden_knockout_without_a_query_long_after_its_end(
+    clock, rivals, anonymous, django_assert_num_queries
+):
+    page = started_knockout(rivals, shown_until=HIDDEN).get_absolute_url()
+    play_knockout()
+    clock.shift(DAY)
+    feed = feed_of(anonymous, page)
+    anonymous.get(feed)
+    with django_assert_num_queries(0):
+        assert live_parts(anonymous.get(feed).text) == ["progress", "standings"]

@@ -39,7 +39,7 @@ def test_a_preset_can_be_saved_unchanged(staff, key):
     response = create(staff, key)
     source = (Series if preset.repeats else Tournament).objects.get()
     assert response["Location"] == source.get_absolute_url()
-    assert (source.shown_until == HIDDEN) == preset.is_graded
+    assert (source.shown_until == HIDDEN) == (preset.is_graded or key == "final")
     assert [one.most for one in source.gradings.all()] == ([100] if preset.is_graded else [])
     assert Tournament.objects.get().system == preset.system
 

@@ -50,13 +50,13 @@ PUBLIC_PAGES = (
 )
 INSTRUCTOR_PAGES = (
     "/tournaments/new/",
-    *(f"{TOURNAMENT}{page}/" for page in ("live/waits", "edit")),
+    *(f"{TOURNAMENT}{page}/" for page in ("live/waits", "edit", "projector")),
 )
 STAFF_PAGES = ("audit/", "people.csv", "report.zip", "sources.zip", "similar/", "similar/1-2/")
 INSTRUCTOR_ACTIONS = (
     *(f"{TOURNAMENT}pause/", f"{TOURNAMENT}entries/1/out/", f"{TOURNAMENT}entries/1/in/"),
     *("/jobs/{job}/requeue/", "/jobs/{job}/drop/", "/jobs/{job}/count/"),
-    *("/matches/{match}/picture/", f"{TOURNAMENT}publish/"),
+    *("/matches/{match}/picture/", f"{TOURNAMENT}publish/", f"{TOURNAMENT}projector/reveal/"),
 )
 WALK = [
     *(Endpoint(path, allow(A, S, M, I)) for path in PUBLIC_PAGES),

@@ -11,6 +11,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from tests.tournament.factories import make_teams
+from tests.tournament.knockouts import play_knockout, started_knockout
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import (
     DAY,
@@ -23,9 +24,11 @@ from tests.tournament.simulated_term import (
 )
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.endpoints import readable_urls
+from tournament.core.cache import clear_all
 from tournament.core.files import store
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN
+from tournament.domain.tournaments.progress import progress
 from tournament.pipeline import controls
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.replays.models import Gif
@@ -71,8 +74,10 @@ def finish_gifs():
     [
         ("round_robin", "hidden"),
         ("round_robin", "frozen"),
-        ("swiss", "frozen"),
-        ("groups", "frozen"),
+        *(
+            pytest.param(one, "frozen", marks=pytest.mark.slow)
+            for one in ("swiss", "groups", "knockout")
+        ),
     ],
 )
 def test_no_student_page_depends_on_withheld_results(
@@ -105,6 +110,57 @@ def test_no_student_page_depends_on_withheld_results(
     assert cup.secret not in str(students)
     assert f"Results are {results}" in students[CUP]
     assert students[f"{CUP}matches.csv"].count("meadow") == (3 if results == "frozen" else 0)
+
+
+@pytest.mark.parametrize(
+    "revealed", [pytest.param(n, marks=() if n == 2 else pytest.mark.slow) for n in range(6)]
+)
+def test_no_student_page_depends_on_results_that_the_projector_has_not_shown(
+    clock, rivals, client_of, ada, bob, revealed
+):
+    """The two scenarios agree on the revealed pairings, and differ in all others."""
+    started_tournament(rivals, name="Public")
+    play_to_completion()
+    cup = started_knockout([*rivals, *make_teams(3)], third_place=True, shown_until=HIDDEN)
+    staff, student, api, scenarios = client_of(ada), client_of(bob), api_client(bob), []
+    shown = [{4, 5}, {1, 4}, {2, 3}, {3, 4}, {1, 2}][:revealed]
+    pages = (*PAGES, f"{CUP}bracket.json", f"{CUP}projector/", f"{CUP}?all")
+    feeds = [f"{CUP}live/feed/?table={name}" for name in ("standings", "revealed", "crosstable")]
+
+    def draw_then_upset(first, second):
+        return min(first, second) if {first, second} in shown else first if first > second else None
+
+    for winner_of in (min, draw_then_upset):
+        point = transaction.savepoint()
+        play_knockout(winner_of)
+        finish_gifs()
+        update_ratings()
+        version = re.search(r'data-version="(\w+)"', staff.get(f"{CUP}projector/").text)[1]
+        staff.post(f"{CUP}projector/reveal/", {"count": revealed, "version": version})
+        clear_all()
+        texts = {one: fetch_text(student, one) for one in (*pages, *feeds)}
+        scenarios.append(
+            (fetch_text(staff, f"{CUP}bracket.csv"), texts | api_texts(api, cup, rivals[0]))
+        )
+        transaction.savepoint_rollback(point)
+    (staffs, students), (other_staffs, other_students) = scenarios
+    assert (staffs == other_staffs) == (revealed == 5)
+    assert [page for page in students if students[page] != other_students[page]] == []
+    assert cup.secret not in str(students)
+    byes = 3
+    assert (
+        students[CUP].count("data-won") == students[feeds[0]].count("data-won") == byes + revealed
+    )
+    assert students[f"{API}{CUP}bracket"].count(b'"result"') == revealed
+
+
+def test_the_progress_of_a_hidden_knockout_does_not_give_away_a_draw(rivals):
+    cup = started_knockout([*rivals, *make_teams(2)], shown_until=HIDDEN)
+    play_jobs()
+    cup.jobs.update(outcome="draw")
+    tick()
+    cup.refresh_from_db()
+    assert (progress(cup).total, progress(cup.in_full()).total) == (3, 5)
 
 
 def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
