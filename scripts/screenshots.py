@@ -16,13 +16,15 @@ from tests.live_site import ROOT, Site
 
 OUTPUT = ROOT / "docs" / "images"
 TIMEOUT_MS = 120_000
-# Prints the session key of the student whose team crashes, so that no password is needed.
+# Prints the session keys of the student whose team crashes and of the instructor.
 SIGN_IN = """
 from django.test import Client
 from tournament.domain.agents.models import Membership
-client = Client()
-client.force_login(Membership.objects.get(team__name="Crasher").user)
-print(client.session.session_key)
+from tournament.processes.demo.people import instructor
+for user in (Membership.objects.get(team__name="Crasher").user, instructor()):
+    client = Client()
+    client.force_login(user)
+    print(client.session.session_key)
 """
 
 
@@ -32,7 +34,7 @@ def main() -> None:
         site = Site(Path(folder), IMAGES_DIR=str(images_folder()), DEBUG="1")
         print("Playing the demo tournament. This takes a few minutes.", flush=True)
         site.run("manage.py", "demo", "--no-serve")
-        session = site.run("manage.py", "shell", "--command", SIGN_IN).split()[-1]
+        *_, student, teacher = site.run("manage.py", "shell", "--command", SIGN_IN).split()
         chromium = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         with site, sync_playwright() as playwright:
             site.wait_for(lambda: site.value("SELECT COUNT(*) FROM ratings_teamrating"), "ratings")
@@ -41,8 +43,10 @@ def main() -> None:
             with playwright.chromium.launch(executable_path=chromium) as browser:
                 page = browser.new_page(base_url=site.url, viewport={"width": 1280, "height": 800})
                 page.set_default_timeout(TIMEOUT_MS)
-                page.context.add_cookies([{"name": "sessionid", "value": session, "url": site.url}])
-                capture_pages(page, site.value("SELECT slug FROM tournaments_tournament"))
+                page.context.add_cookies([{"name": "sessionid", "value": student, "url": site.url}])
+                capture_pages(page, "demo-cup")
+                page.context.add_cookies([{"name": "sessionid", "value": teacher, "url": site.url}])
+                capture_final(page)
 
 
 def capture_pages(page: Page, tournament: str) -> None:
@@ -60,6 +64,16 @@ def capture_pages(page: Page, tournament: str) -> None:
     page.get_by_role("button", name="Skip to result").click()
     page.locator(".play-result").wait_for()
     save(page, "play")
+
+
+def capture_final(page: Page) -> None:
+    """Save the projector view's bracket just before the final."""
+    page.set_viewport_size({"width": 1280, "height": 720})
+    page.goto("/tournaments/demo-cup-final/projector/")
+    page.get_by_role("button", name="Start").click()
+    while not page.locator(".slide-bracket section:last-child > ol .is-next").count():
+        page.keyboard.press("PageDown")
+    save(page, "final")
 
 
 def save(page: Page, name: str) -> None:
