@@ -31,6 +31,7 @@ from tournament.processes.sandbox_images import prepare_image
 from tournament.processes.terminal import format_standings
 from tournament.results.replays.gif_rendering import run_gif
 from tournament.results.replays.models import Gif
+from tournament.web.static_report.pages import PROJECTOR_PAGE
 from tournament.web.static_report.private_files import write_check_reports, write_private_files
 from tournament.web.static_report.report import write_report
 
@@ -82,6 +83,8 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
         f"Report (safe to publish):      {_short(out / 'index.html')}",
         f"Code, logs and check reports:  {_short(folder.teams)}",
     )
+    if tournament.is_knockout:
+        output.write(f"Projector view:                {_short(out / PROJECTOR_PAGE)}")
     if options.gifs and _render_gifs(tournament, options.workers, folder):
         write_report(tournament, out, previous_ranks=ranks)
     return INCOMPLETE if _report_failures(tournament, entrants.unchecked, folder) else 0

@@ -72,7 +72,8 @@ class Knockout:
                 return f"{winner} wins without playing"
             return f"{winner} beats {self._names([pairing.loser])[0]}"
         if len(teams) < 2:
-            return f"{teams[0]} plays a new opponent" if teams else "depends on the new results"
+            unknown = "depends on the new results"
+            return f"the opponent of {teams[0]} {unknown}" if teams else unknown
         further = " in three further matches" if pairing.needs and pairing.played else ""
         return f"{teams[0]} plays {teams[1]}{further}"
 

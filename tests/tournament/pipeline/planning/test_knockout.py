@@ -1,5 +1,7 @@
 """Tests of seeding and playing a knockout, and of what later changes do to its bracket."""
 
+import random
+from contextlib import suppress
 from decimal import Decimal
 
 import pytest
@@ -29,6 +31,7 @@ from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import EntryState
+from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch.claims import claim_jobs
 from tournament.pipeline.dispatch.result_storage import Claim, record_failure
@@ -36,6 +39,7 @@ from tournament.pipeline.errors import CannotStart
 from tournament.pipeline.planning.extensions import extend
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.ratings.pair_counts import pairs_of
+from tournament.results.standings.knockout import Knockout
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image")]
 
@@ -191,3 +195,37 @@ def test_a_late_submission_replaces_its_teams_pairings_but_no_team_can_join(cup)
     assert not extend(team=team, **late).is_refused
     play_knockout(max)
     assert (ranks(cup), cup.state) == ([4, 2, 3, 1], "finished")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(12))
+def test_after_any_changes_exactly_the_brackets_pairings_count(seed):
+    rng = random.Random(seed)
+    cup = started_knockout(make_teams(rng.randint(3, 9)), third_place=True)
+
+    def play():
+        play_knockout(lambda *seeds: rng.choice([*seeds, *seeds, None]))
+
+    def one_of(rows):
+        return rng.choice(list(rows.all()))
+
+    out = {"state": EntryState.WITHDRAWN, "reason": "", "actor": None}
+    changes = [
+        *(play, play, tick, lambda: play_jobs(1)),
+        lambda: controls.remove_entry(entry=one_of(cup.entries), **out),
+        *[lambda: controls.reinstate(entry=one_of(cup.entries), actor=None)] * 3,
+        lambda: controls.requeue(job=one_of(cup.jobs), actor=None, new_seeds=rng.random() < 0.5),
+        lambda: controls.annul_job(job=one_of(cup.jobs), actor=None, reason="A fault"),
+        lambda: controls.restore_job(job=one_of(cup.jobs), actor=None),
+    ]
+    for _ in range(40):
+        with suppress(IllegalTransition):
+            rng.choice(changes)()
+    play()
+    cup.refresh_from_db()
+    bracket = Knockout.of(cup).bracket
+    assert (cup.state, bracket.is_complete) == ("finished", True)
+    counted = {job.pk for job in cup.jobs.filter(state="done") if job.counts}
+    assert counted == bracket.jobs - {job.pk for job in cup.jobs.filter(annulled="A fault")}
+    stored = {entry.number: entry.totals.rank for entry in cup.entries.all() if entry.is_active}
+    assert stored == bracket.ranks()
