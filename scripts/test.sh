@@ -58,7 +58,8 @@ check() {
     step "Django's checks" $bin/python manage.py check
     step "check for missing migrations" $bin/python manage.py makemigrations --check --dry-run
     step "mypy" finished "$in_memory/mypy.log"
-    python_tests "quick tests" "not slow" --durations=5 --durations-min=3
+    # An extra worker uses the time in which the others wait for a subprocess or a server.
+    (workers=$((cores + 1)) && python_tests "quick tests" "not slow" --durations=5 --durations-min=5)
 }
 finished() { # finished LOG: waits for the program in the background, and prints its log if it failed
     wait "$background" || { cat "$1"; return 1; }

@@ -22,7 +22,7 @@ IMAGES = {
     "2e996a7": "12cc1521a83311862d07606756d32a06e5c39968f91912f4ecf7e5eeb5fe5821",
     "25f102c3": "c30ac11f9e97c72e1cb795529f5e634d8ec1f31bf4959ffee9619f0e41fb8e51",
 }
-LATEST = list(IMAGES)[-1]
+OLDEST, *_, LATEST = IMAGES
 WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
 SERVERS = ["mariadb", pytest.param("mysql", marks=pytest.mark.conda)]
 
@@ -31,8 +31,13 @@ def has_image(release: str) -> bool:
     return store().get(IMAGES[release]) is not None
 
 
-@pytest.mark.journey
-@pytest.mark.parametrize("release", IMAGES)
+@pytest.mark.parametrize(
+    "release",
+    [
+        pytest.param(one, marks=pytest.mark.journey if one in (OLDEST, LATEST) else ())
+        for one in IMAGES
+    ],
+)
 def test_the_data_of_a_release_loads_on_sqlite(release: str) -> None:
     """The latest release has too many pages for a journey. The test of its work opens them."""
     options = ["--quick"] if release == LATEST else []
