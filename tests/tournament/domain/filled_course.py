@@ -89,7 +89,7 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
         **_add_extensions(running.tournament, series, team, person),
         **_add_volunteer(volunteer, job, running),
         "teams/slug": team.slug,
-        "tournaments/slug": cup.slug,
+        **dict.fromkeys(("tournaments/slug", "tournaments/slug/bracket"), cup.slug),
         "tournaments/slug/edit": make_tournament("Winter cup").slug,
         "courses/slug": course.slug,
         "agents/pk": agent.pk,

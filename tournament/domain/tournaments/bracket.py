@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum, auto
+from math import inf
 from typing import NamedTuple
 
 MAX_KNOCKOUT_TEAMS = 128
@@ -109,7 +110,7 @@ class Bracket:
 
         Teams that lost in the same round share a rank, as do those that have not lost yet.
         """
-        reached = {seed: self.final.round + 1.0 for seed in self.seeds if seed not in self.removed}
+        reached = {seed: inf for seed in self.seeds if seed not in self.removed}
         for one in self.pairings:
             if one.is_third_place and one.winner:
                 reached[one.winner] += 0.5

@@ -27,6 +27,8 @@ class Knockout:
     def of(cls, tournament: Tournament, *, with_revealed: bool = False) -> Knockout:
         """Load the visible results, and optionally those that the projector view has shown."""
         entries = tournament.entries.select_related("team")
+        if not tournament.is_knockout:
+            return cls(tournament, {}, {})
         shown = visible_jobs_of(tournament)
         if with_revealed:
             shown |= Q(tournament=tournament, revealed_at__isnull=False)
@@ -35,6 +37,9 @@ class Knockout:
 
     @cached_property
     def bracket(self) -> Bracket:
+        """It has no pairings before the start, or if the tournament has another format."""
+        if not self.entries:
+            return Bracket(range(0), (), [])
         seeds = {entry.pk: seed for seed, entry in self.entries.items()}
         results = dict(
             _result(job, seeds[job.first_id], seeds[job.second_id]) for job in self.jobs.values()

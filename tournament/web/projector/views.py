@@ -6,7 +6,7 @@ from typing import Any
 
 from django import forms
 from django.contrib import messages
-from django.http import Http404, HttpResponse, JsonResponse
+from django.http import HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
@@ -60,14 +60,12 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
 def report_progress(request: SignedInRequest, slug: str) -> HttpResponse:
     """Reveal results to students, or hide them all again if `hide` is posted."""
     tournament = get_tournament(request, slug)
-    if not (tournament.is_knockout and tournament.started_at):
-        raise Http404("This tournament has no bracket.")
     if "hide" in request.POST:
         reveal.hide_revealed(tournament=tournament, actor=request.user)
         return redirect("tournaments:projector", slug)
     form = _RevealForm(request.POST)
     if not form.is_valid():
-        return JsonResponse({"message": "The request was not valid. Reload this page."}, status=400)
+        return JsonResponse({"message": "The request was not valid. Reload this page."}, status=422)
     try:
         count = reveal.reveal(tournament=tournament, actor=request.user, **form.cleaned_data)
     except Refusal as refusal:

@@ -29,6 +29,9 @@ from tournament.results.standings.selectors import head_to_head, standings
 from tournament.web.extensions.granting import has_published_code
 from tournament.web.standings.cross_table import cells_of
 
+# In a knockout, a late submission counts for both sides. See test_knockout.py.
+WITH_ONE_SIDED_ENTRIES = [one for one in System.values if one != System.KNOCKOUT]
+
 
 def play_randomly():
     """Store results that depend only on the two submissions' hashes and the round."""
@@ -76,7 +79,7 @@ def tournament_of(teams, system, **options):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
-@pytest.mark.parametrize("system", System.values)
+@pytest.mark.parametrize("system", WITH_ONE_SIDED_ENTRIES)
 def test_other_teams_results_stand(db, system, seed):
     rng = random.Random(f"{system} {seed}")
     teams, late = make_teams(4 + seed), make_teams(2)
@@ -158,7 +161,7 @@ def test_a_replaced_submission_keeps_its_pairings_but_not_its_forfeits(db, anony
     assert (len(replaced), document["replaced_secrets"]) == (4, [[teams[0].name, 1, ""]])
 
 
-@pytest.mark.parametrize("system", System.values)
+@pytest.mark.parametrize("system", WITH_ONE_SIDED_ENTRIES)
 def test_results_can_count_for_all_after_a_one_sided_entry(db, system):
     teams = make_teams(4)
     cup = tournament_of([*teams, *make_baselines(1)], system)

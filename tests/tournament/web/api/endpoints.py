@@ -32,6 +32,7 @@ SUBMISSION, REPORT = "/submissions/{agents/pk}", "/agents/{agents/pk}"
 CUP = "/tournaments/{tournaments/slug}"
 DRAFT = "/tournaments/{tournaments/slug/edit}"
 RUNNING = "/tournaments/{tournaments/slug/extensions}"
+KNOCKOUT = "/tournaments/{tournaments/slug/bracket}"
 MATCH = "/matches/{matches/pk}"
 PRACTICE = "/practice/{practice/pk}"
 GRADING = "/gradings/{gradings/pk}"
@@ -63,10 +64,6 @@ def _upload(names):
 def _extension(names):
     deadline = (timezone.now() + timedelta(days=3)).isoformat()
     return {"team": names["teams/slug"], "deadline": deadline, "reason": "Illness"}
-
-
-def _make_knockout(names):
-    Tournament.objects.filter(slug=names["tournaments/slug"]).update(system="knockout")
 
 
 def _fail_check(names):
@@ -196,7 +193,7 @@ COURSE_ENDPOINTS = [
     read(CUP, EVERYBODY, f"{CUP}/"),
     ApiEndpoint(DRAFT, INSTRUCTORS, page=f"{DRAFT}/edit/", is_concealed=True),
     read(f"{CUP}/standings", EVERYBODY, f"{CUP}/standings.csv"),
-    ApiEndpoint(f"{CUP}/bracket", EVERYBODY, page=f"{CUP}/bracket.csv", prepare=_make_knockout),
+    read(f"{KNOCKOUT}/bracket", EVERYBODY, f"{KNOCKOUT}/bracket.csv"),
     read(f"{COURSE}/ratings", EVERYBODY, "/leaderboard/"),
     read(f"{COURSE}/matches", EVERYBODY, f"{CUP}/jobs/"),
     read(f"{COURSE}/matches?team={{teams/slug}}", EVERYBODY, f"{OWN_TEAM}/"),

@@ -52,9 +52,12 @@ def grow(api_samples, course, ada, bobs_team, make_user, make_team):
         teams = list(Team.objects.filter(agents__isnull=False).distinct())
         cup = _play_tournament(name, teams)
         enter_teams(make_tournament(f"{name} live", state="running"), teams[:2])
+        knockout = make_tournament(f"{name} final", state="running", system="knockout")
+        enter_teams(knockout, teams)
         grading = _publish_grades(cup, ada)
         return api_samples | {
             "tournaments/slug": cup.slug,
+            "tournaments/slug/bracket": knockout.slug,
             "gradings/pk": grading.pk,
             "series/pk": _add_exceptions(name, teams, grading, student).pk,
             "tournaments/slug/extensions": _plan_tournament(f"{name} next", teams).slug,

@@ -101,7 +101,7 @@ def test_the_exports_and_the_api_have_the_bracket(cup, staff, ada):
         2,
         1,
     )
-    assert staff.get("/tournaments/qualifier/bracket.csv").status_code == 404
+    assert api_client(ada).get(f"{API}/tournaments/qualifier/bracket").json()["items"] == []
 
 
 def test_the_static_report_has_the_bracket_and_the_projector_view(cup, tmp_path):
@@ -144,7 +144,7 @@ def test_students_follow_the_view_that_is_further_ahead(cup, staff, anonymous):
     for count, seen in ((2, 2), (1, 2), (99, 4)):
         assert staff.post(REVEAL, {"count": count, "version": version}).json() == {"count": seen}
         assert results_on(anonymous.get(CUP)) == seen
-    assert staff.post(REVEAL, {"count": "x", "version": version}).status_code == 400
+    assert staff.post(REVEAL, {"count": "x", "version": version}).status_code == 422
     staff.post(REVEAL, {"hide": ""})
     assert results_on(anonymous.get(CUP)) == 0
 

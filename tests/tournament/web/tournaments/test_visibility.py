@@ -55,7 +55,8 @@ def fetch_text(client, address):
 def api_texts(client, cup, team):
     """Return the responses to all of the API's GET requests about the tournament and the team."""
     names = defaultdict(lambda: 0, {"courses/slug": "first", "teams/slug": team.slug})
-    names |= {"tournaments/slug": cup.slug, "agents/pk": team.agents.get().pk}
+    names |= dict.fromkeys(("tournaments/slug", "tournaments/slug/bracket"), cup.slug)
+    names |= {"agents/pk": team.agents.get().pk}
     texts = {url: client.get(url).getvalue() for url in readable_urls(names)}
     assert team.name.encode() in texts[f"{API}/courses/first/matches"]
     return texts

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from django.http import Http404, HttpRequest
+from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
 from tournament.domain.permissions import Resource
@@ -156,14 +156,11 @@ def get_standings(request: HttpRequest, slug: str, query: Query[PageQuery]) -> d
     response=Page[BracketPairing],
 )
 def get_bracket(request: HttpRequest, slug: str, query: Query[PageQuery]) -> dict[str, Any]:
-    """List a knockout's pairings, round by round.
+    """List a knockout's pairings, round by round. The list is empty for other formats.
 
     While results are hidden from you, it has only those that the projector view has shown.
     """
-    tournament = get_tournament(request, slug)
-    if not (tournament.is_knockout and tournament.started_at):
-        raise Http404("This tournament has no bracket.")
-    knockout = Knockout.of(tournament, with_revealed=True)
+    knockout = Knockout.of(get_tournament(request, slug), with_revealed=True)
     rows = [
         bracket_row(knockout, pairing)
         | {

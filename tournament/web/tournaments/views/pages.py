@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django.core.paginator import Paginator
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 from django.urls import reverse
@@ -182,8 +182,6 @@ def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpRespon
     if table in tables.STAFF_ONLY_TABLES:
         require(request.user, Resource.STAFF, course_of(request))
     tournament = get_tournament_with_results(request, slug)
-    if table == "bracket" and not tournament.is_knockout:
-        raise Http404("This tournament has no bracket.")
     response = download(
         request,
         lambda: tables.write(tournament, table, form, for_staff=may(request, Resource.STAFF)),
