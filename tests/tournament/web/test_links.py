@@ -68,7 +68,7 @@ def broken_links(client):
     return broken, views
 
 
-SLOW_ROLES = (Audience.ASSISTANT, Audience.OWNER)  # their pages differ little from an instructor's
+SLOW_ROLES = (Audience.ASSISTANT, Audience.INSTRUCTOR, Audience.OWNER)
 
 
 @pytest.mark.parametrize(

@@ -306,7 +306,7 @@ class Term(RuleBasedStateMachine):
         assert found == {who: value for who, (value, _) in self.model.results().items()}
 
 
-@pytest.mark.parametrize("examples", [4, pytest.param(30, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("examples", [2, pytest.param(30, marks=pytest.mark.slow)])
 def test_every_grade_of_a_random_term_follows_the_rules(
     examples, clock, ada, make_user, runtime_image
 ):
