@@ -282,7 +282,8 @@ def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
     estimate = page.locator("[data-worst-case]")
     estimate.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
     typed = ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5), (4, 400, 3))
-    for system, (rounds, length, move) in zip(System, typed, strict=True):
+    with_rounds = [one for one in System if one != System.KNOCKOUT]
+    for system, (rounds, length, move) in zip(with_rounds, typed, strict=True):
         page.locator(f"[name=system][value={system}]").check()
         for name, value in (("rounds", rounds), ("length", length), ("move", move)):
             page.locator(f"[name={name}]").fill(str(value))
@@ -292,6 +293,12 @@ def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
         )
         expect(estimate.locator("[data-hours]")).to_have_text(worst.hours_text)
         expect(estimate.locator("[data-jobs]")).to_have_text(str(worst.jobs))
+    page.locator("[name=system][value=knockout]").check()
+    for top, third_place in ((None, False), (8, True), (3, True)):
+        page.locator("[name=top]").fill(str(top or ""))
+        page.locator("[name=third_place]").set_checked(third_place)
+        jobs = Schedule(System.KNOCKOUT, top=top, third_place=third_place).jobs(23, 2)
+        expect(estimate.locator("[data-jobs]")).to_have_text(str(jobs))
 
 
 def test_the_countdown_ignores_the_visitors_clock(fresh_page: Page):
