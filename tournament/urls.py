@@ -23,6 +23,7 @@ SITE_URLS: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.accounts.urls")),
     path("", include("tournament.web.courses.urls")),
     path("", include("tournament.web.sso.urls")),
+    path("lti/", include("tournament.web.lti.urls")),
     path("boinc/", include("tournament.web.boinc.urls")),
     path("", include((attach_urlpatterns, "boinc_at_the_top"))),
 ]

@@ -18,6 +18,8 @@ from tournament.classroom import password_reset
 from tournament.classroom.courses import invitations as course_invitations
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Recalculation
+from tournament.classroom.lti import sender, transfers
+from tournament.classroom.lti.models import Transfer
 from tournament.classroom.teams import invitations as team_invitations
 from tournament.core.background import mail, work
 from tournament.core.database import folding, json_columns
@@ -73,6 +75,14 @@ def register_work() -> None:
     )
     work.register(queue.KIND, Refresh, recompute.refresh)
     work.register(calculated.KIND, Recalculation, calculated.run, label="grade calculations")
+    work.register(
+        transfers.KIND,
+        Transfer,
+        sender.run,
+        label="grade transfers to learning platforms",
+        due=sender.due,
+        is_long_running=True,
+    )
     work.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
     work.register(
         timeout_searches.KIND,

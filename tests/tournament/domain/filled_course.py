@@ -23,6 +23,7 @@ from tests.tournament.volunteers.boinc_factories import (
     make_workunit,
 )
 from tournament.classroom.grades.models import Grade, Grading, Override
+from tournament.classroom.lti.models import Connection, Platform
 from tournament.classroom.practice.models import Practice, PracticeMatch
 from tournament.classroom.series.models import Series
 from tournament.classroom.teams.invitations import invite, revoke
@@ -79,6 +80,8 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
     Course.objects.update(rules=RULES)
     with transaction.atomic():
         lock(course)
+        platform = Platform.objects.create(name="Moodle")  # offers no services to this course
+        Connection.objects.create(course=course, platform=platform, title="AI")
         post = Announcement.objects.create(
             course=course, title=cup.name, text=ANNOUNCEMENT, form_key=uuid4()
         )

@@ -70,9 +70,10 @@ def _claim(entry: Enrolment, user: User) -> None:
         own.override_events.update(person=person)
         own.accommodations.update(person=person)
         own.merges.update(person=person)
+        person.lti_id = own.lti_id or person.lti_id
         own.delete()
     person.user = user
-    person.save(update_fields=["user", "role"])
+    person.save(update_fields=["user", "role", "lti_id"])
     InvitationMail.objects.filter(enrolment=person).delete()
     _delete_placeholders([placeholder.pk])
     sync_user_role(user)

@@ -42,6 +42,7 @@ ENTRIES: Tables = {
 """With `RESULTS`, the rows of a tournament other than its totals, ratings and notifications."""
 
 PEOPLE: Tables = {
+    "lti.SentGrade": "transfer__connection__course",
     "grades.OverrideEvent": "event__course",
     "grades.Override": "grading__course",
     "grades.Grade": "grading__course",
@@ -70,6 +71,8 @@ DERIVED: Tables = {
     "ratings.VersionRating": "course",
     "ratings.TeamRating": "course",
     "grades.Recalculation": "grading__course",
+    "lti.Transfer": "connection__course",
+    "lti.Connection": "course",
     "grades.Grading": "course",
 }
 """With `PEOPLE` and `TOTALS`, the rows of a course that are deleted when the course is hidden."""

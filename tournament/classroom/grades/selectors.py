@@ -255,6 +255,20 @@ def own_grades(user: int, course: Course) -> list[Grade]:
     return [one for one in grades if not _reveals_results(one, hidden)]
 
 
+def hidden(course: int) -> set[tuple[int, int]]:
+    """Return the scheme's and the enrolment's ID of each grade that `own_grades` leaves out."""
+    runs = Tournament.objects.filter(course=course).exclude(shown_until=None)
+    withheld = [run for run in runs if run.withholds]
+    series = {run.series_id for run in withheld} - {None}
+    affected = Q(grading__tournament__in=withheld) | Q(entry__tournament__in=withheld)
+    affected |= Q(grading__series__in=series) | Q(grading__tournament__series__in=series)
+    grades = Grade.objects.filter(affected).select_related(
+        "grading__tournament", "entry__tournament"
+    )
+    in_series = [run for run in withheld if run.series_id]
+    return {(one.grading_id, one.person_id) for one in grades if _reveals_results(one, in_series)}
+
+
 def todo_items(course: Course) -> list[TodoItem]:
     """Return a to-do item for each published scheme that has, or may have, unpublished grades."""
     earlier = Q(

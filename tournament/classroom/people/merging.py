@@ -52,7 +52,7 @@ PREVIEW_OUTDATED = (
     "Nothing was merged, because one of the accounts changed after you opened the preview."
     " Review the new preview."
 )
-_ROSTER_FIELDS = ("first_name", "last_name", "email", "login", "number", "roster_team")
+_ROSTER_FIELDS = ("first_name", "last_name", "email", "login", "number", "lti_id", "roster_team")
 
 
 def merge(

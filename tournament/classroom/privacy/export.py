@@ -12,6 +12,7 @@ from django.db.models import Case, Q, QuerySet, When
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.overrides import published_overrides
 from tournament.classroom.grades.selectors import own_grades
+from tournament.classroom.lti.models import SentGrade
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Choice, CourseEvent, Invitation, MergedAccount
@@ -52,7 +53,7 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         ),
         "courses": (
             user.enrolments.all(),
-            "course__name role has_left first_name last_name email login number roster_team",
+            "course__name role has_left first_name last_name email login number roster_team lti_id",
         ),
         "merged_accounts": (
             MergedAccount.objects.filter(person__user=user),
@@ -75,6 +76,10 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         "grades": (
             Grade.objects.filter(pk__in=grades),
             "grading__name value most is_excused reason",
+        ),
+        "sent_grades": (
+            SentGrade.objects.filter(person__user=user).exclude(stored=None),
+            "transfer__column_label stored transfer__maximum transfer__created_at",
         ),
         "overrides": (published_overrides(grades), "grading__name kind value comment changed_at"),
         "notices": (user.notices.filter(public_jobs()), "told_at title sentence"),

@@ -21,6 +21,7 @@ from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
 from .team_grouping import team_names
 
 FIELD_LABELS = {"first_name": "given name", "last_name": "family name", **IDENTIFIERS}
+FIELD_LABELS["lti_id"] = "user ID in the learning platform"
 
 
 @dataclass(frozen=True)
@@ -58,10 +59,13 @@ class Step:
             return "rejoins the course"
         if not self.person.on_roster:
             return f"linked to the account {self.person.user.username}"
-        was = (
-            (FIELD_LABELS.get(name, "team"), getattr(self.person, name)) for name in self.changes
+        was = {name: getattr(self.person, name) for name in self.changes}
+        return "; ".join(
+            "matched"
+            if name == "lti_id" and not old
+            else f"{FIELD_LABELS.get(name, 'team')} was {old or 'blank'}"
+            for name, old in was.items()
         )
-        return "; ".join(f"{word} was {old or 'blank'}" for word, old in was)
 
 
 @dataclass(frozen=True)
@@ -149,8 +153,11 @@ def plan_import(
     for step in steps:
         if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
             step.line.notes.append(f"{team} already exists and keeps its members and submissions")
-    listed = {*known.values(), *ambiguous}
-    students = [one for one in state.people if one.on_roster and one.role == CourseRole.STUDENT]
+    # A platform's list also covers the students who joined through its link.
+    ids = {line.lti_id for line in lines} - {""}
+    listed = {*known.values(), *ambiguous, *(one for one in state.people if one.lti_id in ids)}
+    expected = [one for one in state.people if one.on_roster or (ids and one.lti_id)]
+    students = [one for one in expected if one.role == CourseRole.STUDENT]
     return Plan(
         lines=lines,
         steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
@@ -204,6 +211,8 @@ def _step(line: Line, person: Enrolment | None, team: str) -> Step:
             and _is_same_number(getattr(current, name), value)
         )
     }
+    if line.lti_id:
+        given["lti_id"] = line.lti_id
     if line.has_login_as_email and current.email:
         given.pop("email", None)
     if line.name and (line.first_name or line.name != f"{current.first_name} {current.last_name}"):
@@ -215,7 +224,7 @@ def _step(line: Line, person: Enrolment | None, team: str) -> Step:
         line.notes.append(
             "an import does not change existing roles; you can change the role on the person's page"
         )
-    if not (line.email or (person and person.address)):
+    if not (line.email or line.lti_id or (person and person.address)):
         line.notes.append("no email address, so no invitation can be sent")
     return Step(line, person, team, changes)
 

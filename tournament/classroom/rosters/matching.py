@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from itertools import count
+from typing import Any
 
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Team
@@ -49,6 +50,8 @@ def match_people(
                 found[line] = person
                 matched.add(person)
 
+    by_id = {one.lti_id: [Hit(one, one.lti_id)] for one in sorted(index.people, key=_rank)}
+    match("lti_id", lambda lti_id: by_id.get(lti_id, []) if lti_id else [])
     for field in IDENTIFIERS:
         match(field, partial(_find_preferred, index, field))
     match("email", partial(index.find, ACCOUNT_EMAIL))
@@ -75,13 +78,17 @@ def skip_ambiguous(lines: Iterable[Line], index: PersonIndex) -> set[Enrolment]:
 
 def _find_preferred(index: PersonIndex, field: str, value: str) -> list[Hit]:
     """Search for an identifier. Prefer people on the roster, and then those who have not left."""
-
-    def rank(hit: Hit) -> tuple[bool, bool]:
-        return hit.person.on_roster, not hit.person.has_left
-
     hits = index.find(field, value)
-    best = max(map(rank, hits), default=None)
-    return [hit for hit in hits if rank(hit) == best]
+    best = max((_rank(hit.person) for hit in hits), default=None)
+    return [hit for hit in hits if _rank(hit.person) == best]
+
+
+def _rank(person: Enrolment) -> tuple[bool, bool]:
+    return person.on_roster, not person.has_left
+
+
+def name_words(person: Any) -> set[str]:
+    return set(normalised_words(f"{person.first_name} {person.last_name}"))
 
 
 def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool:
@@ -90,11 +97,11 @@ def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool
     If both the name and the email address differ, the instructor is asked to confirm. Otherwise a
     mistyped or reused student number could give one person's enrolment to another.
     """
-    names = [set(normalised_words(f"{one.first_name} {one.last_name}")) for one in (line, person)]
+    names = [name_words(one) for one in (line, person)]
     is_other_address = line.email and person.email and line.email != person.email
     if not (is_other_address and all(names) and names[0].isdisjoint(names[1])):
         return True
-    if line.email == person.user.address:
+    if line.email == person.user.address or (line.lti_id and line.lti_id == person.lti_id):
         return True
     answer = questions.ask(
         f"identity-{line.id}",

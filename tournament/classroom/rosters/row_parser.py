@@ -59,6 +59,7 @@ class Line:
     email: str = ""
     login: str = ""
     number: str = ""
+    lti_id: str = ""  # the user ID, if the roster comes from a connected learning platform
     team: str = ""
     section: str = ""
     shared_rows: list[int] = field(default_factory=list)  # rows that also list teammates
@@ -98,11 +99,12 @@ def read_lines(
     meanings: Sequence[Meaning],
     rule: str = "",
     questions: Questions | None = None,
+    lti_ids: Sequence[str] = (),
 ) -> list[Line]:
     """Return a `Line` for each person in the roster.
 
     `rule` is a template for missing email addresses, in which LOGIN and NUMBER are replaced by the
-    person's login and student number.
+    person's login and student number. `lti_ids` has a learning platform's user ID for each row.
     """
     questions = questions or Questions()
     table = _without_empty_marks(chosen_sheets(table, questions), meanings)
@@ -112,6 +114,7 @@ def read_lines(
     excluded = excluded_blocks(table, questions)
     remarks = excluded_by_remark(table, meanings, questions)
     rows: dict[Line, list[str]] = {}
+    ids = {number: one for (number, _), one in zip(table.rows, lti_ids, strict=False)}
     for number, row in table.rows:
         if teams[number].is_heading:
             continue
@@ -120,6 +123,7 @@ def read_lines(
             if members[number].teams:
                 team = replace(team, team=members[number].teams[position])
             line = _fill_line(Line(number, position), person, team, rule)
+            line.lti_id = "" if position else ids.get(number, "")
             line.shared_rows = [number] if members[number].form_team else []
             line.reason = (
                 "repeated header row" if row == table.header else _skip_reason(line, person, row)
@@ -287,7 +291,7 @@ def _skip_reason(line: Line, person: Person, row: list[str]) -> str:
     has_address = extract_email(person.get(Meaning.EMAIL, ""))
     if is_total(next(filter(None, row), "")) and not (is_named or has_address):
         return "summary row, not a person"
-    if not line.keys:
+    if not (line.keys or (line.lti_id and line.name)):
         return "; ".join([_NO_ID, *(n for n in line.notes if n != _UNSPLIT_NAME_NOTE)])
     is_made_up = re.fullmatch(r"[0-9a-f]{40}|.*_previewuser", line.login)
     return "the learning platform's test student" if is_made_up and not line.number else ""

@@ -73,10 +73,10 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
     Enrolment.objects.bulk_create(
         (_new_enrolment(course, user, step, by) for user, step in new), 500
     )
+    members.mark_left(leaving)  # locks users, which come before invitations
     for step in plan.steps:
         if step.person and step.description:
             _update_enrolment(step.person, step.changes)
-    members.mark_left(leaving)
     return [user for user, _ in everybody]
 
 

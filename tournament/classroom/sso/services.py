@@ -97,24 +97,25 @@ def _get_or_create_account(claims: Claims) -> User | None:
         User.objects.filter(pk=former.pk).update(email=no_address())
     is_taken = holders.exists()
     if user is None:
-        return None if is_taken else _create_account(claims)
+        if is_taken:
+            return None
+        user = create_account(claims.emails, claims.first_name, claims.last_name)
+        Identity.objects.create(user=user, provider=claims.provider, uid=claims.uid)
     if claims.emails and user.email not in claims.emails:
         user.email = no_address() if is_taken else claims.emails[0]
         user.save(update_fields=["email"])
     return user
 
 
-def _create_account(claims: Claims) -> User:
-    """Create an account for a single sign-on identity.
+def create_account(emails: list[str], first_name: str, last_name: str) -> User:
+    """Create an account without a password, for an identity from another site.
 
     Usernames are public, so the account gets a random one that reveals nothing about the person.
     """
     names = iter(lambda: f"player-{secrets.randbelow(900_000) + 100_000}", "")
-    user = User.objects.create_user(
+    return User.objects.create_user(
         username=next(name for name in names if not User.objects.filter(username=name).exists()),
-        email=next(iter(claims.emails), no_address()),
-        first_name=claims.first_name,
-        last_name=claims.last_name,
+        email=next(iter(emails), no_address()),
+        first_name=first_name,
+        last_name=last_name,
     )
-    Identity.objects.create(user=user, provider=claims.provider, uid=claims.uid)
-    return user

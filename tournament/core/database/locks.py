@@ -22,6 +22,8 @@ ORDER = (
     "tournaments.QueueSweep",
     # The course lock serialises changes to a course's people and teams.
     "courses.Course",
+    "lti.Platform",
+    "lti.OneTimeToken",
     # Volunteers' hosts come early. Blocking or trusting a host locks its row first, so that the
     # host gets no work in the meantime.
     "volunteers.Host",
@@ -71,6 +73,7 @@ ORDER = (
     "ratings.VersionRating",
     "ratings.TeamRating",
     "grades.Recalculation",
+    "lti.Transfer",
     "files.ReleasedFile",
 )
 """Labels of the models whose rows get locked, in the required locking order."""
@@ -90,6 +93,8 @@ GUARDED = {
     "grades.Override": "courses.Course",
     "grades.OverrideEvent": "courses.Course",
     "grades.CalculatedGrade": "courses.Course",
+    "lti.Connection": "courses.Course",
+    "lti.SentGrade": "courses.Course",
     "tournaments.Extension": "tournaments.Tournament",
     "tournaments.Accommodation": "courses.Course",
     "tournaments.PlannedExtension": "courses.Course",

@@ -95,9 +95,7 @@ class User(AbstractUser):
 
 
 class Identity(models.Model):
-    """A user's single sign-on identity. The provider and the identifier are both
-    matched exactly.
-    """
+    """A user's identity at a single sign-on provider or a learning platform, matched exactly."""
 
     user = models.ForeignKey(User, on_delete=models.CASCADE, related_name="identities")
     provider = ExactField(max_length=255)

@@ -18,6 +18,7 @@ from tournament.domain.courses.models import (
 )
 
 ARCHIVED = "{} has been archived and is now read-only."
+NO_LONGER_IN = "You are no longer in {}. Ask an instructor to add you back."
 
 
 def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
@@ -52,7 +53,7 @@ def exclusion_reason(course: Course, user: User) -> str:
                 f"In {course}, this account was merged into {merge.person.user.username}."
                 " Sign in with that account instead."
             )
-        return f"You are no longer in {course}. Ask an instructor to add you back."
+        return NO_LONGER_IN.format(course)
     if not known and not course.anyone_joins:
         return (
             f"Only people on the roster can join {course}. Use the link in your invitation email,"

@@ -130,6 +130,8 @@ class Enrolment(models.Model):
     email = ExactField(max_length=254, blank=True, db_index=True)
     login = ExactField(max_length=MAX_TEXT, blank=True, db_index=True)
     number = models.CharField(max_length=MAX_TEXT, blank=True)
+    # The person's user ID in the learning platform that the course is connected to.
+    lti_id = ExactField(max_length=255, blank=True, default="", db_default="")
     # The team named in the last roster import. The next import moves the person only if it changes.
     roster_team = models.CharField(max_length=MAX_TEXT, blank=True)
     token = ExactField(max_length=32, blank=True, db_index=True)

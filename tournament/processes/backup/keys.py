@@ -10,11 +10,13 @@ from pathlib import Path
 from django.conf import settings
 
 from pymw_bridge.atomic_file import write_atomically
+from tournament.classroom.lti import keys as lti
 from tournament.core import env
 from tournament.volunteers import private_keys
 from tournament.volunteers.keyring import keyring_path
 
 SECRET_KEY, KEYRING, SIGNING_KEY = "keys/secret_key", "keys/public_keys.json", "keys/signing-key"
+LTI_KEY = "keys/lti.key"
 _SAML = {"keys/saml.key": "SAML_KEY", "keys/saml.crt": "SAML_CERTIFICATE"}
 MAX_SIZE = 1_000_000
 
@@ -36,6 +38,8 @@ def collect(*, with_signing_key: bool) -> tuple[dict[str, bytes], list[str]]:
             found[name] = f"{env.text(variable)}\n".encode()
         elif env.text(variable):
             notes.append(f"{variable} is a setting, so it is not in the backup. Keep a copy of it.")
+    if lti.key_path().exists():
+        found[LTI_KEY] = lti.key_path().read_bytes()
     if keyring_path().exists():
         found[KEYRING] = keyring_path().read_bytes()
         path = private_keys.default_path()
@@ -56,6 +60,7 @@ def install(found: Mapping[str, bytes], secret_key_fingerprint: str, suffix: str
     if SECRET_KEY in found:
         _replace(key_file, found[SECRET_KEY], suffix)
     _replace(keyring_path(), found.get(KEYRING), suffix)
+    _replace(lti.key_path(), found.get(LTI_KEY), suffix)
     warnings = list(_check_saml(found))
     if fingerprint(env.secret_key("SECRET_KEY", key_file)) != secret_key_fingerprint:
         advice = "Unset SECRET_KEY" if SECRET_KEY in found else "Set SECRET_KEY to the old key"

@@ -19,8 +19,10 @@ from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom import accounts
+from tournament.classroom.lti.models import IDENTITY_PREFIX
 from tournament.core.errors import Refusal
 from tournament.domain.accounts import throttle
+from tournament.domain.accounts.models import Identity
 from tournament.domain.accounts.tokens import revoke_all_tokens, unexpired_tokens
 from tournament.domain.permissions import Resource
 from tournament.web.agents.offers import Offer, offer_at, welcome
@@ -84,7 +86,9 @@ def sign_up(request: HttpRequest) -> HttpResponse:
 @requires(Resource.ACCOUNT, SIGN_IN_REASON)
 @require_safe
 def account(request: HttpRequest) -> HttpResponse:
-    return render(request, "accounts/account.html")
+    identities = Identity.objects.filter(user=request.user.pk)
+    single_sign_on = identities.exclude(provider__startswith=IDENTITY_PREFIX)
+    return render(request, "accounts/account.html", {"single_sign_on": single_sign_on})
 
 
 @requires(Resource.ACCOUNT, SIGN_IN_REASON)

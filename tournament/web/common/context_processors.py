@@ -18,6 +18,7 @@ from tournament.domain.tournaments.progress import LiveStrip, live_strip
 from tournament.results.notices.selectors import unread
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.learning_platform import connection_of, platform_names
 
 
 @dataclass(frozen=True)
@@ -65,12 +66,13 @@ def frame(request: HttpRequest) -> dict[str, Any]:
 
     `frame` has the data that `base.html` shows around the content. `here` is the user's
     `CourseAccess` for the current course, and `may` maps each `Resource` to whether the user may
-    access it.
+    access it. `lti` is the current course's connection to a learning platform, or None.
     """
     return {
         "frame": SimpleLazyObject(lambda: _frame(request)),
         "here": SimpleLazyObject(lambda: current_access(request)),
         "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
+        "lti": SimpleLazyObject(lambda: connection_of(request)),
     }
 
 
@@ -97,6 +99,7 @@ def _frame(request: HttpRequest) -> dict[str, Any]:
             (provider["APP"]["name"], reverse(f"{kind}_login", args=["university"]))
             for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
         ],
+        "platforms": SimpleLazyObject(platform_names),
         "unread": _unread_count(request),
         "nav": navigation(request),
         "strip": partial(_strip, request),

@@ -19,7 +19,7 @@ from tournament.web.accounts.forms import SignInForm
 from tournament.web.common.current_course import course_of, current_access, resolved_access
 from tournament.web.common.sign_in import ask_to_sign_in
 
-_SITE_NAMESPACES = {"accounts", "guide", "api_reference", "boinc", "boinc_at_the_top"}
+_SITE_NAMESPACES = {"accounts", "guide", "api_reference", "lti", "boinc", "boinc_at_the_top"}
 _SITE_VIEWS = {"guide", "get_started", "kit", "runtime", "image", "favicon", "arrival"}
 _API_NAMESPACE = "api"  # `web.api.access` makes the same check once it knows the token's user
 _OPEN_NAMESPACE = "courses"  # the course list and roster invitations

@@ -4,6 +4,7 @@ from django.urls import path
 from django.views.generic import RedirectView
 
 from tournament.web.deletion.views import delete_course
+from tournament.web.lti.course_views import disconnect
 
 from .views import courses, joining, merging, participation, people, person, rules, student_view
 
@@ -24,6 +25,7 @@ course_urlpatterns = [
     path("rules/", rules.show, name="rules"),
     path("instructor/course/rules/", rules.edit, name="edit_rules"),
     path("instructor/course/archive/", courses.archive, name="archive"),
+    path("instructor/course/disconnect/", disconnect, name="disconnect"),
     path("instructor/course/delete/", delete_course, name="delete_course"),
     path("instructor/people/remind/", people.remind, name="remind"),
     path("people/<int:pk>/", person.show, name="person"),

@@ -17,6 +17,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.learning_platform import sent_grades
 
 from . import gradebook_display as display
 from .weights_form import WeightsForm
@@ -77,6 +78,9 @@ def _gradebook(
     headings = display.columns(summary, options, calculated.pending_schemes(course.pk))
     for column in headings if refused else ():
         column["field"] = refused and refused[f"weight_{column['key']}"]
+    sent = sent_grades(request)
+    for column, scheme in zip(headings, schemes, strict=True):
+        column |= {"sent": sent.get(scheme.pk), "is_released": bool(scheme.published_at)}
     rows = load_rows(columns, book, list(page), has_left=has_left)
     context = {
         "book": book,
@@ -86,6 +90,7 @@ def _gradebook(
         "total_heading": options.heading(listing.TOTAL),
         "columns": headings,
         "needs_release": any(column["needs_release"] for column in headings),
+        "sent": sent.get(None),
         "rows": rows,
         "rows_html": display.rows(book, rows),
         "refused": refused,

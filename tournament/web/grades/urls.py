@@ -1,5 +1,6 @@
 from django.urls import path
 
+from tournament.web.lti import grade_views as lti
 from tournament.web.release import views as release
 
 from . import (
@@ -19,6 +20,8 @@ urlpatterns = [
     path("instructor/gradebook/columns/new/", column_views.add, name="add_column"),
     path("gradings/<int:pk>/column/", column_views.edit, name="column"),
     path("instructor/gradebook/fill/", export_views.fill_total, name="fill_total"),
+    path("instructor/gradebook/send/", lti.send, name="send"),
+    path("instructor/gradebook/sent/", lti.sent, name="sent"),
     *(
         path(
             f"instructor/gradebook.{form}",
@@ -39,6 +42,8 @@ urlpatterns = [
     path("gradings/<int:pk>/teams/<int:team>/", override_views.team, name="team_override"),
     path("gradings/<int:pk>/remove/", scheme_views.remove, name="remove"),
     path("gradings/<int:pk>/fill/", export_views.fill, name="fill"),
+    path("gradings/<int:pk>/send/", lti.send, name="send"),
+    path("gradings/<int:pk>/sent/", lti.sent, name="sent"),
     path("gradings/<int:pk>/grades.csv", export_views.download_table, {"form": "csv"}, name="csv"),
     path(
         "gradings/<int:pk>/grades.xlsx", export_views.download_table, {"form": "xlsx"}, name="xlsx"

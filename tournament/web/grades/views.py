@@ -18,6 +18,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.overview import Overview
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import may, requires
+from tournament.web.common.learning_platform import sent_grades
 from tournament.web.tournaments import frame
 
 PER_PAGE = 20  # keeps the pages under 150 kB, of which shared styles and scripts take about 100
@@ -33,6 +34,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
     is_current, overview = calculated.catch_up(grading), Overview(grading)
     is_live = bool(grading.tournament and grading.tournament.is_live)
     context: dict[str, Any] = {"lines": description.describe(grading), "is_live": is_live}
+    context["sent"] = sent_grades(request).get(grading.pk)
     # While a tournament is being played, its stored grades are always slightly behind.
     if is_current or (is_live and overview.people):
         context |= _table(overview, request.GET.get("page"))

@@ -72,6 +72,8 @@ def _page(
             else:
                 what = "Results and grades" if runs else "Grades"
                 messages.success(request, f"{what} released ({outcome}).")
+                if grading and "send" in data:
+                    return redirect("grades:send", grading.pk)
             return redirect((grading if has_grades else source) or "tournaments:list")
         if "only" not in data and grading:
             return redirect(grading)

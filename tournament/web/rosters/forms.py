@@ -6,6 +6,7 @@ Between the steps, the roster is stored in a signed, hidden form field rather th
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import astuple
 from typing import Any
 
@@ -15,6 +16,8 @@ from django.core import signing
 from django.core.exceptions import ValidationError
 from django.http import QueryDict
 
+from tournament.classroom.lti import roster
+from tournament.classroom.lti.models import Connection
 from tournament.classroom.rosters.column_detection import duplicate_meaning, guess_meanings
 from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.import_plan import Plan, plan_import
@@ -85,6 +88,8 @@ class ReviewForm(forms.Form):
     """
 
     table = forms.CharField(widget=forms.HiddenInput)
+    # For a learning platform's member list: the connection's key, and the user ID of each row.
+    members = forms.CharField(widget=forms.HiddenInput, required=False)
     rule = forms.CharField(
         label="Pattern for missing email addresses",
         help_text="For example, LOGIN@example.edu or s-NUMBER@example.edu. LOGIN and NUMBER are"
@@ -102,6 +107,9 @@ class ReviewForm(forms.Form):
     def __init__(self, data: QueryDict) -> None:
         super().__init__(data)
         self.sheet = Table(*signing.loads(data.get("table", ""), salt=_SALT))
+        self.connection_id, self.lti_ids = None, []
+        if members := data.get("members"):
+            self.connection_id, self.lti_ids = signing.loads(members, salt=_members_salt(data))
         self.assistants = data.getlist("assistants")
         self.names = [f"column-{at}" for at in range(len(self.sheet.header))]
         for at, name in enumerate(self.names):
@@ -113,9 +121,17 @@ class ReviewForm(forms.Form):
     @classmethod
     def of(cls, table: Table) -> ReviewForm:
         """Return the form for a newly read table, prefilled with the guessed column meanings."""
-        data = QueryDict("invite=on", mutable=True)
-        data["table"] = signing.dumps(astuple(table), salt=_SALT, compress=True)
-        data.update({f"column-{at}": meaning for at, meaning in enumerate(guess_meanings(table))})
+        data = _initial_data(table, guess_meanings(table))
+        data["invite"] = "on"
+        return cls(data)
+
+    @classmethod
+    def of_members(cls, connection: Connection) -> ReviewForm:
+        """Return the form for a platform's member list. Its students need no invitation."""
+        table, lti_ids = roster.fetch(connection)
+        data = _initial_data(table, roster.COLUMNS)
+        members = [connection.pk, lti_ids]
+        data["members"] = signing.dumps(members, salt=_members_salt(data), compress=True)
         return cls(data)
 
     def clean_rule(self) -> str:
@@ -151,5 +167,18 @@ class ReviewForm(forms.Form):
     def plan(self, course: Course) -> Plan:
         """Return the import plan for the course, based on the fields that passed validation."""
         questions = Questions(self.data)
-        lines = read_lines(self.sheet, self.meanings, self.cleaned_data.get("rule", ""), questions)
+        rule = self.cleaned_data.get("rule", "")
+        lines = read_lines(self.sheet, self.meanings, rule, questions, self.lti_ids)
         return plan_import(course, lines, self.meanings, questions, self.assistants)
+
+
+def _initial_data(table: Table, meanings: Iterable[Meaning]) -> QueryDict:
+    data = QueryDict(mutable=True)
+    data["table"] = signing.dumps(astuple(table), salt=_SALT, compress=True)
+    data.update({f"column-{at}": meaning for at, meaning in enumerate(meanings)})
+    return data
+
+
+def _members_salt(data: QueryDict) -> str:
+    """Bind the user IDs to their table, so that they cannot be paired with other rows."""
+    return f"{_SALT}.members.{data['table']}"

@@ -8,6 +8,7 @@ from django.contrib import messages
 from django.core.signing import BadSignature
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
+from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.courses.checklist import is_being_set_up
@@ -18,6 +19,8 @@ from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.learning_platform import get_connection
 
 from .forms import ReviewForm, RosterUploadForm
 
@@ -39,7 +42,22 @@ def import_page(request: SignedInRequest) -> HttpResponse:
     )
 
 
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def sync(request: SignedInRequest) -> HttpResponse:
+    """Review the member list of the connected learning platform like an uploaded roster."""
+    connection = get_connection(request)
+    with suppress(BadSignature):
+        return _review(request, ReviewForm(request.POST))
+    with flash_result(request):
+        return _review(request, ReviewForm.of_members(connection))
+    return redirect("agents:people")
+
+
 def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
+    if form.connection_id and form.connection_id != get_connection(request).pk:
+        return redirect("rosters:sync")  # the user IDs are those of an earlier connection
     if form.is_valid() and "import" in request.POST:
         try:
             return _import(request, form)
@@ -49,12 +67,13 @@ def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
     values = [question for question in plan.questions if question.is_value]
     questions = [question for question in plan.questions if not question.is_value]
     skipped = [line for line in plan.lines if line.action == LineAction.SKIP and not line.was_asked]
+    team_size = course_of(request).max_team_size
     context = {
         "form": form,
         "plan": plan,
         "notes": [
             *form.sheet.notes,
-            *column_warnings(form.sheet, form.meanings, course_of(request).max_team_size),
+            *([] if form.lti_ids else column_warnings(form.sheet, form.meanings, team_size)),
         ],
         "odd": list(plan.notes.items())[:MAX_ROWS],
         "steps": sorted(

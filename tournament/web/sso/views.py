@@ -37,6 +37,7 @@ HAS_ACCOUNT = (
     "that account to your university account. If you have forgotten your password, you can "
     "reset it."
 )
+RANDOM_USERNAME = "Other people see you as {}. You can set a display name on your account page."
 NO_EMAIL = (
     "Your university did not send a verified email address, so this site cannot send you email."
 )
@@ -71,10 +72,7 @@ def complete_sign_in(request: HttpRequest, claims: Claims, target: str | None) -
         ]
         return redirect("accounts:connect")
     if user.last_login is None:
-        messages.success(
-            request,
-            f"Other people see you as {user}. You can set a display name on your account page.",
-        )
+        messages.success(request, RANDOM_USERNAME.format(user))
     if warning := _roster_warning(claims, user):
         messages.warning(request, warning)
     login(request, user)

@@ -102,20 +102,23 @@ WALK = [
     *(Endpoint("/series/{series}/grades/", allow(I), method) for method in ("get", "post")),
     *(
         Endpoint(f"/instructor/gradebook{page}", allow(T, I))
-        for page in ("/", "/fill/", ".csv", ".xlsx")
+        for page in ("/", "/fill/", "/sent/", ".csv", ".xlsx")
     ),
     *(
         Endpoint(path, allow(I), method)
         for path in (
             "/instructor/gradebook/weights/",
             "/instructor/gradebook/columns/new/",
+            "/instructor/gradebook/send/",
             GRADING + "column/",
+            GRADING + "send/",
         )
         for method in ("get", "post")
     ),
     *(Endpoint(GRADING + page, allow(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
     *(Endpoint(GRADING + act, allow(I), "post") for act in ("edit/", "publish/", "remove/")),
     Endpoint(GRADING + "publish/", allow(I)),
+    Endpoint(GRADING + "sent/", allow(T, I)),
     *(
         Endpoint(GRADING + page, allow(T, I), method)
         for page in ("students/1/", "teams/1/")

@@ -12,11 +12,11 @@ from tournament.classroom.grades.platform_export.export import Source
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import Course, Enrolment
 
 from .cells import Cell, Columns
 from .table import Gradebook, Row, rows_of, students
-from .totals import share_of
+from .totals import Total, share_of
 
 TOTAL_TITLE = "Term grade"  # Canvas and Moodle treat some titles with "total" as calculated columns
 _NAMES_LISTED = 10
@@ -28,7 +28,7 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
     A missing grade is an empty cell, and so is an incomplete total. `notes` explains both. An
     excuse is `EX`. Writes nothing, because downloads are built from a read-only snapshot.
     """
-    book, rows = _load(course)
+    book, rows = load_gradebook(course)
     headings, stale = _headings(book.schemes), _stale_schemes(book, rows)
     for row in rows:
         person, total = row.person, row.total
@@ -55,7 +55,7 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     Also raises Refusal while unpublished grades that the total needs are being recalculated.
     A student with a missing grade is left out unless `missing_as_zero` is true.
     """
-    book, rows = _load(course)
+    book, rows = load_gradebook(course)
     if book.total_obstacle:
         raise Refusal(book.total_obstacle)
     outdated = [one for one in _stale_schemes(book, rows) if one.weight]
@@ -69,10 +69,7 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     totals = [(row, row.total) for row in rows if row.total and row.total.parts]
     incomplete = [row for row, total in totals if total.missing]
     exported = [(row, total) for row, total in totals if missing_as_zero or not total.missing]
-    grades = [
-        Grade(person=row.person, value=total.value, most=total.most, reason=total.explanation())
-        for row, total in exported
-    ]
+    grades = [total_grade(row.person, total) for row, total in exported]
     warnings = list(_total_warnings(book, [row for row, _ in exported]))
     if incomplete:
         names = listed([str(row.person) for row in incomplete], _NAMES_LISTED)
@@ -90,13 +87,17 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     )
 
 
+def total_grade(person: Enrolment, total: Total) -> Grade:
+    return Grade(person=person, value=total.value, most=total.most, reason=total.explanation())
+
+
 def _exported(cell: Cell | None) -> float | str | None:
     if cell is None:
         return None
     return EXCUSED if cell.is_excused else float(cell.value)
 
 
-def _load(course: Course) -> tuple[Gradebook, list[Row]]:
+def load_gradebook(course: Course) -> tuple[Gradebook, list[Row]]:
     current = list(students(course))
     book = Gradebook.of(Columns.of(course), [one.pk for one in current])
     former = [one for one in students(course, has_left=True) if one.pk in book.cells]

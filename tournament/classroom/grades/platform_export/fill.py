@@ -102,6 +102,14 @@ def fill(
     return rows
 
 
+def scaled(grade: Grade, maximum: Decimal) -> tuple[Decimal, str]:
+    """Return a grade's value and explanation for a platform's column with this maximum."""
+    value = rounded(grade.value * maximum / grade.most)
+    if maximum == grade.most:
+        return value, grade.reason
+    return value, f"{grade.reason}\nTotal: {grade}, scaled to {value} of {format_number(maximum)}."
+
+
 def _is_personal(grade: Grade) -> bool:
     """Return True unless the grade is only the 0 of a student who was in no team."""
     return bool(graded_team(grade) or grade.value or grade.base_reason is not None)
@@ -113,7 +121,7 @@ def _assign_grade(
     if grade.is_excused:
         row.note = EXCUSED_NOTE
         return
-    value, sheet = rounded(grade.value * maximum / grade.most), checks.sheet
+    (value, reason), sheet = scaled(grade, maximum), checks.sheet
     if limit is not None and value > limit:
         above = f"{value} is above the column's maximum of {format_number(limit)}."
         row.is_above_maximum = True
@@ -121,9 +129,7 @@ def _assign_grade(
             row.note = f"{above} {sheet.above_maximum}"
             return
         row.note += f" {above}" if limit else ""
-    row.value, row.reason = value, grade.reason.replace("\n", " ")
-    if maximum != grade.most:
-        row.reason += f" Total: {grade}, scaled to {value} of {format_number(maximum)}."
+    row.value, row.reason = value, reason.replace("\n", " ")
     old = checks.current_grade(row.cells)
     if old not in NO_GRADE and parse_number(old) != value:
         row.overwrites = old

@@ -1,0 +1,59 @@
+"""What users do, through the site's pages: launching, syncing the roster and sending grades."""
+
+from html.parser import HTMLParser
+from urllib.parse import parse_qsl, urlsplit
+
+from django.test import Client
+
+SYNC = "/instructor/people/sync/"
+
+
+def start_login(moodle, client, user_id, **claims):
+    """Start a login, and return the form with which the platform answers."""
+    response = client.post("/lti/login/", moodle.login_fields(user_id))
+    assert response.status_code == 302, response.text
+    return moodle.launch_fields(dict(parse_qsl(urlsplit(response.url).query)), **claims)
+
+
+def post_launch(client, fields):
+    """Post a launch without cookies, as browsers do across sites, and follow it with them."""
+    response = Client(enforce_csrf_checks=True).post("/lti/launch/", fields)
+    assert not response.cookies
+    return client.get(response.url, follow=True) if response.status_code == 303 else response
+
+
+def launch(moodle, user_id, client=None, **claims):
+    client = client or Client()
+    return post_launch(client, start_login(moodle, client, user_id, **claims))
+
+
+def signed_in(response):
+    user = response.wsgi_request.user
+    return user if user.is_authenticated else None
+
+
+def path_of(response):
+    return response.wsgi_request.path
+
+
+def submit(page, **fields):
+    """Post a page's main form to the same page, with its preset values and `fields`."""
+    parser = _FormReader()
+    parser.feed(page.text.partition("<main")[2])
+    return page.client.post(path_of(page), parser.values | fields, follow=True)
+
+
+def sync(client, **fields):
+    page = client.get(SYNC)
+    return submit(page, **{"import": page.context["plan"].digest}, **fields)
+
+
+class _FormReader(HTMLParser):
+    def __init__(self):
+        super().__init__()
+        self.values = {}
+
+    def handle_starttag(self, tag, attrs):
+        found = dict(attrs)
+        if tag == "input" and (found.get("type") == "hidden" or "checked" in found):
+            self.values[found["name"]] = found.get("value", "on")

@@ -1,0 +1,186 @@
+"""Finding, creating and linking the account and the roster entry of someone who launches.
+
+An account is found only by the platform's issuer and user ID. No platform vouches for the other
+details, so they can lead to a student's unclaimed roster entry, but never into an account.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from django.db import transaction
+
+from tournament.classroom.courses.members import claim_roster_entry
+from tournament.classroom.rosters.matching import name_words
+from tournament.classroom.sso import services as sso
+from tournament.classroom.sso.claims import Claims
+from tournament.core.database.locks import lock_rows
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import Identity, User
+from tournament.domain.agents.enrolled_people import merges, unclaimed_entries
+from tournament.domain.courses.enrolment import ARCHIVED, NO_LONGER_IN, exclusion_reason, lock
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+
+from .messages import Member, Role
+from .models import IDENTITY_PREFIX, Platform
+
+_DETAILS = ("first_name", "last_name", "email", "login", "number")
+
+
+@dataclass(frozen=True)
+class Visitor:
+    """A platform's user who has launched into a course on this site."""
+
+    platform: Platform
+    member: Member
+    course: Course
+
+    def account(self) -> User | None:
+        """Return the linked account, unless it has been merged and is in no other course."""
+        user = owner_of(self.platform, self.member)
+        is_merged = user and merges(self.course).filter(user=user).exists()
+        if user and is_merged and not user.enrolments.filter(has_left=False).exists():
+            return None
+        return user
+
+    def entry(self) -> Enrolment | None:
+        """Return the one enrolment that describes this person, if there is one."""
+        member, people = self.member, self.course.enrolments.select_related("user")
+        known = people.filter(lti_id=member.user_id).order_by("has_left", "-on_roster", "pk")
+        if found := known.first():
+            return found
+        listed = people.filter(on_roster=True, lti_id="")
+        for field in ("login", "email", "number"):
+            value = getattr(member, field)
+            candidates = listed.filter(**{field: value}) if value else []
+            if fitting := [one for one in candidates if _fits(member, one, field)]:
+                return fitting[0] if len(fitting) == 1 else None
+        return None
+
+    def check_admission(self) -> None:
+        """Raise Refusal if a new account would not get into the course."""
+        entry = self.entry()
+        if self.course.archived_at:
+            raise Refusal(ARCHIVED.format(self.course))
+        if entry and entry.has_left:
+            raise Refusal(NO_LONGER_IN.format(self.course))
+        if self.member.role == Role.GUEST and not entry:
+            raise Refusal(f"Only the students and staff of this {self.platform} course can join.")
+
+    def has_account(self) -> bool:
+        """Return True if the roster or the email address leads to an existing account."""
+        entry = self.entry()
+        return bool(entry and not entry.user.is_placeholder) or self._is_email_taken()
+
+    def may_have_account(self) -> bool:
+        """Return True if there could be an account that `has_account` cannot find."""
+        return not self.entry() and (self.member.is_staff or not self.member.email)
+
+    def can_link(self, user: User) -> bool:
+        """Return False if the account is known to belong to another user of the platform."""
+        own = self.course.enrolments.filter(user=user).exclude(lti_id="").first()
+        if own:
+            return own.lti_id == self.member.user_id
+        others = user.identities.filter(provider=_provider(self.platform))
+        return not others.exclude(uid=self.member.user_id).exists()
+
+    @transaction.atomic
+    def link(self, user: User) -> None:
+        """Link an account that the visitor is signed in to."""
+        lock_rows(Course.objects.all())
+        if self.account() not in (None, user) or not self.can_link(user):
+            raise Refusal(f"One of these accounts is already linked in {self.platform}.")
+        lock_rows(User.objects.filter(pk=user.pk))
+        self._store_identity(user)
+
+    @transaction.atomic
+    def create_account(self) -> User:
+        lock_rows(Course.objects.all())  # so that two tabs create one account
+        if user := self.account():
+            return user
+        member = self.member
+        emails = [member.email] if member.email and not self._is_email_taken() else []
+        user = sso.create_account(emails, member.first_name, member.last_name)
+        self._store_identity(user)
+        return user
+
+    def join(self, user: User) -> Enrolment:
+        """Return the account's enrolment, after claiming a roster entry or enrolling a student."""
+        own = self.course.enrolments.filter(user=user, has_left=False).first()
+        if own and (own.lti_id == self.member.user_id or self.course.archived_at):
+            return own
+        with transaction.atomic():
+            lock(self.course)
+            return self._join(user)
+
+    def warning(self, person: Enrolment, *, is_new: bool) -> str:
+        """Return what the visitor should know about the enrolment that `join` gave them."""
+        if person.role != CourseRole.STUDENT:
+            return ""
+        entry = self.entry()
+        if self.member.is_staff or (entry and entry.role != CourseRole.STUDENT):
+            return self._not_staff(person.user)
+        if not is_new or self.member.email:
+            return ""
+        text = f"{self.platform} did not send your email address, so you will get no email."
+        if not person.on_roster and unclaimed_entries().filter(course=self.course).exists():
+            text += " You could not be found on the roster. Tell your instructor your username."
+        return text
+
+    def _not_staff(self, user: User) -> str:
+        return (
+            f"Your account, {user.username}, is not on the staff of {self.course}. Open your"
+            " invitation link, or ask an instructor to give you a role on the People tab."
+        )
+
+    def _join(self, user: User) -> Enrolment:
+        own, entry = self.course.enrolments.filter(user=user).first(), self.entry()
+        if own and own.has_left:
+            raise Refusal(exclusion_reason(self.course, user))
+        if entry and self._may_claim(entry) and not (own and own.on_roster):
+            claim_roster_entry(entry=entry, user=user)
+        elif own is None:
+            self.check_admission()
+            if self.member.role != Role.STUDENT:
+                raise Refusal(self._not_staff(user))
+        own, _ = Enrolment.objects.get_or_create(course=self.course, user=user)
+        own.lti_id = self.member.user_id
+        for field in () if own.on_roster else _DETAILS:
+            setattr(own, field, getattr(self.member, field))
+        own.save()
+        return own
+
+    def _may_claim(self, entry: Enrolment) -> bool:
+        """A staff entry must be one that an instructor confirmed for this user, in a sync."""
+        is_confirmed = entry.lti_id == self.member.user_id and self.member.is_staff
+        is_open = entry.user.is_placeholder and not entry.has_left
+        return is_open and (entry.role == CourseRole.STUDENT or is_confirmed)
+
+    def _is_email_taken(self) -> bool:
+        return bool(self.member.email) and User.objects.filter(email=self.member.email).exists()
+
+    def _store_identity(self, user: User) -> None:
+        provider, uid = _provider(self.platform), self.member.user_id
+        user.identities.filter(provider=provider).exclude(uid=uid).delete()
+        Identity.objects.update_or_create({"user": user}, provider=provider, uid=uid)
+
+
+def owner_of(platform: Platform, member: Member) -> User | None:
+    return sso.owner_of(Claims(_provider(platform), member.user_id))
+
+
+def _provider(platform: Platform) -> str:
+    return IDENTITY_PREFIX + platform.issuer
+
+
+def _fits(member: Member, entry: Enrolment, field: str) -> bool:
+    """Return True if an entry that shares the identifier `field` is not evidently someone else.
+
+    Moodle lets users type their own student number, so a number needs the name to agree.
+    """
+    pairs = [(getattr(member, name), getattr(entry, name)) for name in ("email", "login")]
+    is_contradicted = any(all(pair) and pair[0] != pair[1] for pair in pairs)
+    shorter, longer = sorted(map(name_words, (member, entry)), key=len)
+    if not shorter:
+        return field != "number" or not is_contradicted
+    return shorter <= longer if field == "number" else bool(shorter & longer) or not is_contradicted

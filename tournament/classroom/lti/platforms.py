@@ -1,0 +1,108 @@
+"""Registering and removing learning platforms, which only the operator can do."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import timedelta
+from ipaddress import ip_address
+from urllib.parse import urlsplit
+
+from django.conf import settings
+from django.db import transaction
+from django.urls import reverse
+
+from tournament.core.database.locks import lock_rows
+from tournament.core.errors import Refusal
+from tournament.domain.courses.models import Course
+
+from . import connections, tokens
+from .models import MAX_ISSUER, Platform
+
+REGISTRATION = "registration"
+LINK_LIFETIME = timedelta(days=7)
+ENDPOINTS = ("auth_url", "token_url", "key_set_url")
+_DEFAULT_PORTS = {"http": 80, "https": 443}
+
+
+def site_url(name: str) -> str:
+    return settings.SITE_URL + reverse(f"lti:{name}")
+
+
+def origin_of(url: str) -> str:
+    """Return the scheme, host and port of a plain HTTP URL in one spelling, or else ""."""
+    try:
+        parts = urlsplit(url)
+        host, port = (parts.hostname or "").encode("idna").decode(), parts.port
+    except ValueError:
+        return ""
+    if parts.scheme not in _DEFAULT_PORTS or not host or set(parts.netloc) & set("@\\ "):
+        return ""
+    suffix = "" if port in (None, _DEFAULT_PORTS[parts.scheme]) else f":{port}"
+    return f"{parts.scheme}://{f'[{host}]' if ':' in host else host}{suffix}"
+
+
+def checked_origin(url: str) -> str:
+    """Return the origin of a platform's URL. A site with HTTPS sends nothing unencrypted."""
+    origin = origin_of(url)
+    if not origin or (origin.startswith("http:") and settings.HTTPS and not _is_loopback(origin)):
+        raise Refusal(f"{url[:200]!r} is not a URL that begins with https://.")
+    return origin
+
+
+def create_link(urls: Iterable[str]) -> str:
+    """Return a one-time link for the dynamic registration of the platform at these URLs."""
+    origins = [checked_origin(url if "://" in url else f"https://{url}") for url in urls]
+    # The token is in the query string, because the site's logs leave that out.
+    return f"{site_url('register')}?link={tokens.issue(REGISTRATION, origins, LINK_LIFETIME)}"
+
+
+@transaction.atomic
+def save(
+    *,
+    issuer: str,
+    client_id: str,
+    deployment_ids: Iterable[str] = (),
+    urls: Iterable[str] = (),
+    name: str = "",
+    **endpoints: str,
+) -> Platform:
+    """Register a platform, or update it. Deployments and the origins of `urls` are only added."""
+    if not (0 < len(issuer) <= MAX_ISSUER and 0 < len(client_id) <= 255):
+        raise Refusal(f"The issuer and the client ID must have 1 to {MAX_ISSUER} characters.")
+    key = {"issuer": issuer, "client_id": client_id}
+    platform = Platform.objects.select_for_update().filter(**key).first() or Platform(**key)
+    for field in ENDPOINTS:
+        setattr(platform, field, endpoints.get(field) or getattr(platform, field))
+    known = [getattr(platform, field) for field in ENDPOINTS]
+    if not all(known):
+        raise Refusal("A new platform needs --auth-url, --token-url and --key-set-url.")
+    origins = map(checked_origin, [*known, *urls])
+    platform.origins = list(dict.fromkeys([*platform.origins, *origins]))
+    platform.deployment_ids = list(dict.fromkeys([*platform.deployment_ids, *deployment_ids]))
+    platform.name = (name or platform.name or _default_name(platform.auth_url))[:60]
+    platform.save()
+    return platform
+
+
+@transaction.atomic
+def remove(platform: Platform) -> None:
+    """Disconnect the platform's courses. Identities stay, for a new registration of the issuer."""
+    lock_rows(Course.objects.all())
+    lock_rows(Platform.objects.filter(pk=platform.pk))
+    connections.delete(platform.connections.all())
+    platform.delete()
+
+
+def _default_name(auth_url: str) -> str:
+    parts = urlsplit(auth_url)
+    if "/mod/lti/" in parts.path:
+        return "Moodle"
+    return "Canvas" if parts.path.startswith("/api/lti/authorize") else parts.hostname or ""
+
+
+def _is_loopback(origin: str) -> bool:
+    host = urlsplit(origin).hostname or ""
+    try:
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"

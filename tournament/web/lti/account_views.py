@@ -1,0 +1,95 @@
+"""Signing in after a launch, with a question first if the user may already have an account."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods
+
+from tournament.classroom.lti import connections
+from tournament.classroom.lti.accounts import Visitor, owner_of
+from tournament.classroom.lti.messages import Launch
+from tournament.classroom.lti.models import Platform
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import CourseRole
+from tournament.domain.permissions import Resource, require
+from tournament.web.common.access import SignedInRequest, sign_in_reason
+from tournament.web.common.current_course import urlconf_of
+
+from .common import end_launch, keep_launch, launch_step, sign_in, sign_out, waiting_launch
+
+NOT_CONNECTED = (
+    "This link is not connected to a course yet. Ask your instructor to open it once, and then try"
+    " again."
+)
+
+
+@require_http_methods(["GET", "POST"])
+@launch_step
+def enter(request: HttpRequest) -> HttpResponse:
+    """Open the user's account, or create one. A POST answers that the user has none."""
+    launch, platform = waiting_launch(request)
+    connection, owner = connections.of_launch(launch), owner_of(platform, launch.member)
+    if launch.member.is_staff and (not connection or connection.course.archived_at):
+        user = request.user if isinstance(request.user, User) else owner
+        if not connection or user is None or connections.connectable(user).exists():
+            return _go_to_connect(request, launch, owner)
+    visitor = _visitor(launch, platform)
+    if user := visitor.account():
+        return _open_course(request, visitor, user)
+    if isinstance(request.user, User):
+        if visitor.can_link(request.user):
+            return redirect("lti:link")
+        sign_out(request, launch)  # the computer's previous user
+    visitor.check_admission()
+    has_account = visitor.has_account()
+    is_unclear = has_account or visitor.may_have_account()
+    if request.method == "GET" and is_unclear and not visitor.account():  # made in another tab
+        return render(request, "lti/account.html", {"visitor": visitor, "has_account": has_account})
+    return _open_course(request, visitor, visitor.create_account())
+
+
+@require_http_methods(["GET", "POST"])
+@sign_in_reason("Sign in once to link your account. The link in your course then signs you in.")
+@launch_step
+def link(request: SignedInRequest) -> HttpResponse:
+    """Ask before linking, because the browser may be signed in here as someone else."""
+    launch, platform = waiting_launch(request)
+    require(request.user, Resource.ACCOUNT)
+    visitor = _visitor(launch, platform)
+    if "other" in request.POST:
+        sign_out(request, launch)
+        return redirect("lti:enter")
+    if request.method == "GET":
+        context = {"visitor": visitor, "can_link": visitor.can_link(request.user)}
+        return render(request, "lti/link.html", context)
+    visitor.link(request.user)
+    return _open_course(request, visitor, request.user)
+
+
+def _visitor(launch: Launch, platform: Platform) -> Visitor:
+    if not (connection := connections.of_launch(launch)):
+        raise Refusal(NOT_CONNECTED)
+    connections.update(connection, launch)
+    return Visitor(platform, launch.member, connection.course)
+
+
+def _go_to_connect(request: HttpRequest, launch: Launch, owner: User | None) -> HttpResponse:
+    if owner and not request.user.is_authenticated:
+        sign_in(request, owner)
+        keep_launch(request, launch)
+    return redirect("lti:connect")
+
+
+def _open_course(request: HttpRequest, visitor: Visitor, user: User) -> HttpResponse:
+    is_new, course = user.last_login is None, visitor.course
+    sign_in(request, user)
+    end_launch(request)
+    person = visitor.join(user)
+    if warning := visitor.warning(person, is_new=is_new):
+        messages.warning(request, warning)
+    page = "agents:my_team" if person.role == CourseRole.STUDENT else "agents:instructor"
+    return redirect(reverse(page, urlconf_of(course.slug)))

@@ -1,0 +1,103 @@
+"""The launch that waits in a session, and the pages that may appear in a platform's frame."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable
+from dataclasses import asdict
+from functools import wraps
+from typing import Any
+
+from django.contrib import auth, messages
+from django.http import Http404, HttpRequest, HttpResponse
+from django.template.loader import render_to_string
+from django.utils.cache import add_never_cache_headers
+
+from tournament.classroom.lti import launches
+from tournament.classroom.lti.errors import PlatformError
+from tournament.classroom.lti.messages import Launch
+from tournament.classroom.lti.models import Platform
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import User
+from tournament.web.sso.views import PENDING_TIMEOUT, RANDOM_USERNAME
+
+log = logging.getLogger(__name__)
+
+_SESSION_KEY = "lti"
+View = Callable[[Any], HttpResponse]
+
+
+def keep_launch(request: HttpRequest, launch: Launch) -> None:
+    request.session[_SESSION_KEY] = [asdict(launch), time.time() + PENDING_TIMEOUT]
+
+
+def waiting_launch(request: HttpRequest) -> tuple[Launch, Platform]:
+    data, until = request.session.get(_SESSION_KEY, (None, 0))
+    platform = Platform.objects.filter(pk=data["platform_id"]).first() if data else None
+    if platform is None or until < time.time():
+        raise Refusal(launches.EXPIRED)
+    return Launch.from_json(data), platform
+
+
+def end_launch(request: HttpRequest) -> None:
+    request.session.pop(_SESSION_KEY, None)
+
+
+def sign_in(request: HttpRequest, user: User) -> None:
+    if not user.is_active:
+        raise Refusal("This account has been deactivated. Contact your instructor.")
+    if user.last_login is None:
+        messages.success(request, RANDOM_USERNAME.format(user))
+    if request.user != user:
+        auth.login(request, user)
+
+
+def sign_out(request: HttpRequest, launch: Launch) -> None:
+    """Sign the browser out, but keep its launch."""
+    auth.logout(request)
+    keep_launch(request, launch)
+
+
+def framed_page(title: str, text: str, *, status: int = 200, **context: Any) -> HttpResponse:
+    """Render a page that any site may frame. It knows no session, so a click can change nothing.
+
+    Its form may redirect to the platform, which the usual `form-action` would block.
+    """
+    html = render_to_string("lti/framed.html", {"title": title, "text": text, **context})
+    response = HttpResponse(html, status=status)
+    policy = {"frame-ancestors": None, "form-action": None}
+    vars(response).update(xframe_options_exempt=True, _csp_replace=policy)
+    return response
+
+
+def shows_refusals(title: str) -> Callable[[View], View]:
+    """Return a decorator that turns a view's Refusal into a page with this title."""
+
+    def decorate(view: View) -> View:
+        @wraps(view)
+        def guarded(request: HttpRequest) -> HttpResponse:
+            try:
+                response = view(request)
+            except Refusal as refusal:
+                log.warning("LTI request refused: %r", str(refusal))
+                status = 502 if isinstance(refusal, PlatformError) else 403
+                response = framed_page(title, str(refusal), status=status)
+            add_never_cache_headers(response)
+            return response
+
+        return guarded
+
+    return decorate
+
+
+def launch_step(view: View) -> View:
+    """Decorate a view of a launch. It does not exist on a site without a platform."""
+
+    @wraps(view)
+    def guarded(request: HttpRequest) -> HttpResponse:
+        if not Platform.objects.exists():
+            raise Http404("This page does not exist.")
+        return view(request)
+
+    return shows_refusals("Sign-in failed")(guarded)
