@@ -32,7 +32,15 @@ PAGES = {
         "ratings",
         "faq",
     ),
-    Reader.INSTRUCTOR: ("course-setup", "tournaments", "results", "grading", "run", "rest-api"),
+    Reader.INSTRUCTOR: (
+        "course-setup",
+        "tournaments",
+        "results",
+        "grading",
+        "learning-platforms",
+        "run",
+        "rest-api",
+    ),
     Reader.OPERATOR: (
         "installation",
         "settings",
