@@ -81,7 +81,6 @@ def register_work() -> None:
         sender.run,
         label="grade transfers to learning platforms",
         due=sender.due,
-        is_long_running=True,
     )
     work.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
     work.register(

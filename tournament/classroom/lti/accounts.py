@@ -45,11 +45,12 @@ class Visitor:
 
     def entry(self) -> Enrolment | None:
         """Return the one enrolment that describes this person, if there is one."""
-        member, people = self.member, self.course.enrolments.select_related("user")
-        known = people.filter(lti_id=member.user_id).order_by("has_left", "-on_roster", "pk")
-        if found := known.first():
-            return found
-        listed = people.filter(on_roster=True, lti_id="")
+        known = self.course.enrolments.filter(lti_id=self.member.user_id).select_related("user")
+        return known.order_by("has_left", "-on_roster", "pk").first() or self._unmatched_entry()
+
+    def _unmatched_entry(self) -> Enrolment | None:
+        member = self.member
+        listed = self.course.enrolments.filter(on_roster=True, lti_id="").select_related("user")
         for field in ("login", "email", "number"):
             value = getattr(member, field)
             candidates = listed.filter(**{field: value}) if value else []
@@ -117,8 +118,9 @@ class Visitor:
         """Return what the visitor should know about the enrolment that `join` gave them."""
         if person.role != CourseRole.STUDENT:
             return ""
-        entry = self.entry()
-        if self.member.is_staff or (entry and entry.role != CourseRole.STUDENT):
+        entries = filter(None, [self.entry(), self._unmatched_entry()])
+        is_invited = any(one.user.is_placeholder and one.role != person.role for one in entries)
+        if self.member.is_staff or is_invited:
             return self._not_staff(person.user)
         if not is_new or self.member.email:
             return ""

@@ -32,7 +32,8 @@ if TYPE_CHECKING:
 
 BATCH_SECONDS = 10.0
 """The least time for sending in one batch. Other background tasks can run between two batches."""
-CLIENT_SECONDS = 1800.0
+CLIENT_SECONDS = 120.0
+"""The time for all requests of a batch, which must end within Celery's time limit."""
 MIN_DELAY, MAX_DELAY = timedelta(seconds=5), timedelta(minutes=5)
 GIVE_UP_AFTER = timedelta(days=1)
 # Moodle answers 409 until its clock has passed the last change, and 500 for a locked grade.
@@ -102,7 +103,8 @@ def _send_batch(transfer: Transfer, grades: list[SentGrade]) -> None:
         rows = {row.person.pk: row for row in before.rows(released, connection.course_id)}
         unsent = [one for one in grades if _needs_sending(one, rows.get(one.person_id), name)]
         # A large course gets longer batches, so that reading stays a fixed share of the time.
-        seconds = max(BATCH_SECONDS, 4 * (time.monotonic() - started))
+        reading = time.monotonic() - started
+        seconds = max(BATCH_SECONDS, min(4 * reading, CLIENT_SECONDS - 3 * reading))
         answers = _send(client, transfer, [(one, rows[one.person_id]) for one in unsent], seconds)
         after = replace(before, results=client.results(transfer.column_url)) if answers else before
     # Only now is it known that the errors were about single grades, and not an outage.

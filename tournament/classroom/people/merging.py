@@ -13,6 +13,7 @@ from django.utils import timezone
 
 from tournament.classroom.courses import members
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Override
+from tournament.classroom.lti.models import SentGrade
 from tournament.classroom.teams import assignment, membership
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
@@ -109,6 +110,7 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
     plan.duplicate.override_events.update(person=plan.kept)
     plan.duplicate.accommodations.update(person=plan.kept)
     CalculatedGrade.objects.filter(person=plan.duplicate).delete()
+    SentGrade.objects.filter(person=plan.duplicate).delete()
     _move_import_matches(course, plan)
     InvitationMail.objects.filter(enrolment=plan.duplicate).delete()
     plan.duplicate.staff_mails.update(enrolment=plan.kept)

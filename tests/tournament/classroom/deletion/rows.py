@@ -10,6 +10,7 @@ from django.db import transaction
 from tests.tournament.simulated_term import update_ratings
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.models import CalculatedGrade, OverrideEvent, Recalculation
+from tournament.classroom.lti.models import Connection, Transfer
 from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.models import User, no_address
 from tournament.domain.agents.models import (
@@ -68,6 +69,9 @@ def fill_remaining_tables(course, job, user):
     with transaction.atomic():
         lock_rows(lock(course).tournaments.all())
         CalculatedGrade.objects.create(grading=scheme, person=person, entry=job.first, value=1)
+        connection = Connection.objects.get(course=course)
+        transfer = Transfer.objects.create(connection=connection, grading=scheme, maximum=1)
+        transfer.grades.create(person=person)
         ImportedSubmitter.objects.create(course=course, key="key", team=team)
         MergedAccount.objects.create(person=person)
         event = CourseEvent.objects.create(course=course, actor=user, agent=job.first.agent)

@@ -141,6 +141,11 @@ def test_an_incomplete_list_is_refused_rather_than_imported(staff, moodle):
     assert "does not end" in refusal(staff)
 
 
+def test_an_oversized_answer_is_refused(staff, monkeypatch):
+    monkeypatch.setattr(transport, "MAX_BYTES", 100)
+    assert "more than" in refusal(staff)
+
+
 def test_only_registered_addresses_are_contacted(staff, moodle, connection):
     moodle.page_size = 2
     with Moodle() as other:

@@ -26,7 +26,7 @@ MOVED = """
     grades.Grade.person grades.Override.person grades.OverrideEvent.person notices.Notice.user
     notices.StaffMessageMail.enrolment tournaments.Accommodation.person tournaments.Participant.user
 """
-DELETED = "courses.InvitationMail.enrolment grades.CalculatedGrade.person"
+DELETED = "courses.InvitationMail.enrolment grades.CalculatedGrade.person lti.SentGrade.person"
 OF_THE_ACCOUNT = """
     accounts.Identity.user accounts.PasswordResetMail.user accounts.User_groups.user
     accounts.User_user_permissions.user agents.MergedAccount.user courses.Enrolment.user
