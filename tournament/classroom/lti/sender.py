@@ -64,6 +64,7 @@ def run(transfer: Transfer) -> None:
         else:
             for grade in grades:
                 _leave_out(grade, f"Not confirmed. {error}")
+            fields["error"] = str(error)
     _save(transfer, grades, fields)
 
 
@@ -84,7 +85,7 @@ def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -
     )
     failures = [one.failures for one in grades if one.state == State.WAITING]
     if not failures:
-        work.finish(transfer, retry_at=None)
+        work.finish(transfer, **fields)
         return
     if min(failures) and not fields["retry_at"]:
         fields["retry_at"] = timezone.now() + MIN_DELAY * 2 ** min(min(failures) - 1, 4)

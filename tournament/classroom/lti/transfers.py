@@ -8,6 +8,7 @@ from datetime import datetime
 
 from django.db import transaction
 from django.db.models import Count, Max, Q
+from django.urls import reverse
 
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.core.background import work
@@ -16,6 +17,8 @@ from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.selectors import TodoItem
 
 from . import connections
 from .grade_plan import Plan, Row
@@ -91,8 +94,26 @@ class Progress:
         return f"{self.confirmed} of {counted(self.total, 'grade')} {verb} in {self.platform}"
 
     @property
+    def summary(self) -> str:
+        return f"The last release is not in {self.platform}" if self.is_outdated else str(self)
+
+    @property
+    def url(self) -> str:
+        return reverse("grades:sent", args=list(filter(None, [self.transfer.grading_id])))
+
+    @property
     def is_complete(self) -> bool:
         return self.confirmed == self.total and not self.is_outdated
+
+
+def todo_items(course: Course) -> list[TodoItem]:
+    """List stale and interrupted transfers. Single grades that cannot be sent are no to-do."""
+    connection = None if course.archived_at else connections.of_course(course)
+    return [
+        TodoItem(f"{one.transfer.column_label}: {one.summary}", one.url)
+        for one in (progress(connection).values() if connection else ())
+        if one.is_outdated or one.transfer.error or (one.transfer.is_over and not one.confirmed)
+    ]
 
 
 def progress(connection: Connection) -> dict[int | None, Progress]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from tournament.domain.accounts.names import same_name_key
@@ -16,7 +16,7 @@ from .headings import Meaning
 from .import_questions import Question, Questions
 from .matching import CourseState, TeamMatcher, match_people, skip_ambiguous
 from .merged_accounts import match_merged, without_old_details
-from .person_index import PersonIndex
+from .person_index import PersonIndex, people_of
 from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
 from .team_grouping import team_names
 
@@ -158,6 +158,7 @@ def plan_import(
     listed = {*known.values(), *ambiguous, *(one for one in state.people if one.lti_id in ids)}
     expected = [one for one in state.people if one.on_roster or (ids and one.lti_id)]
     students = [one for one in expected if one.role == CourseRole.STUDENT]
+    _note_duplicates(known, index, listed)
     return Plan(
         lines=lines,
         steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
@@ -167,6 +168,16 @@ def plan_import(
         questions=questions.asked,
         abandoned=_abandoned(state, steps),
     )
+
+
+def _note_duplicates(
+    known: Mapping[Line, Enrolment], index: PersonIndex, listed: Collection[Enrolment]
+) -> None:
+    """Warn of an earlier roster entry that a student's launch from a platform did not claim."""
+    for line in (one for one in known if one.lti_id):
+        for other in people_of(hit for key in line.keys for hit in index.find(*key)):
+            if other not in listed and not other.has_left:
+                line.notes.append(f"may be the same person as {other}; if so, merge the two")
 
 
 def _state_of(course: Course, people: Sequence[Enrolment]) -> CourseState:

@@ -71,6 +71,12 @@ def test_students_who_left_the_platform_are_removed_only_on_request(staff, moodl
     assert set(roster()) == {"lwei"}
 
 
+def test_a_sync_points_out_an_entry_that_a_launch_could_not_claim(staff, moodle):
+    import_roster(staff, "Name,Student number,Team\nAnna Schmidt,0012345,Owls")
+    launch(moodle, moodle.anna)
+    assert "may be the same person as Anna Schmidt" in staff.get(SYNC).text
+
+
 def test_a_shared_student_number_is_a_question(staff, moodle):
     moodle.people[moodle.lin].number = "0012345"
     page = sync(staff)

@@ -123,11 +123,13 @@ def test_only_released_changes_are_sent_and_only_once(book, report, moodle):
     book.send(report)
     assert len(moodle.scores) == 2
     book.enter(report)
-    assert "last release is not in Moodle" in book.staff.get("/instructor/gradebook/").text
+    for url in ("/instructor/gradebook/", "/instructor/"):
+        assert "last release is not in Moodle" in book.staff.get(url).text
     [row] = book.preview(report).context["plan"].updates
     assert (row.old, row.value) == (Decimal("17.5"), 19)
     book.send(report)
     assert (len(moodle.scores), len(moodle.columns)) == (3, 2)
+    assert transfers.todo_items(book.course) == []
     assert "17.5" not in moodle.entries[CREATED, moodle.anna].feedback
 
 
@@ -244,8 +246,10 @@ def test_an_outage_halfway_only_delays_the_rest(status, book, report, moodle):
     for _ in range(7):
         book.run()
     assert "keeps trying" in book.staff.get(path_of(page)).text
+    assert len(transfers.todo_items(book.course)) == 1
     moodle.intercept = lambda request: None
     assert "2 of 2" in book.finish(page).text
+    assert transfers.todo_items(book.course) == []
     assert len(moodle.scores) == 2
 
 
@@ -279,6 +283,7 @@ def test_a_deleted_column_ends_the_transfer_and_is_then_created_again(book, repo
     page = submit(book.preview(report))
     moodle.columns[9] = moodle.columns.pop(CREATED) | {"tag": "", "label": "Other"}
     assert "deleted" in reasons(book.finish(page))["amuller"]
+    assert len(transfers.todo_items(book.course)) == 1
     assert "2 of 2" in book.send(report).text
 
 
