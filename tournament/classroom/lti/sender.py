@@ -25,7 +25,7 @@ from . import connections
 from .errors import PlatformError, PlatformUnavailable
 from .grade_plan import Comparison, Row, Selection
 from .models import Connection, SentGrade, Transfer
-from .transfers import KIND, State
+from .transfers import KIND, State, notify_if_incomplete
 
 if TYPE_CHECKING:
     from .remote.services import Client
@@ -64,7 +64,6 @@ def run(transfer: Transfer) -> None:
         else:
             for grade in grades:
                 _leave_out(grade, f"Not confirmed. {error}")
-            fields["error"] = str(error)
     _save(transfer, grades, fields)
 
 
@@ -85,7 +84,8 @@ def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -
     )
     failures = [one.failures for one in grades if one.state == State.WAITING]
     if not failures:
-        work.finish(transfer, **fields)
+        notify_if_incomplete(transfer)
+        work.finish(transfer, retry_at=None)
         return
     if min(failures) and not fields["retry_at"]:
         fields["retry_at"] = timezone.now() + MIN_DELAY * 2 ** min(min(failures) - 1, 4)

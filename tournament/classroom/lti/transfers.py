@@ -17,8 +17,8 @@ from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.selectors import TodoItem
+from tournament.domain.courses.models import TEACHING, Enrolment
+from tournament.results.notices.services import Notification, notify_users
 
 from . import connections
 from .grade_plan import Plan, Row
@@ -106,14 +106,16 @@ class Progress:
         return self.confirmed == self.total and not self.is_outdated
 
 
-def todo_items(course: Course) -> list[TodoItem]:
-    """List stale and interrupted transfers. Single grades that cannot be sent are no to-do."""
-    connection = None if course.archived_at else connections.of_course(course)
-    return [
-        TodoItem(f"{one.transfer.column_label}: {one.summary}", one.url)
-        for one in (progress(connection).values() if connection else ())
-        if one.is_outdated or one.transfer.error or (one.transfer.is_over and not one.confirmed)
-    ]
+def notify_if_incomplete(transfer: Transfer) -> None:
+    """Tell the instructors about a transfer that is ending, as they may have left its page."""
+    connection = transfer.connection
+    outcome = progress(connection).get(transfer.grading_id)
+    if outcome and outcome.confirmed < outcome.total:
+        title, path = transfer.column_label[:60], outcome.url.removeprefix("/")
+        notice = Notification(f"transfer-{transfer.pk}", title, f"{outcome}.", path, "View reasons")
+        teaching = Enrolment.objects.filter(course=connection.course_id, role__in=TEACHING)
+        users = teaching.values_list("user", flat=True)
+        notify_users(connection.course_id, dict.fromkeys(users, notice))
 
 
 def progress(connection: Connection) -> dict[int | None, Progress]:

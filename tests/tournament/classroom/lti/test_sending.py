@@ -123,13 +123,12 @@ def test_only_released_changes_are_sent_and_only_once(book, report, moodle):
     book.send(report)
     assert len(moodle.scores) == 2
     book.enter(report)
-    for url in ("/instructor/gradebook/", "/instructor/"):
-        assert "last release is not in Moodle" in book.staff.get(url).text
+    assert "last release is not in Moodle" in book.staff.get("/instructor/gradebook/").text
     [row] = book.preview(report).context["plan"].updates
     assert (row.old, row.value) == (Decimal("17.5"), 19)
     book.send(report)
     assert (len(moodle.scores), len(moodle.columns)) == (3, 2)
-    assert transfers.todo_items(book.course) == []
+    assert not book.ada.notices.exists()
     assert "17.5" not in moodle.entries[CREATED, moodle.anna].feedback
 
 
@@ -182,6 +181,9 @@ def test_each_grade_that_does_not_arrive_has_its_reason(book, moodle, bob):
     Enrolment.objects.filter(user=bob).update(login="bob")
     page = book.send(book.add(amuller=10, lwei=11, tutor=0, sam=12, bob=13, max=25), tick="all")
     assert "2 of 6 grades are in Moodle" in page.text
+    notices = book.staff.get("/my-team/notices/").text
+    assert "2 of 6 grades are in Moodle" in notices
+    assert path_of(page) in notices
     found = reasons(page)
     assert "not be a student" in found["tutor"]
     assert "not an active student" in found["sam"]
@@ -246,10 +248,9 @@ def test_an_outage_halfway_only_delays_the_rest(status, book, report, moodle):
     for _ in range(7):
         book.run()
     assert "keeps trying" in book.staff.get(path_of(page)).text
-    assert len(transfers.todo_items(book.course)) == 1
     moodle.intercept = lambda request: None
     assert "2 of 2" in book.finish(page).text
-    assert transfers.todo_items(book.course) == []
+    assert not book.ada.notices.exists()
     assert len(moodle.scores) == 2
 
 
@@ -283,7 +284,6 @@ def test_a_deleted_column_ends_the_transfer_and_is_then_created_again(book, repo
     page = submit(book.preview(report))
     moodle.columns[9] = moodle.columns.pop(CREATED) | {"tag": "", "label": "Other"}
     assert "deleted" in reasons(book.finish(page))["amuller"]
-    assert len(transfers.todo_items(book.course)) == 1
     assert "2 of 2" in book.send(report).text
 
 
