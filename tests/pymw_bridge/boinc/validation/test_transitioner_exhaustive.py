@@ -85,6 +85,7 @@ def test_invariants_hold_for_all_states_of_up_to_two_results(limits, end):
 
 
 @pytest.mark.parametrize("end", ENDS[:4], ids=lambda end: "-".join(end) or "open")
+@pytest.mark.slow
 def test_invariants_hold_for_all_states_of_three_results(end):
     for kinds in combinations_with_replacement(KINDS, 3):
         check(a_workunit(max_total_results=4, max_error_results=1, **end), the_results(kinds))

@@ -91,6 +91,7 @@ def test_the_standings_are_the_sites_exports(cup, out, client):
 
 
 @pytest.mark.parametrize("system", ["round_robin", "swiss", "groups", "baselines"])
+@pytest.mark.slow
 def test_every_format_with_removals_annulments_rulings_and_lost_files(system, out, tmp_path):
     cup = tournament_with_replays(5, rounds=2)
     Team.objects.filter(slug="team-000").update(is_baseline=True)
