@@ -44,7 +44,6 @@ class Visitor:
         return user
 
     def entry(self) -> Enrolment | None:
-        """Return the one enrolment that describes this person, if there is one."""
         known = self.course.enrolments.filter(lti_id=self.member.user_id).select_related("user")
         return known.order_by("has_left", "-on_roster", "pk").first() or self._unmatched_entry()
 
@@ -115,7 +114,7 @@ class Visitor:
             return self._join(user)
 
     def warning(self, person: Enrolment, *, is_new: bool) -> str:
-        """Return what the visitor should know about the enrolment that `join` gave them."""
+        """Return a warning about the enrolment that `join` returned, or ""."""
         if person.role != CourseRole.STUDENT:
             return ""
         entries = filter(None, [self.entry(), self._unmatched_entry()])

@@ -33,7 +33,7 @@ NEW = "new"
 
 @dataclass(frozen=True)
 class Selection:
-    """What to send: one column of the gradebook, or the total if `grading` is None."""
+    """The grades to send: one column of the gradebook, or the total if `grading` is None."""
 
     connection: Connection
     grading: Grading | None

@@ -70,7 +70,7 @@ def start(platform: Platform, fields: Mapping[str, str]) -> tuple[str, str]:
 def verify(state: str, id_token: str) -> str:
     """Verify a launch, and return a token for `finish`.
 
-    The state cannot serve as that token. Whoever started the login knows it, and may have had
+    The state cannot serve as that token. The user who started the login knows it, and may have had
     someone else's browser complete the launch.
     """
     require_library()

@@ -1,4 +1,4 @@
-"""Reading what a platform sends: launches, members, grade columns and results. Does no I/O."""
+"""Parsing of a platform's launches, members, grade columns and results. Does no I/O."""
 
 from __future__ import annotations
 

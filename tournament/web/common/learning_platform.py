@@ -1,4 +1,4 @@
-"""What a course's pages need to know about its learning platform."""
+"""Look-ups of the current course's learning platform, for views and templates."""
 
 from __future__ import annotations
 

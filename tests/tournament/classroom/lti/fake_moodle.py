@@ -73,7 +73,7 @@ class Entry:
 
 
 class Moodle(LTI1P3PlatformConfAbstract):
-    """Its attributes can be changed at any time. `intercept(request)` can return an answer."""
+    """Tests change the attributes while it runs. `intercept(request)` can replace an answer."""
 
     def init_platform_config(self, host="127.0.0.1"):
         self._server = ThreadingHTTPServer(("127.0.0.1", 0), _Handler)

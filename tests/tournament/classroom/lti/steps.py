@@ -1,4 +1,4 @@
-"""What users do, through the site's pages: launching, syncing the roster and sending grades."""
+"""Helpers that launch, submit forms and sync the roster through the site's pages."""
 
 from html.parser import HTMLParser
 from urllib.parse import parse_qsl, urlsplit
