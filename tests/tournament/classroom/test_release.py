@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from tests.tournament.pipeline.real_tournament import started_tournament
-from tests.tournament.simulated_term import play_quickly, play_to_completion
+from tests.tournament.simulated_term import play_quickly, play_to_completion, utc
 from tests.tournament.web.agents.html_checker import HtmlChecker
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import calculated
@@ -87,6 +87,7 @@ def test_the_results_stay_hidden_if_the_grades_are_refused(rivals, staff):
 
 
 def test_a_run_that_finishes_after_the_preview_stays_hidden(grading, staff):
+    Series.objects.update(also=["2099-01-01"], next_at=utc("2099-01-01 02:00"))
     play(1, grading.series)
     _, confirm = open_release(staff, grading.series)
     play(2, grading.series)

@@ -5,19 +5,23 @@ An imported roster entry belongs to a placeholder account until a real user clai
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from django.db import connection
+from django.db.models import Exists, ManyToOneRel, OuterRef
+from django.db.models.expressions import Combinable
 
 from tournament.classroom.teams import assignment
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.core.sentences import (
+    mention,
+    private_reason,
     share_mentions,
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of, unclaimed_entries
-from tournament.domain.agents.models import Membership
+from tournament.domain.agents.models import CourseEvent, Membership
 from tournament.domain.courses.enrolment import check_role_change, lock, sync_user_role
 from tournament.domain.courses.models import Course, CourseRole, Enrolment, InvitationMail
 from tournament.domain.tournaments.models import AuditEvent, Participant
@@ -25,6 +29,11 @@ from tournament.domain.tournaments.models import AuditEvent, Participant
 INVITATION_USED = (
     "This invitation has already been used or was withdrawn. If you have an account, sign in."
     " Otherwise, ask your instructor for a new invitation."
+)
+_NOT_RECORDS = (
+    "courses.Enrolment.user",
+    "courses.InvitationMail.enrolment",
+    "grades.CalculatedGrade.person",  # derived from other rows
 )
 
 
@@ -60,13 +69,7 @@ def _claim(entry: Enrolment, user: User) -> None:
     Participant.objects.filter(user=placeholder).update(user=user)
     if own:
         person.role = max(person.role, own.role, key=CourseRole.values.index)
-        # If the user played under their own account, that grade replaces the roster entry's grade.
-        played = list(own.grades.exclude(entry=None).values_list("grading", flat=True))
-        person.grades.filter(grading__in=played).delete()
-        own.grades.filter(grading__in=played).update(person=person)
-        overridden = list(own.overrides.values_list("grading", flat=True))
-        person.overrides.filter(grading__in=overridden).delete()
-        own.overrides.update(person=person)
+        _move_grades(own, person)
         own.override_events.update(person=person)
         own.accommodations.update(person=person)
         own.merges.update(person=person)
@@ -77,6 +80,27 @@ def _claim(entry: Enrolment, user: User) -> None:
     InvitationMail.objects.filter(enrolment=person).delete()
     _delete_placeholders([placeholder.pk])
     sync_user_role(user)
+
+
+def _move_grades(own: Enrolment, entry: Enrolment) -> None:
+    """Give the roster entry the grades of the user's own enrolment, which is about to be deleted.
+
+    If both have a grade in a column, the user's own counts, unless it is a 0 for absence.
+    """
+    taken = list(entry.grades.values_list("grading", flat=True))
+    own.grades.filter(grading__in=taken, entry=None, value=0, base_reason=None).delete()
+    for override in entry.overrides.filter(grading__in=own.overrides.values("grading")):
+        was = "excused" if override.kind == override.Kind.EXCUSE else override.value
+        sentence = "Linked " + mention(own.user) + " to a roster entry."
+        sentence += private_reason(
+            f" Its “{override.grading}” grade ({was}) was replaced.", own.user
+        )
+        own.course.events.create(actor=own.user, **CourseEvent.columns(sentence))
+    for name in ("grades", "overrides", "team_overrides"):
+        moved = getattr(own, name)
+        columns = list(moved.values_list("grading", flat=True))
+        getattr(entry, name).filter(grading__in=columns).delete()
+        moved.update(person=entry)
 
 
 def share_log_entries(course: Course, old: User, new: User) -> None:
@@ -104,17 +128,29 @@ def remove(*, person: Enrolment, by: User) -> None:
 def mark_left(people: Sequence[Enrolment]) -> None:
     """Mark enrolments as having left the course. The people must already be out of their teams.
 
-    A roster entry that was never claimed and took part in no tournament is deleted instead.
+    A roster entry that was never claimed is deleted instead, if the site has no record about it.
     """
     rows = Enrolment.objects.filter(pk__in=[one.pk for one in people])
     rows.update(has_left=True, role=CourseRole.STUDENT)
     for one in people:
         if one.user.is_instructor:
             sync_user_role(one.user)
-    unclaimed = rows.filter(user__is_placeholder=True, user__participations=None)
+    unclaimed = rows.filter(*_without_records(), user__is_placeholder=True)
     users = list(unclaimed.values_list("user", flat=True))
     rows.filter(user__in=users).delete()
     _delete_placeholders(users)
+
+
+def _without_records() -> Iterator[Combinable]:
+    """Yield a condition on an enrolment for each table that can refer to it or to its user.
+
+    They come from the models, so a new kind of record protects a person without a change here.
+    """
+    for model, key in ((Enrolment, "pk"), (User, "user")):
+        for relation in model._meta.get_fields(include_hidden=True):
+            if isinstance(relation, ManyToOneRel) and str(relation.field) not in _NOT_RECORDS:
+                rows = relation.field.model._base_manager
+                yield ~Exists(rows.filter(**{relation.field.name: OuterRef(key)}))
 
 
 def _delete_placeholders(keys: Collection[int]) -> None:

@@ -44,6 +44,7 @@ ENTRIES: Tables = {
 PEOPLE: Tables = {
     "lti.SentGrade": "transfer__connection__course",
     "grades.OverrideEvent": "event__course",
+    "grades.OverrideMember": "grading__course",
     "grades.Override": "grading__course",
     "grades.Grade": "grading__course",
     "grades.CalculatedGrade": "grading__course",

@@ -30,12 +30,13 @@ from tournament.domain.tournaments.models import AuditEvent, Participant, Tourna
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES
 
-from .calculation import calculate_grades, graded_tournaments
+from . import unreleased
+from .calculation import calculate_grades, graded_tournaments, is_provisional
 from .models import CalculatedGrade, Grade, Grading, Recalculation
 from .team_marks import rounded
 
 KIND = "grades"
-CALCULATION_VERSION = 2
+CALCULATION_VERSION = 3
 """Increase this when a release changes grades or explanations, so that they are recalculated."""
 RETRY_AFTER = timedelta(minutes=10)
 """Time after which a calculation that has failed is queued again."""
@@ -113,6 +114,8 @@ def stored(grading: Grading, people: Collection[int] | None = None) -> list[Grad
             entry=row.entry,
             value=row.value,
             reason=row.reason,
+            outline=row.outline,
+            is_provisional=row.is_provisional,
             sanctions=row.sanctions,
             **common,
         )
@@ -210,6 +213,8 @@ def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
             entry=one.entry,
             value=one.value,
             reason=one.reason,
+            outline=one.outline,
+            is_provisional=one.is_provisional,
             sanctions=one.sanctions,
         )
         for one in grades
@@ -218,6 +223,7 @@ def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
     grading.calculated.all().delete()
     CalculatedGrade.objects.bulk_create(rows, batch_size=200)
     Grading.objects.filter(pk=grading.pk).update(calculated_from=digest)
+    unreleased.update_status(grading)
 
 
 def _digest(grading: Grading) -> str:
@@ -232,6 +238,7 @@ def _digest(grading: Grading) -> str:
     inputs = (
         CALCULATION_VERSION,
         grading.digest_values,
+        is_provisional(grading),
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
         events.exclude(action__in=(Action.GRADES, Action.PRUNED)).count(),

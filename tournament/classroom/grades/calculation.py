@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from datetime import date
 from decimal import Decimal
 
+from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.tournaments.lateness import days_late
-from tournament.domain.tournaments.models import Participant, Tournament
+from tournament.domain.tournaments.models import Extension, Participant, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
+from .explanations import Explanation, Kind
 from .models import Grade, Grading
 from .team_marks import TeamMarks, plain, rounded, score, team_marks
 
 ABSENT = "Not a member of any team that played in this tournament."
 ABSENT_FROM_SERIES = "Not a member of any team that played in these runs."
+NOT_QUALIFIED = "Not a member of any team that qualified for this tournament."
+PROVISIONAL = "It can go up or down until the last graded run has been released."
 MarksByUser = dict[int, TeamMarks]
 
 
@@ -54,11 +59,27 @@ def source_tournaments(grading: Grading) -> list[Tournament]:
         return [last, *earlier[: grading.nights - 1]]
     if grading.series_id is None:
         return []
-    if grading.first_day:
-        runs = runs.filter(night__gte=grading.first_day)
-    if grading.last_day:
-        runs = runs.filter(night__lte=grading.last_day)
-    return list(runs.filter(series=grading.series_id))
+    return list(runs.filter(series=grading.series_id, night__range=_graded_days(grading)))
+
+
+def is_provisional(grading: Grading) -> bool:
+    """Return True until all graded runs of a series count, with the extra time in them."""
+    if grading.series_id is None:
+        return False
+    first, last = days = _graded_days(grading)
+    runs = list(Tournament.objects.filter(series=grading.series_id, night__range=days))
+    graded = [run for run in runs if run.state != TournamentState.CANCELLED]
+    if not all(run.state == TournamentState.FINISHED and is_public(grading, run) for run in graded):
+        return True
+    series = Series.objects.select_related("course").get(pk=grading.series_id)
+    planned = set(series.days_from(series.next_at)) - {run.night for run in runs}
+    if any(first <= day <= last for day in planned):
+        return True
+    return Extension.objects.filter(tournament__in=graded, outcome="").exists()
+
+
+def _graded_days(grading: Grading) -> tuple[date, date]:
+    return grading.first_day or date.min, grading.last_day or date.max
 
 
 def calculate_grades(grading: Grading) -> list[Grade]:
@@ -77,28 +98,34 @@ def calculate_grades(grading: Grading) -> list[Grade]:
     enrolled = Enrolment.objects.filter(course=sources[0].course_id, role=CourseRole.STUDENT)
     students = {one.user_id: one for one in enrolled.select_related("user")}
     late = days_late(sources) if grading.late_penalty else {}
-    if grading.tournament:
-        absent, found = ABSENT, _marks_by_user(grading, sources, late)
-    else:
-        absent, found = ABSENT_FROM_SERIES, _best_runs_by_user(grading, sources, late)
-    common = {"grading": grading, "most": rounded(grading.most)}
+    find = _marks_by_user if grading.tournament else _best_runs_by_user
+    found, provisional = find(grading, sources, late), is_provisional(grading)
+    note = Explanation.line("This grade is provisional.", PROVISIONAL, Kind.WHOLE)
+    common = {"grading": grading, "most": rounded(grading.most), "is_provisional": provisional}
+
+    def grade(user: int, explanation: Explanation, **fields: object) -> Grade:
+        reason, outline = explanation.followed_by(note) if provisional else explanation
+        return Grade(person=students[user], reason=reason, outline=outline, **common, **fields)
+
     grades = [
-        Grade(
-            person=students[user],
-            entry=one.entry,
-            value=one.value,
-            reason=one.reason,
-            sanctions=one.sanctions,
-            **common,
-        )
+        grade(user, one.explanation, entry=one.entry, value=one.value, sanctions=one.sanctions)
         for user, one in found.items()
-        if user in students
+        if user in students and (grading.absent_get_zero or not one.is_withdrawn)
     ]
+    absent = _reason_for_zero(grading)
     return grades + [
-        Grade(person=one, value=Decimal("0.00"), reason=absent, **common)
+        grade(user, Explanation.line(absent), value=Decimal("0.00"))
         for user, one in students.items()
-        if grading.absent_get_zero and user not in found and not one.has_left
+        if absent and user not in found and not one.has_left
     ]
+
+
+def _reason_for_zero(grading: Grading) -> str:
+    """Return the explanation for students who did not take part, or "" if they get no grade."""
+    if grading.absent_get_zero:
+        return ABSENT if grading.tournament else ABSENT_FROM_SERIES
+    tournament = grading.tournament
+    return NOT_QUALIFIED if tournament and tournament.has_qualification else ""
 
 
 def _marks_by_user(
@@ -113,11 +140,7 @@ def _marks_by_user(
     for team in team_marks(grading, sources, late):
         for user in members[team.entry.pk]:
             found.setdefault(user, team)
-    return {
-        user: team
-        for user, team in found.items()
-        if grading.absent_get_zero or not team.is_withdrawn
-    }
+    return found
 
 
 def _best_runs_by_user(
@@ -147,21 +170,18 @@ def _average_of_best(
     value = rounded(
         sum((played[run].value for run in best if run in played), Decimal()) / len(best)
     )
-    lines = [
-        f"Best runs: {score(value, grading.most)}. The grade is the average of the best"
-        f" {len(best)} of {counted(len(days), 'run')}."
-    ]
-    others = []
+    rule = f"The grade is the average of the best {len(best)} of {counted(len(days), 'run')}."
+    lines, others = [Explanation.line(f"Best runs: {score(value, grading.most)}.", rule)], []
     for run, day in reversed(days.items()):
         team = played.get(run)
         if run not in best:
             others.append(f"{day} ({plain(team.value) if team else 'missed'})")
-        elif team:
-            title = f"Run of {day} (counts): {score(team.value, grading.most)}."
-            lines += [f"{title} Played for “{team.entry.team}”.", team.reason]
-        else:
-            lines.append(f"Run of {day} (counts): {score(Decimal(), grading.most)}. Missed.")
+            continue
+        title = f"Run of {day} (counts): {score(team.value if team else Decimal(), grading.most)}."
+        outcome = f"Played for “{team.entry.team}”." if team else "Missed."
+        lines.append(Explanation.detail(f"{title} {outcome}", Kind.RUN))
+        lines += [team.explanation.as_details()] if team else []
     if others:
-        lines.append(f"Runs that do not count: {', '.join(others)}.")
+        lines.append(Explanation.detail(f"Runs that do not count: {', '.join(others)}."))
     sanctions = {key: size for team in played.values() for key, size in team.sanctions.items()}
-    return TeamMarks(next(iter(played.values())).entry, value, "\n".join(lines), sanctions)
+    return TeamMarks(next(iter(played.values())).entry, value, Explanation.join(lines), sanctions)

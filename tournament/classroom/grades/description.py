@@ -24,18 +24,6 @@ def describe_all(gradings: Iterable[Grading]) -> dict[int, list[str]]:
     return {one.pk: [*_source(one), *_parts(one, names), *_deductions(one)] for one in schemes}
 
 
-def in_brief(explanation: str, *, is_series: bool) -> list[str]:
-    """Return the first sentence of each part of a grade's explanation, and its overrides in full.
-
-    The runs of a series are left out.
-    """
-    return [
-        line if " override: " in line else line.partition(". ")[0].removesuffix(".")
-        for number, line in enumerate(explanation.splitlines())
-        if number == 0 or not is_series or " override: " in line
-    ]
-
-
 def _source(grading: Grading) -> Iterator[str]:
     maximum = f"The maximum is {marks(grading.most)}."
     if grading.series:
@@ -96,3 +84,5 @@ def _deductions(grading: Grading) -> Iterator[str]:
         )
     if grading.absent_get_zero:
         yield "Students who do not take part get 0 marks."
+    elif grading.tournament and grading.tournament.has_qualification:
+        yield "Students who are not in a team that qualifies get 0 marks."

@@ -12,6 +12,8 @@ from django.utils import timezone
 
 from tournament.core.background.work import Work
 
+from .explanations import Explanation
+
 MAX_COMMENT = 300
 PARTS = ("for_baselines", "for_place", "for_points", "for_playing")
 RULES = (
@@ -71,7 +73,7 @@ class Grading(models.Model):
     weight = models.DecimalField(max_digits=5, decimal_places=2, null=True)
     is_shown_to_students = models.BooleanField(default=False, db_default=False)
     published_at = models.DateTimeField(null=True)
-    # Set by an override, and by publishing only some of the grades.
+    # Whether a release would change any grade or explanation. See `unreleased`.
     has_unpublished_changes = models.BooleanField(default=False, db_default=False)
     # A digest of the data from which the scheme's `CalculatedGrade` rows were calculated.
     calculated_from = models.CharField(max_length=64, default="", db_default="")
@@ -154,13 +156,17 @@ class Grade(models.Model):
     value = models.DecimalField(max_digits=7, decimal_places=2)
     most = models.DecimalField(max_digits=7, decimal_places=2)
     reason = models.TextField()
+    outline = models.TextField(default="")  # see `Explanation`
+    # A provisional grade follows the results in both directions. Only a final one is kept.
+    is_provisional = models.BooleanField(default=False, db_default=False)
     is_excused = models.BooleanField(default=False, db_default=False)
-    # The team whose override applies. Grades of earlier releases have only `entry`.
+    # The team that the student is graded with. Grades of earlier releases have only `entry`.
     team = models.ForeignKey("agents.Team", on_delete=models.SET_NULL, null=True, related_name="+")
     # The grade before overrides. Both fields are None if it equals `value` and `reason`. If the
     # grade comes from overrides alone, `base_value` is None and `base_reason` is empty.
     base_value = models.DecimalField(max_digits=7, decimal_places=2, null=True)
     base_reason = models.TextField(null=True)  # noqa: DJ001
+    base_outline = models.TextField(default="")
     # The next three fields are None for grades of earlier releases.
     published_at = models.DateTimeField(null=True)
     sanctions = models.JSONField(null=True)  # see `team_marks.Sanctions`
@@ -171,6 +177,10 @@ class Grade(models.Model):
 
     def __str__(self) -> str:
         return "Excused" if self.is_excused else f"{self.value} of {self.most.normalize():f}"
+
+    @property
+    def explanation(self) -> Explanation:
+        return Explanation(self.reason, self.outline)
 
 
 class CalculatedGrade(models.Model):
@@ -183,6 +193,8 @@ class CalculatedGrade(models.Model):
     )
     value = models.DecimalField(max_digits=7, decimal_places=2)
     reason = models.TextField()
+    outline = models.TextField(default="")
+    is_provisional = models.BooleanField(default=False, db_default=False)
     sanctions = models.JSONField(null=True)
 
     class Meta:
@@ -237,6 +249,24 @@ class Override(models.Model):
 
     def __str__(self) -> str:
         return f"override of {self.person or self.team}"
+
+
+class OverrideMember(models.Model):
+    """A student to whom a team's override belongs, recorded when the override is first saved."""
+
+    grading = models.ForeignKey(Grading, on_delete=models.CASCADE, related_name="override_members")
+    override = models.ForeignKey(Override, on_delete=models.CASCADE, related_name="members")
+    person = models.ForeignKey(
+        "courses.Enrolment", on_delete=models.CASCADE, related_name="team_overrides"
+    )
+
+    class Meta:
+        constraints = [
+            models.UniqueConstraint(fields=["grading", "person"], name="one_team_override_a_person")
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.person} in {self.override}"
 
 
 class OverrideEvent(models.Model):

@@ -19,8 +19,9 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
 from tournament.domain.courses.models import CourseRole, Enrolment
 
+from . import team_members, unreleased
 from .entries import Entry, parse_entry
-from .models import Grading, Override, OverrideEvent
+from .models import Grading, Override, OverrideEvent, OverrideMember
 from .overrides import EXCUSED, ZERO, describe
 from .services import lock_scheme
 
@@ -67,6 +68,7 @@ def save(
     """Create or replace the override of a student or team.
 
     An excuse ignores `value`. Neither an excuse nor a grade in a manual column needs a comment.
+    A team's override keeps the members with whom it was first saved.
 
     Raises EditConflict unless `seen` is the `version_of` the stored override.
     """
@@ -88,9 +90,26 @@ def save(
     override.kind, override.value, override.maximum = kind, value, grading.most
     override.comment, override.is_extra_credit = comment, is_extra_credit
     override.actor, override.changed_at = actor, timezone.now()
+    is_new = override.pk is None
     override.save()
+    if is_new and isinstance(target, Team):
+        _record_members(grading, target, override)
     note = f" Comment: “{comment}”" if comment else ""
     _record(grading, target, actor, f"{describe(override, grading.most)}.{note}")
+    unreleased.update_status(grading)
+
+
+def _record_members(grading: Grading, team: Team, override: Override) -> None:
+    people = team_members.recipients(grading, team, None)
+    # In a tournament, the team can still get participants, or be exported without any.
+    if not (people or grading.tournament_id):
+        raise Refusal(
+            f"Nobody would get this grade. {team} has no students, or they already have another"
+            " team's grade in this column."
+        )
+    OverrideMember.objects.bulk_create(
+        OverrideMember(grading=grading, override=override, person=one) for one in people
+    )
 
 
 @transaction.atomic
@@ -148,10 +167,7 @@ def replace_many(grading: Grading, entries: Mapping[Enrolment, Entry], actor: Us
 
 
 def mark_as_changed(grading: Grading) -> None:
-    """Put a scheme whose grades have been published on the to-do list."""
-    if grading.published_at and not grading.has_unpublished_changes:
-        grading.has_unpublished_changes = True
-        grading.save(update_fields=["has_unpublished_changes"])
+    unreleased.update_status(grading)
 
 
 def is_comment_required(grading: Grading, kind: str) -> bool:
@@ -167,19 +183,25 @@ def remove(*, grading: Grading, target: Target, seen: str, actor: User) -> None:
     change = "removed" if grading.is_manual else "override removed"
     _record(grading, target, actor, f"{change} (was: {describe(override, grading.most)}).")
     override.delete()
+    unreleased.update_status(grading)
 
 
 def erase_overrides(user: User, own_teams: list[Team], replacement: str) -> None:
     """Delete a user's overrides, and erase the name and the comments from the activity log.
 
-    `own_teams` are the teams that had no other member. The caller must hold the course locks.
+    `own_teams` are the teams that had no other member. Such a team's override stays if it also
+    belongs to a former member. The caller must hold the course locks.
     """
+    shared = OverrideMember.objects.exclude(person__user=user).values("override__team")
+    unshared = list(
+        Team.objects.filter(pk__in=[one.pk for one in own_teams]).exclude(pk__in=shared)
+    )
     theirs = Q(person__user=user) | Q(team__in=own_teams)
     events = list(OverrideEvent.objects.filter(theirs).values_list("event", flat=True))
     CourseEvent.objects.filter(pk__in=events).update(
         sentence=f"Changed the override of a grade of {replacement}."
     )
-    Override.objects.filter(theirs).delete()
+    Override.objects.filter(Q(person__user=user) | Q(team__in=unshared)).delete()
 
 
 def value_problem(kind: str, value: Decimal, maximum: Decimal, *, is_extra_credit: bool) -> str:
@@ -224,7 +246,6 @@ def _record(grading: Grading, target: Target, actor: User, change: str) -> None:
         sentence=f"“{grading}” grade of {name[:_MAX_NAME_LENGTH]}: {change}",
     )
     OverrideEvent.objects.create(event=event, grading=grading, **_lookup(target))
-    mark_as_changed(grading)
 
 
 def _version(pk: int, changed_at: datetime) -> str:

@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import NamedTuple
 
-from django.db.models import F, OuterRef, Q, QuerySet, Subquery
+from django.db.models import F, Q, QuerySet
 
 from tournament.core.number_parsing import format_number
-from tournament.domain.courses.models import CourseRole, Enrolment
 
+from .explanations import Explanation, Kind
 from .hundredths import from_hundredths, hundredths
 from .models import Grading, Override
 from .team_marks import format_score, rounded
@@ -33,7 +33,7 @@ class Mark(NamedTuple):
 
     value: Decimal
     team: int | None = None
-    reason: str = ""
+    explanation: Explanation = Explanation()
     is_overridden: bool = False
     is_excused: bool = False
 
@@ -55,9 +55,17 @@ class SchemeOverrides:
 
     people: dict[int, Rule] = field(default_factory=dict)
     teams: dict[int, Rule] = field(default_factory=dict)
-    members: dict[int, int] = field(default_factory=dict)  # enrolment → current team, if in `teams`
+    members: dict[int, int] = field(default_factory=dict)  # the `OverrideMember` rows' teams
     is_manual: bool = False
+    is_series: bool = False
     explains: bool = True  # False saves the time to write explanations that nobody reads
+
+    def of_team(self, person: int, team: int | None) -> Rule | None:
+        """Return the team's override of a student who is graded with `team`.
+
+        In a series that team changes from run to run, so only the recorded members count.
+        """
+        return self.teams.get((self.members.get(person) if self.is_series else team) or 0)
 
 
 def of_course(
@@ -89,11 +97,11 @@ def apply(
 ) -> dict[int, Mark]:
     """Return a scheme's grades after overrides, by the enrolment's primary key.
 
-    `calculated` must have all of the scheme's calculated grades. A team's override applies to the
-    students who are graded with the team. If there are none, it applies to the team's current
-    members, except those who are graded with another team.
+    `calculated` must have all of the scheme's calculated grades. A team's override applies to its
+    recorded members. In a single tournament, the students who are graded with the team take their
+    place, so that a correction of the participants moves the override too.
     """
-    graded = {mark.team for mark in calculated.values()}
+    graded = set() if overrides.is_series else {mark.team for mark in calculated.values()}
     teams = {person: team for person, team in overrides.members.items() if team not in graded}
     found = {}
     for person in dict.fromkeys([*calculated, *teams, *overrides.people]):
@@ -109,15 +117,15 @@ def apply_to_student(
 ) -> Mark | None:
     """Apply the team's override to `base`, and then the student's. None means no grade."""
     mark = base._replace(team=team) if base else None
-    for override in (overrides.teams.get(team or 0), overrides.people.get(person)):
+    for override in (overrides.of_team(person, team), overrides.people.get(person)):
         if override:
             before = mark.value if mark else ZERO
-            value, reason = _value_after(override, before, maximum), ""
+            value, reason = _value_after(override, before, maximum), Explanation()
             is_excused = override.kind == _EXCUSE
             if overrides.explains:
                 line = _explain(override, before, maximum, is_manual=overrides.is_manual)
                 stands_alone = is_excused or (overrides.is_manual and override.kind == _SET)
-                reason = line if stands_alone or not mark else f"{mark.reason}\n{line}".lstrip()
+                reason = line if stands_alone or not mark else mark.explanation.followed_by(line)
             mark = Mark(value, team, reason, True, is_excused)
     return mark
 
@@ -151,7 +159,7 @@ def _value_after(override: Rule, before: Decimal, maximum: Decimal) -> Decimal:
     )
 
 
-def _explain(override: Rule, before: Decimal, maximum: Decimal, *, is_manual: bool) -> str:
+def _explain(override: Rule, before: Decimal, maximum: Decimal, *, is_manual: bool) -> Explanation:
     value = _value_after(override, before, maximum)
     if override.kind == _EXCUSE:
         text = "You are excused, so this does not count towards your total"
@@ -165,31 +173,25 @@ def _explain(override: Rule, before: Decimal, maximum: Decimal, *, is_manual: bo
         is_exact = value == before + scaled_value(override, maximum)
         text += f", {'giving' if is_exact else 'limited to'} {format_score(value, maximum)}"
     comment = override.comment.translate(_NESTED_QUOTES)
-    return f"{text}. Comment: “{comment}”" if comment else f"{text}."
+    sentences = f"{text}. Comment: “{comment}”" if comment else f"{text}."
+    return Explanation.line(sentences, kind=Kind.WHOLE)
 
 
 def _load(
     overrides: QuerySet[Override], explains: bool = True
 ) -> defaultdict[int, SchemeOverrides]:
-    student = Enrolment.objects.filter(
-        course=OuterRef("grading__course"),
-        user=OuterRef("member_user"),
-        role=CourseRole.STUDENT,
-        has_left=False,
-    )
     # A team's override has one row for each member.
-    rows = overrides.annotate(member_user=F("team__members")).annotate(
-        member=Subquery(student.values("pk"))
-    )
     numbers = (hundredths(name) for name in ("value", "maximum", "grading__manual_maximum"))
-    fields = ("grading", "person", "team", "member", "kind", "is_extra_credit", "comment")
+    keys = ("grading", "grading__series", "person", "team", "members__person")
+    rows = overrides.order_by("pk", "members__person_id")
     found: defaultdict[int, SchemeOverrides] = defaultdict(SchemeOverrides)
-    for row in rows.order_by("pk", "member").values_list(*fields, *numbers):
-        pk, person, team, member, kind, is_extra_credit, comment, value, most, manual = row
+    for row in rows.values_list(*keys, "kind", "is_extra_credit", "comment", *numbers):
+        pk, series, person, team, member, kind, is_extra_credit, comment, value, most, manual = row
         maximum = None if most is None else from_hundredths(most)
         rule = Rule(kind, from_hundredths(value), maximum, is_extra_credit, comment, team)
         scheme = found[pk]
-        scheme.is_manual, scheme.explains = manual is not None, explains
+        scheme.is_manual, scheme.is_series = manual is not None, series is not None
+        scheme.explains = explains
         if person:
             scheme.people[person] = rule
         elif team:

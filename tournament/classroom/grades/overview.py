@@ -71,16 +71,16 @@ class Overview:
         current_teams = dict(members.values_list("user", "team"))
         used = {one.entry.team_id for one in (*results, *released) if one.entry}
         used |= {one.team_id for one in released if one.team_id} | {*current_teams.values()}
-        teams = Team.objects.in_bulk(used)
         own = self._overrides_of(set(people))
+        teams = Team.objects.in_bulk({*used, *own.members.values()})
         rows = compare(grading, released, results, own, people, teams, current_teams)
         return sorted(rows, key=lambda row: keys.index(row.person.pk))
 
     def _overrides_of(self, people: set[int]) -> overrides.SchemeOverrides:
-        """A team's override reaches its current members only if nobody is graded with the team."""
+        """Apply the condition of `overrides.apply` for which it needs all calculated grades."""
         every = self._overrides
         with_team = self.grading.calculated.filter(entry__team__in=every.teams)
-        graded = set(with_team.values_list("entry__team", flat=True))
+        graded = set() if every.is_series else set(with_team.values_list("entry__team", flat=True))
         return replace(
             every,
             people={pk: one for pk, one in every.people.items() if pk in people},

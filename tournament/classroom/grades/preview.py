@@ -1,24 +1,27 @@
 """Comparison of published grades with current ones, so that no grade is lowered by accident.
 
-A recalculation never lowers or removes a published grade by default. The rule applies to the grade
-before overrides, so adding, changing or removing an override always takes effect. So does a new
-disqualification or late penalty, because staff decided it. An excuse is an override, so the result
-beneath it stays protected for the day when the excuse is removed.
+A recalculation never lowers or removes a published final grade by default. A provisional grade has
+no such protection, or the first release of a series would be a minimum for all later ones.
+
+The rule applies to the grade before overrides, so adding, changing or removing an override always
+takes effect. So does a new disqualification or late penalty, because staff decided it. An excuse is
+an override, so the result beneath it stays protected for the day when the excuse is removed.
 """
 
 from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.models import AuditEvent
 from tournament.domain.tournaments.states import EntryState
 
+from .calculation import graded_tournaments
+from .explanations import Explanation, Kind
 from .models import Grade, Grading
 from .overrides import Mark, SchemeOverrides, apply, apply_to_student
 from .stored_grades import Result, new_grade
@@ -26,7 +29,10 @@ from .team_marks import DISQUALIFIED, LATE, Sanctions, format_score, rounded
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
 NO_TEAM = "none"
-_UNSAVED = dict.fromkeys(("id", "base_value", "base_reason", "published_at", "runs"))
+_UNSAVED: dict[str, str | None] = dict.fromkeys(
+    ("id", "base_value", "base_reason", "published_at", "runs")
+)
+_UNSAVED["base_outline"] = ""
 
 
 @dataclass(frozen=True)
@@ -62,8 +68,12 @@ class Change:
 
     @property
     def differs(self) -> bool:
-        """True even if only the explanation changes."""
-        return _comparable([self.old]) != _comparable([self.new])
+        """True even if only the explanation changes, or the grade becomes final."""
+        old, new = self.old, self.new
+        if not (old and new):
+            return old is not new
+        is_same = (old.reason, old.is_provisional) == (new.reason, new.is_provisional)
+        return self.changes_value or not is_same
 
     @property
     def is_kept(self) -> bool:
@@ -79,31 +89,44 @@ class Change:
 
     @property
     def cause(self) -> str:
-        """A label that says why the recalculated grade is lower."""
+        """A label that says why the recalculated grade differs from the published one."""
         old, new = self.old, self.recalculated
-        if added := old and new and _new_sanctions(old, new.sanctions):
+        if not old:
+            return ""
+        if added := new and _new_sanctions(old, new.sanctions):
             is_late = all(key.startswith(LATE) for key in added)
             return "Late penalty" if is_late else "Team disqualified"
-        if not self.is_kept:
-            return "Changed by staff" if old and old.grading.is_manual else "Override changed"
-        if old and old.entry and old.entry.state == EntryState.WITHDRAWN:
+        if old.grading.is_manual:
+            return _cause_in_manual_column(old, new, is_kept=self.is_kept)
+        if not (self.is_kept or (old.is_provisional and _result_of(old) != _result_of(new))):
+            return "Override changed"
+        if old.entry and old.entry.state == EntryState.WITHDRAWN:
             return "Team withdrawn"
-        if not (old and new) or _team_of(old) != _team_of(new):
-            return "No longer graded with this team" if old and _team_of(old) else "No result"
+        if new and (old.is_provisional or _lacks_runs(old)):
+            return "Released before the last run"
+        if not new or _team_of(old) != _team_of(new):
+            return "No longer graded with this team" if _team_of(old) else "No result"
         return "Maximum changed" if old.most != new.most else "Results or marks changed"
+
+    @property
+    def shown_cause(self) -> str:
+        """The `cause` of a change that staff may not expect, or ""."""
+        old, new = self.old, self.new
+        if not (old and self.changes_value):
+            return ""
+        has_moved = old.grading.is_manual and old.team_id and new and new.team_id != old.team_id
+        return self.cause if self.is_lowered or has_moved else ""
 
 
 @dataclass(frozen=True)
 class Preview:
     """The grades that publishing would store now, compared with the published grades.
 
-    `rows` has every student who has or would have a grade. `causes` has the audit events since the
-    last complete publication that can affect grades. If `is_pending`, the rows are based on
+    `rows` has every student who has or would have a grade. If `is_pending`, the rows are based on
     outdated grades, which are being recalculated.
     """
 
     rows: list[Change]
-    causes: list[AuditEvent] = field(default_factory=list)
     is_pending: bool = False
 
     @cached_property
@@ -157,7 +180,10 @@ def compare(
     maximum = rounded(grading.most)
     before = {one.person_id: one for one in published}
     results = {one.person_id: one for one in calculated}
-    bases = {one.person_id: Mark(one.value, _team_of(one), one.reason) for one in calculated}
+    bases = {
+        one.person_id: Mark(one.value, _team_of(one), Explanation(one.reason, one.outline))
+        for one in calculated
+    }
     marks = apply(overrides, bases, maximum)
 
     def build(person: int, result: Grade | Result | None, base: Mark | None, mark: Mark) -> Grade:
@@ -168,13 +194,16 @@ def compare(
             teams.get(mark.team or 0),
             value=mark.value,
             most=maximum,
-            reason=mark.reason,
+            reason=mark.explanation.text,
+            outline=mark.explanation.outline,
+            is_provisional=bool(result and result.is_provisional),
             is_excused=mark.is_excused,
             sanctions=result.sanctions if result else {},
             **_UNSAVED,
         )
-        if not base or base.reason != mark.reason:
-            grade.base_value, grade.base_reason = (base.value, base.reason) if base else (None, "")
+        if not base or base.explanation != mark.explanation:
+            grade.base_value = base.value if base else None
+            grade.base_reason, grade.base_outline = base.explanation if base else Explanation()
         return grade
 
     rows = []
@@ -203,12 +232,13 @@ def kept_mark(
     `base` and `mark` are the recalculated grade before and after overrides, and `sanctions` are
     its sanctions. If one is new, nothing is kept.
     """
-    if _new_sanctions(old, sanctions):
+    if old.is_provisional or _new_sanctions(old, sanctions):
         return None
     old_base = _base_of(old, maximum)
     if base and mark and old_base and old_base.value <= base.value and old_base.team == mark.team:
         return None  # the usual case: no lower result, to which the same overrides apply
-    noted = old_base._replace(reason=f"{old_base.reason}\n{KEPT}") if old_base else None
+    note = Explanation.detail(KEPT)
+    noted = old_base and old_base._replace(explanation=old_base.explanation.followed_by(note))
     kept = apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
     return kept if _order(kept, old_base) > _order(mark, base) else None
 
@@ -226,18 +256,38 @@ def _new_sanctions(old: Grade, sanctions: Sanctions | None) -> list[str]:
 
 def _base_of(grade: Grade, maximum: Decimal) -> Mark | None:
     """Return a published grade before overrides, scaled to the scheme's current maximum."""
-    value, reason = grade.base_value, grade.base_reason
-    if reason is None:
-        value, reason = grade.value, grade.reason
-    if value is None:
+    if (value := _result_of(grade)) is None:
         return None
+    explanation = grade.explanation
+    if grade.base_reason is not None:
+        explanation = Explanation(grade.base_reason, grade.base_outline)
     scaled = _scaled(value, grade.most, maximum)
     if grade.most != maximum:
-        reason += (
-            f"\nTotal: {format_score(value, grade.most)},"
-            f" scaled to {format_score(scaled, maximum)}."
+        line = (
+            f"Total: {format_score(value, grade.most)}, scaled to {format_score(scaled, maximum)}."
         )
-    return Mark(scaled, _team_of(grade), reason)
+        explanation = explanation.followed_by(Explanation.line(line, kind=Kind.WHOLE))
+    return Mark(scaled, _team_of(grade), explanation)
+
+
+def _result_of(grade: Grade | None) -> Decimal | None:
+    """Return a grade's value before overrides, or None if it comes from overrides alone."""
+    if grade is None:
+        return None
+    return grade.value if grade.base_reason is None else grade.base_value
+
+
+def _lacks_runs(old: Grade) -> bool:
+    """Return True if a series has gained runs since the results in `old` were released."""
+    if not old.grading.series_id or old.runs is None:
+        return False
+    return any(run.pk not in old.runs for run in graded_tournaments(old.grading))
+
+
+def _cause_in_manual_column(old: Grade, new: Grade | None, *, is_kept: bool) -> str:
+    if is_kept or (new and old.team_id and new.team_id and old.team_id != new.team_id):
+        return f"Not in {old.team} when that team was marked"
+    return "Changed by staff"
 
 
 def _scaled(value: Decimal, old_maximum: Decimal, maximum: Decimal) -> Decimal:

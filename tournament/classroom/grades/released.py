@@ -16,6 +16,7 @@ from .gradebook.table import Gradebook
 from .gradebook.totals import PERCENT
 from .models import Grade, Grading
 from .platform_export.fill import EXCUSED_NOTE
+from .selectors import grade_warnings
 
 
 @dataclass
@@ -44,8 +45,10 @@ def of_scheme(grading: Grading) -> Released:
             found.left_out[grade.person_id] = EXCUSED_NOTE
         else:
             found.grades.append(grade)
-    if grading.has_unpublished_changes or selectors.causes_of_changes(grading):
+    preview = selectors.preview_of(grading, with_users=False)
+    if preview.differs or preview.is_pending:
         found.warnings.append("Changes that have not been released are not included.")
+    found.warnings += grade_warnings(grading.course_id, found.grades)
     return found
 
 
@@ -79,4 +82,5 @@ def totals(course: Course, *, missing_as_zero: bool) -> Released:
             f" only the other {format_number(book.counted_share)}% of the term, and is scaled to"
             " the column's maximum."
         )
+    found.warnings += grade_warnings(course.pk, found.grades)
     return found

@@ -3,32 +3,32 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from datetime import date
 from itertools import chain
 from typing import Any
 
-from django.db.models import Exists, F, OuterRef, Q, Value
-from django.db.models.functions import Coalesce
-from django.db.models.lookups import GreaterThan
+from django.db.models import Q
 
 from tournament.classroom.disputes.selectors import open_disputes
 from tournament.core.database.folding import fold
 from tournament.core.plurals import counted
 from tournament.domain.agents.enrolled_people import people
-from tournament.domain.agents.models import Membership, Team
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import JobState, TournamentState
-from tournament.domain.tournaments.visibility import SETTLED
 
-from . import calculated, missing_baselines, overrides, stored_grades
+from . import calculated, disqualifications, missing_baselines, overrides, unreleased
 from .calculation import graded_tournaments, is_public, source_tournaments
 from .models import Grade, Grading
 from .overview import Overview
-from .preview import Change, Preview, compare
+from .preview import Change, Preview
 
+PROVISIONAL_WARNING = (
+    "These grades are provisional. They follow the results, up or down, until you release them"
+    " after the last graded run."
+)
 _GRADE_CHANGING_ACTIONS = (
     Action.RULING,
     Action.ANNUL,
@@ -93,23 +93,13 @@ def preview_of(
     current = None if grades is None else calculated.Calculation(grades, False)
     if current is None and not calculated.is_current(grading):
         current = calculated.load(grading)
-    stored = stored_grades.load(grading, with_results=current is None, with_users=with_users)
-    rows = compare(
-        grading,
-        stored.published,
-        current.grades if current else stored.results,
-        overrides.of_scheme(grading),
-        stored.people,
-        stored.teams,
-        dict(Membership.objects.filter(course=grading.course_id).values_list("user", "team")),
-    )
-    is_pending = current is not None and current.is_pending
-    return Preview(rows, causes_of_changes(grading), is_pending)
+    rows = unreleased.rows(grading, current.grades if current else None, with_users=with_users)
+    return Preview(rows, current is not None and current.is_pending)
 
 
 def causes_of_changes(grading: Grading) -> list[AuditEvent]:
-    """Return the events since the last complete publication that can affect grades."""
-    if not grading.published_at:
+    """Return the events that may explain why the grades differ from the released ones."""
+    if not (grading.published_at and grading.has_unpublished_changes):
         return []
     events = AuditEvent.objects.filter(
         action__in=_GRADE_CHANGING_ACTIONS,
@@ -122,14 +112,17 @@ def causes_of_changes(grading: Grading) -> list[AuditEvent]:
 
 
 def preview_for(grading: Grading, target: Enrolment | Team) -> Preview:
-    """Return only the rows of one student, or of the students who are graded with one team."""
+    """Return only the rows of one student, or of those who have one team's grade or override."""
+    is_team = isinstance(target, Team)
+    members = grading.override_members.filter(override__team=target.pk).values_list("person")
+    own = {pk for (pk,) in members} if is_team else {target.pk}
     if not calculated.is_current(grading):
         whole = preview_of(grading)
         rows, is_pending = whole.rows, whole.is_pending
     else:
-        keys = [target.pk] if isinstance(target, Enrolment) else _linked_to(grading, target)
-        rows, is_pending = Overview(grading).rows(keys), False
-    return Preview([row for row in rows if target in (row.person, row.team)], [], is_pending)
+        keys = own.union(_linked_to(grading, target)) if isinstance(target, Team) else own
+        rows, is_pending = Overview(grading).rows(sorted(keys)), False
+    return Preview([row for row in rows if row.person.pk in own or row.team == target], is_pending)
 
 
 def _linked_to(grading: Grading, team: Team) -> list[int]:
@@ -159,6 +152,14 @@ def hidden_runs_note(grading: Grading) -> str:
     if not hidden:
         return ""
     return f"The grades leave out {counted(len(hidden), 'run')} whose results are not public yet."
+
+
+def grade_warnings(course: int, grades: list[Grade]) -> list[str]:
+    """Return what staff must know before they release, export or send these grades."""
+    found = [disqualifications.warning(course, grades)]
+    if any(one.is_provisional for one in grades):
+        found.append(PROVISIONAL_WARNING)
+    return list(filter(None, found))
 
 
 def team_issues(grading: Grading) -> list[TeamIssue]:
@@ -229,6 +230,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
     """Writes nothing, because downloads are built from a read-only snapshot."""
     preview = preview_of(grading, calculated.read(grading))
     kept = {row.person.pk for row in preview.kept}
+    disqualified = disqualifications.of_course(grading.course_id)
     return [
         {
             "full_name": str(one.person),
@@ -240,6 +242,8 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
             "out_of": float(one.most),
             "reason": one.reason.replace("\n", " "),
             "kept": one.person_id in kept,
+            "provisional": one.is_provisional,
+            "sanctions": disqualifications.describe(disqualified.get(one.person_id, [])),
         }
         for one in (published(grading) if grading.published_at else preview.grades)
     ]
@@ -270,40 +274,9 @@ def hidden(course: int) -> set[tuple[int, int]]:
 
 
 def todo_items(course: Course) -> list[TodoItem]:
-    """Return a to-do item for each published scheme that has, or may have, unpublished grades."""
-    earlier = Q(
-        GreaterThan(OuterRef("nights"), 1),
-        tournament__series=OuterRef("tournament__series"),
-        tournament__night__lt=OuterRef("tournament__night"),
-    )
-    days = (
-        Coalesce(OuterRef("first_day"), Value(date.min)),
-        Coalesce(OuterRef("last_day"), Value(date.max)),
-    )
-    in_series = Q(tournament__series=OuterRef("series"), tournament__night__range=days)
-    is_public = Q(tournament__shown_until=None)
-    is_public |= Q(tournament__finished_at__lte=F("tournament__shown_until"))
-    runs, changes = (earlier | in_series) & is_public, Q(action__in=_GRADE_CHANGING_ACTIONS)
-    made_public = Q(action=Action.VISIBILITY_CHANGED, tournament__state=TournamentState.FINISHED)
-    events = AuditEvent.objects.filter(
-        (Q(tournament=OuterRef("tournament")) | runs) & changes | runs & made_public,
-        at__gt=OuterRef("published_at"),
-    )
-    new_runs = Tournament.objects.filter(
-        SETTLED,
-        series=OuterRef("series"),
-        night__range=days,
-        finished_at__gt=OuterRef("published_at"),
-    )
-    outdated = Q(has_unpublished_changes=True) | Exists(events) | Exists(new_runs)
     return [
-        TodoItem(
-            f"{one}: some grades have not been released"
-            if one.has_unpublished_changes
-            else f"{one}: results have changed since the grades were released",
-            one.get_absolute_url(),
-        )
-        for one in Grading.objects.filter(outdated, course=course).exclude(published_at=None)
+        TodoItem(f"{one}: some grades have not been released", one.get_absolute_url())
+        for one in course.gradings.filter(has_unpublished_changes=True).exclude(published_at=None)
     ]
 
 

@@ -19,7 +19,11 @@ from .hundredths import from_hundredths, hundredths
 from .models import Grade, Grading
 from .team_marks import Sanctions
 
-_OTHER_FIELDS = ("reason", "base_reason", "is_excused", "sanctions")
+_OTHER_FIELDS = (
+    *("reason", "outline", "base_reason", "base_outline"),
+    *("is_excused", "is_provisional", "sanctions", "runs"),
+)
+_CALCULATED = ("reason", "outline", "is_provisional", "sanctions")
 _RELEASED: tuple[Any, ...] = (
     *("person", "entry", "team", "pk"),
     *map(hundredths, ("value", "most", "base_value")),
@@ -34,6 +38,8 @@ class Result(NamedTuple):
     entry: Entry | None
     value: Decimal
     reason: str
+    outline: str
+    is_provisional: bool
     sanctions: Sanctions | None
     team_id: None = None
 
@@ -48,7 +54,7 @@ class StoredGrades(NamedTuple):
 def load(grading: Grading, *, with_results: bool, with_users: bool) -> StoredGrades:
     # The grades are read first, so that everyone whom they refer to is found.
     released = list(grading.grades.order_by("pk").values_list(*_RELEASED))
-    columns = ("person", "entry", hundredths("value"), "reason", "sanctions")
+    columns = ("person", "entry", hundredths("value"), *_CALCULATED)
     rows = list(grading.calculated.order_by("pk").values_list(*columns)) if with_results else []
     used = {row[1] for row in (*released, *rows)}
     entries = Entry.objects.in_bulk(used - {None})
@@ -67,8 +73,8 @@ def load(grading: Grading, *, with_results: bool, with_users: bool) -> StoredGra
             related = (people[person], entries.get(entry), teams.get(team))
             published.append(new_grade(grading, *related, id=pk, **fields))
     results = [
-        Result(person, entries.get(entry), from_hundredths(value), reason, sanctions)
-        for person, entry, value, reason, sanctions in rows
+        Result(person, entries.get(entry), from_hundredths(value), *others)
+        for person, entry, value, *others in rows
         if person in people
     ]
     return StoredGrades(published, results, people, teams)

@@ -19,6 +19,7 @@ from tournament.results.standings.selectors import NO_TALLY, StandingsLine, grou
 
 from . import baseline_records
 from .baseline_comparison import Comparison, comparisons
+from .explanations import Explanation
 from .models import Grading
 
 DISQUALIFIED, LATE = "disqualified-", "late-"  # prefixes of the keys in `Sanctions`
@@ -36,7 +37,7 @@ class Verdict(NamedTuple):
 class TeamMarks:
     entry: Entry
     value: Decimal
-    reason: str
+    explanation: Explanation
     sanctions: Sanctions = field(default_factory=dict)
 
     @property
@@ -83,7 +84,8 @@ def team_marks(
     found = []
     for line in lines:
         entry = line.entry
-        value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
+        value = Decimal("0.00")
+        reason = Explanation.line(f"The team was {entry.state}.", entry.reason)
         sanctions = {}
         if entry.state == EntryState.DISQUALIFIED:
             sanctions[f"{DISQUALIFIED}{entry.pk}"] = 100.0
@@ -96,13 +98,13 @@ def team_marks(
             )
             if grading.late_penalty and (days := days_late.get(entry.pk)):
                 percent, deducted, sentence = _late_penalty(grading, value, days)
-                value, reason = value - deducted, f"{reason}\n{sentence}"
+                value, reason = value - deducted, reason.followed_by(sentence)
                 sanctions[f"{LATE}{entry.pk}"] = float(percent)
         found.append(TeamMarks(entry, value, reason, sanctions))
     return found
 
 
-def _sum_components(parts: list[Component]) -> tuple[Decimal, str]:
+def _sum_components(parts: list[Component]) -> tuple[Decimal, Explanation]:
     """Return the total of a grade's components, and an explanation with one line for each.
 
     Each component is rounded first, so that the numbers in the explanation add up to the total.
@@ -112,23 +114,26 @@ def _sum_components(parts: list[Component]) -> tuple[Decimal, str]:
         if worth:
             value = rounded(worth * share)
             total += value
-            lines.append(f"{label}: {score(value, worth)}. {explanation}")
-    return total, "\n".join(lines)
+            lines.append(Explanation.line(f"{label}: {score(value, worth)}.", explanation))
+    return total, Explanation.join(lines)
 
 
-def _late_penalty(grading: Grading, value: Decimal, days: int) -> tuple[Decimal, Decimal, str]:
+def _late_penalty(
+    grading: Grading, value: Decimal, days: int
+) -> tuple[Decimal, Decimal, Explanation]:
     """Return the penalty in percent, the marks to deduct from `value`, and the explanation."""
     uncapped = grading.late_penalty * days
     percent = min(uncapped, grading.late_penalty_cap or uncapped)
     full = rounded(grading.most * percent / 100)
     deducted = min(full, value)
-    sentence = (
-        f"Late penalty: {marks(deducted)} deducted. The submission was {counted(days, 'day')}"
-        f" late, at {plain(grading.late_penalty)}% of the maximum per day."
+    details = (
+        f"The submission was {counted(days, 'day')} late, at {plain(grading.late_penalty)}% of the"
+        " maximum per day."
         + (f" The penalty is limited to {plain(percent)}%." if percent < uncapped else "")
         + (" A grade cannot go below 0." if full > value else "")
     )
-    return percent, deducted, sentence
+    summary = f"Late penalty: {marks(deducted)} deducted."
+    return percent, deducted, Explanation.line(summary, details)
 
 
 def _judge(grading: Grading, sources: list[Tournament]) -> Callable[[Entry, Entry], Verdict]:

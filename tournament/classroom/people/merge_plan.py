@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TypeVar
 
-from tournament.classroom.grades.models import Grade, Override
+from tournament.classroom.grades.models import Grade, Override, OverrideMember
 from tournament.core.errors import Refusal
 from tournament.domain.agents.enrolled_people import merged_into, team_of
 from tournament.domain.courses.models import CourseRole, Enrolment
@@ -24,8 +24,8 @@ class Side(StrEnum):
     DUPLICATE = "duplicate"
 
 
-Row = Participant | Grade | Override
-_Graded = TypeVar("_Graded", Grade, Override)
+Row = Participant | Grade | Override | OverrideMember
+_Graded = TypeVar("_Graded", Grade, Override, OverrideMember)
 
 
 @dataclass(frozen=True)
@@ -98,6 +98,7 @@ def plan_merge(kept: Enrolment, duplicate: Enrolment) -> Plan:
         *_participations(kept, duplicate),
         *_grades(kept, duplicate),
         *_overrides(kept, duplicate),
+        *_team_overrides(kept, duplicate),
     ]
     return Plan(kept, duplicate, [item for item in items if item.kept or item.duplicate])
 
@@ -188,6 +189,18 @@ def _overrides(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
         ours, theirs = (_describe(pair.get(one.pk)) for one in (kept, duplicate))
         label = f"Override: {rows[0].grading}"
         yield _item(f"override-{rows[0].grading_id}", label, ours, theirs, rows)
+
+
+def _team_overrides(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
+    found = OverrideMember.objects.filter(person__in=[kept, duplicate])
+    for pair in _by_scheme(list(found.select_related("grading", "override__team"))):
+        rows = tuple(pair.values())
+        ours, theirs = (
+            f"Graded with {pair[one.pk].override.team}" if one.pk in pair else ""
+            for one in (kept, duplicate)
+        )
+        label = f"Team's grade: {rows[0].grading}"
+        yield _item(f"team-override-{rows[0].grading_id}", label, ours, theirs, rows)
 
 
 def _describe(override: Override | None) -> str:

@@ -12,7 +12,8 @@ from django.db.models import Q
 from django.utils import timezone
 
 from tournament.classroom.courses import members
-from tournament.classroom.grades.models import CalculatedGrade, Grade, Override
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.models import CalculatedGrade, Override
 from tournament.classroom.lti.models import SentGrade
 from tournament.classroom.teams import assignment, membership
 from tournament.core.database.locks import lock_rows
@@ -47,7 +48,6 @@ from tournament.volunteers.services.abandoned_results import lock_hosts
 from tournament.volunteers.services.conflicts_of_interest import accounts_of, exclude_from_jobs
 
 from .merge_plan import ROSTER, TEAM, Item, Plan, Side, account_name, plan_merge
-from .participants import update_grades
 
 PREVIEW_OUTDATED = (
     "Nothing was merged, because one of the accounts changed after you opened the preview."
@@ -119,8 +119,7 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
     Notice.objects.filter(course=course, user=old).update(user=new)
     _notify(course, plan, event)
     _merge_enrolments(plan, sides.get(ROSTER, Side.KEPT))
-    schemes = [row.grading_id for row in plan.rows if not isinstance(row, Participant)]
-    update_grades(course.pk, plan.tournaments, schemes)
+    calculated.enqueue(course.pk)
 
 
 def _log(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -> CourseEvent:
@@ -180,7 +179,7 @@ def _merge_rows(plan: Plan, item: Item, side: Side) -> None:
         Participant.objects.filter(pk__in=keys, user=dropped.user_id).delete()
         Participant.objects.filter(pk__in=keys).update(user=plan.kept.user_id)
     else:
-        model = Grade if isinstance(item.rows[0], Grade) else Override
+        model = type(item.rows[0])
         model.objects.filter(pk__in=keys, person=dropped).delete()
         model.objects.filter(pk__in=keys).update(person=plan.kept)
 

@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.utils import timezone
 
 from tournament.classroom.grades import calculated
-from tournament.classroom.grades.models import Grading
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
@@ -94,7 +93,7 @@ def correct(
                 )
             if sentences:
                 outcome.changed.append(run)
-        update_grades(course.pk, outcome.changed)
+        calculated.enqueue(course.pk)
         return outcome
 
     return atomically(change)
@@ -123,20 +122,6 @@ def assign(
     if entry is None:
         raise Refusal(f"Nothing was changed, because {team} did not play in {tournament}.")
     return correct(entry=entry, add=person, in_later_runs=in_later_runs, actor=actor)
-
-
-def update_grades(
-    course: int, tournaments: Collection[Tournament], schemes: Collection[int] = ()
-) -> None:
-    """Queue the recalculation of grades, and mark the published ones that may be out of date.
-
-    These are the grades of `tournaments`, and those of the schemes with the IDs in `schemes`.
-    """
-    series = {one.series_id for one in tournaments if one.series_id}
-    affected = Q(tournament__in=tournaments) | Q(series__in=series) | Q(pk__in=schemes)
-    published = Grading.objects.filter(affected, course=course).exclude(published_at=None)
-    published.update(has_unpublished_changes=True)
-    calculated.enqueue(course)
 
 
 def _remove(entry: Entry, users: Collection[int], names: dict[int, str]) -> list[str]:

@@ -91,6 +91,7 @@ GUARDED = {
     "grades.Grading": "courses.Course",
     "grades.Grade": "courses.Course",
     "grades.Override": "courses.Course",
+    "grades.OverrideMember": "courses.Course",
     "grades.OverrideEvent": "courses.Course",
     "grades.CalculatedGrade": "courses.Course",
     "lti.Connection": "courses.Course",

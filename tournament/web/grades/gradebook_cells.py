@@ -8,18 +8,20 @@ from html import escape
 
 from django.urls import reverse
 
+from tournament.classroom.grades.disqualifications import describe
 from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.grades.gradebook.table import Gradebook, Row
 from tournament.classroom.grades.gradebook.totals import Total
 from tournament.core.number_parsing import format_number
 
-_DRAFT, _OVERRIDE, _OLD, _KEPT = (
+_DRAFT, _OVERRIDE, _OLD, _KEPT, _DISQUALIFIED = (
     f'<span role="img" aria-label="{label}" class="mark-{name}"></span>'
     for label, name in (
         ("not released", "draft"),
         ("overridden", "override"),
         ("changed since the release", "old"),
         ("kept above the recalculated grade", "kept"),
+        ("disqualified", "disqualified"),
     )
 )
 _ID_PLACEHOLDER = 987_654_321_987
@@ -43,12 +45,15 @@ class RowWriter:
     def __init__(self, book: Gradebook, versions: Mapping[tuple[int, int], str]) -> None:
         self.book, self.versions = book, versions
         self.maxima = {one.pk: one.most for one in book.schemes}
+        self.schemes = {one.pk: one for one in book.schemes}
         self.url = url_pattern("grades:override", arguments=2)
 
     def row(self, row: Row) -> str:
         person = row.person
         name = f'<a href="{person.get_absolute_url()}"><bdi>{escape(str(person))}</bdi></a>'
         team = f"<small><bdi>{escape(row.team)}</bdi></small>" if row.team else ""
+        if sanctions := describe(self.book.disqualified.get(person.pk, [])):
+            team += f'<small class="tone-bad">{escape(sanctions)}</small>'
         total = f'<td class="total" id="total-{person.pk}">{self.total(row)}</td>'
         cells = "".join(f"<td>{self.cell(row, pk)}</td>" for pk in self.maxima)
         return (
@@ -67,6 +72,8 @@ class RowWriter:
             return f'{link} aria-label="not graded yet" class="soft">\N{EN DASH}</a>'
         marks = _DRAFT * (not cell.is_published) + _OVERRIDE * cell.is_overridden
         marks += _OLD * cell.is_outdated + _KEPT * cell.is_kept
+        own = self.book.disqualified.get(row.person.pk, ())
+        marks += _DISQUALIFIED * any(one.is_graded_by(self.schemes[scheme_id]) for one in own)
         return f"{link}>{marks}{_change(text_of(cell, most), text_of(cell.latest, most))}</a>"
 
     def total(self, row: Row) -> str:

@@ -16,6 +16,7 @@ from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.gradebook.listing import NAME, TOTAL, Summary
 from tournament.classroom.grades.gradebook.table import Gradebook, Row, row_of
 from tournament.classroom.grades.gradebook.totals import share_of
+from tournament.classroom.grades.models import Grading
 from tournament.core.number_parsing import format_number
 from tournament.domain.courses.models import Enrolment
 
@@ -98,7 +99,9 @@ def columns(summary: Summary, options: Options, recalculating: set[int]) -> list
                 "share": "" if share is None else format_number(share),
                 "is_manual": scheme.is_manual,
                 "is_recalculating": scheme.pk in recalculating and not scheme.is_manual,
-                **_status(summary.cells(scheme).values(), is_graded=scheme.pk in book.graded),
+                **_status(
+                    scheme, summary.cells(scheme).values(), is_graded=scheme.pk in book.graded
+                ),
                 **{f"{name}_url": url.format(scheme.pk) for name, url in urls.items()},
                 **options.heading(str(scheme.pk)),
             }
@@ -106,13 +109,16 @@ def columns(summary: Summary, options: Options, recalculating: set[int]) -> list
     return found
 
 
-def _status(cells: Collection[Cell], *, is_graded: bool) -> dict[str, Any]:
+def _status(scheme: Grading, cells: Collection[Cell], *, is_graded: bool) -> dict[str, Any]:
     unreleased = len([cell for cell in cells if not cell.is_published])
     outdated = len([cell for cell in cells if cell.is_outdated])
     counts = {"not released": unreleased, "changed since the release": outdated}
     status = ", ".join(f"{count} {label}" for label, count in counts.items() if count)
+    if scheme.has_unpublished_changes and not status:
+        status = "Explanations changed since the release"
     return {
         "has_grades": bool(cells),
+        "is_provisional": any(cell.is_provisional for cell in cells),
         "needs_release": bool(status),
         "status": status or ("Released" if cells else "No grades yet"),
         "is_waiting": bool(cells) and not is_graded,
@@ -138,23 +144,29 @@ def student_grades(person: Enrolment) -> dict[str, Any]:
     for scheme in book.schemes:
         cell = row.cells.get(scheme.pk)
         status = "Missing" if scheme.pk in book.graded else "Not graded yet"
+        is_out = any(one.is_graded_by(scheme) for one in book.disqualified.get(person.pk, ()))
         lines.append(
             {
                 "name": scheme.name,
                 "url": url.format(scheme.pk, person.pk),
                 "grade": text_of(cell) if cell else "",
-                "status": _cell_status(cell) if cell else status,
+                "status": _cell_status(cell, is_disqualified=is_out) if cell else status,
                 "is_released": cell and cell.is_published and not cell.is_outdated,
             }
         )
     return {"student_grades": {"lines": lines, "total": row.total}}
 
 
-def _cell_status(cell: Cell) -> str:
+def _cell_status(cell: Cell, *, is_disqualified: bool) -> str:
     status = "Released" if cell.is_published else "Not released"
     if cell.is_outdated:
         status = f"Next release: {text_of(cell.upcoming).lower()}"
-    notes = {"overridden": cell.is_overridden, "kept above the recalculated grade": cell.is_kept}
+    notes = {
+        "provisional": cell.is_provisional,
+        "overridden": cell.is_overridden,
+        "kept above the recalculated grade": cell.is_kept,
+        "disqualified": is_disqualified,
+    }
     return ", ".join([status, *(note for note, applies in notes.items() if applies)])
 
 

@@ -7,11 +7,17 @@ from django.http import HttpResponse, JsonResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods
 
-from tournament.classroom.grades import override_services, selectors
+from tournament.classroom.grades import (
+    disqualifications,
+    override_services,
+    selectors,
+    team_members,
+)
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.override_services import Target
 from tournament.classroom.grades.overrides import describe
 from tournament.core.errors import EditConflict, Refusal
+from tournament.core.plurals import listed
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import CourseRole, Enrolment
@@ -97,7 +103,8 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
         "obstacle": selectors.publication_blocker(grading),
         "issues": issues,
         "is_blocked": any(one.blocks for one in issues),
-        "key": f"{'team' if is_team else 'student'}-{target.pk}",
+        "sanction": disqualifications.warning(grading.course_id, preview.grades),
+        "recipients": _recipients(grading, target, override) if isinstance(target, Team) else "",
         "preview": preview,
         "override": override,
         "summary": override and describe(override, grading.most),
@@ -127,6 +134,18 @@ def _submit(request: SignedInRequest, grading: Grading, target: Target) -> bool:
     override_services.save(grading=grading, target=target, actor=request.user, **form.cleaned_data)
     messages.success(request, f"Saved. {_NEXT_STEP}")
     return True
+
+
+def _recipients(grading: Grading, team: Team, override: Override | None) -> str:
+    """Say whom the team's grade goes to, and what to do for members who are not among them."""
+    people = team_members.recipients(grading, team, override)
+    text = f"This grade goes to {listed(list(map(str, people))) or 'nobody'}."
+    if others := team_members.left_out(team, people):
+        text += (
+            f" It leaves out {listed(list(map(str, others)))}, who joined later or took part with"
+            " another team. To include them, change their own grades."
+        )
+    return text
 
 
 def _noun(grading: Grading, override: Override) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import partial
 from typing import Any
 
 from django.core.paginator import Paginator
@@ -48,15 +47,15 @@ def _table(overview: Overview, number: str | None) -> dict[str, Any]:
         entries = [row.new.entry for row in rows if row.new and row.new.entry]
         prefetch_related_objects(entries, "tournament")
     named = grading.course.enrolments.filter(pk__in=ungraded[:MAX_NAMED]).select_related("user")
-    brief = partial(description.in_brief, is_series=bool(grading.series_id))
     return {
         "overview": overview,
         "page": page,
-        "grades": [(row, brief(row.new.reason)) for row in rows if row.new],
+        "grades": [(row, row.new.explanation.summary) for row in rows if row.new],
         "ungraded": len(ungraded) if rows or grading.is_manual else 0,
         "named": named,
         "causes": selectors.causes_of_changes(grading),
         "hidden_runs": selectors.hidden_runs_note(grading),
+        "is_provisional": any(row.new.is_provisional for row in rows if row.new),
     }
 
 

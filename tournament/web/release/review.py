@@ -85,7 +85,11 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
     return {
         "grading": grading,
         "preview": preview,
-        "warnings": [*missing_baselines.warnings(grading), selectors.hidden_runs_note(grading)],
+        "warnings": [
+            *missing_baselines.warnings(grading),
+            selectors.hidden_runs_note(grading),
+            *selectors.grade_warnings(grading.course_id, preview.grades),
+        ],
         "groups": groups,
         "with_issues": [one for one in groups if one.issues],
         "ready": [one for one in groups if not one.issues],

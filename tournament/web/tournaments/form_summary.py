@@ -28,10 +28,16 @@ def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
     """Describe the entered values. `marks` is None if the form grades nothing."""
     teams = "The selected teams" if form.value("field") == CHOSEN else "All teams"
     grade = f", and {_grade(form, marks)}" if marks else ""
-    if form.value("system") == System.KNOCKOUT and (top := form.value("top")):
-        teams = f"The {top} highest seeds"
+    if _has_qualification(form):
+        teams = f"The {form.value('top')} highest seeds"
         grade += grade and ", or 0 if their team does not qualify"
+    elif marks and marks["absent_get_zero"].value():
+        grade += ", and the others get 0"
     return f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}. {_release(form)}{grade}."
+
+
+def _has_qualification(form: TournamentForm) -> bool:
+    return form.value("system") == System.KNOCKOUT and bool(form.value("top"))
 
 
 def _when(form: TournamentForm) -> str:
@@ -61,11 +67,14 @@ def _release(form: TournamentForm) -> str:
 
 
 def _grade(form: TournamentForm, marks: MarksForm) -> str:
-    grade = f"each student gets up to {marks.total()} marks"
+    who = "" if _has_qualification(form) else " who takes part"
+    grade = f"each student{who} gets up to {marks.total()} marks"
     if not isinstance(form, SeriesForm):
         return grade
     runs = str(marks["best_runs"].value() or "1").strip()
-    return f"{grade} from their best {'run' if runs == '1' else f'{runs} runs'}"
+    best = "from their best run" if runs == "1" else f"as the average of their best {runs} runs"
+    is_limited = marks["first_day"].value() or marks["last_day"].value()
+    return f"{grade} {best}{' on the graded days' if is_limited else ''}"
 
 
 def _moment(form: TournamentForm, name: str) -> str:

@@ -75,6 +75,8 @@ def fill_remaining_tables(course, job, user):
         ImportedSubmitter.objects.create(course=course, key="key", team=team)
         MergedAccount.objects.create(person=person)
         event = CourseEvent.objects.create(course=course, actor=user, agent=job.first.agent)
+        shared = scheme.overrides.create(team=team, kind="set", value=1)
+        shared.members.create(grading=scheme, person=person)
         OverrideEvent.objects.create(event=event, grading=scheme, person=person, team=team)
         message = StaffMessage.objects.create(course=course, form_key=uuid4())
         StaffMessageMail.objects.create(message=message, enrolment=person)

@@ -12,6 +12,7 @@ from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import override, page_of, release
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
+from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import calculated, override_services
 from tournament.classroom.grades.gradebook import exports, listing
 from tournament.classroom.grades.gradebook.cells import Columns
@@ -153,8 +154,7 @@ def test_the_result_beneath_an_excuse_is_not_lowered(staff, cup, ada, eve):
 
 def test_one_grade_is_released_from_its_page_unless_it_has_changed(staff, cup, bob, eve, rivals):
     def release_from(page):
-        form = {"seen": page.context["preview"].digest, "only": page.context["key"]}
-        staff.post(f"/gradings/{cup.pk}/publish/", form)
+        staff.post(f"/gradings/{cup.pk}/publish/", form_with(page, "only"))
         return {str(one.person): one.value for one in cup.grades.all()}
 
     pages = [staff.get(page_of(cup, one)) for one in (eve, rivals[0])]

@@ -39,7 +39,7 @@ def test_the_explanation_of_a_series_grade_is_grouped_by_run(grading, staff, cli
     for page in (client_of(eve).get("/my-team/grades/"), staff.get(page_of(grading, eve))):
         explanation = page.text.split('class="explanation"')[1].split("</ul>")[0]
         kinds = re.findall(r'<li(?: class="(\w+)")?>', explanation)
-        assert kinds == ["", "run", "", "", "run", "", "", "whole", "whole"]
+        assert kinds == ["part", *["run", "part", "part"] * 2, "whole", "whole"]
 
 
 def test_the_table_of_a_series_has_overrides_and_links_but_no_runs(grading, staff, rivals, eve):

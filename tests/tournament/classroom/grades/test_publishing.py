@@ -79,6 +79,7 @@ def test_a_late_penalty_lowers_a_published_grade_once(
     )
     assert publish(staff, grading)["eve"] == 80
     set_penalty(extension=late, applies=True, actor=ada)
+    calculated.refresh(grading)
     assert todo_items(course)
     assert publish(staff, grading)["eve"] == 70
     if is_from_an_earlier_release:

@@ -25,6 +25,7 @@ MOVED = """
     agents.Invitation.invitee agents.Membership.user agents.MergedAccount.person
     grades.Grade.person grades.Override.person grades.OverrideEvent.person notices.Notice.user
     notices.StaffMessageMail.enrolment tournaments.Accommodation.person tournaments.Participant.user
+    grades.OverrideMember.person
 """
 DELETED = "courses.InvitationMail.enrolment grades.CalculatedGrade.person lti.SentGrade.person"
 OF_THE_ACCOUNT = """

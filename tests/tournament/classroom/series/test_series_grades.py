@@ -7,6 +7,7 @@ import pytest
 from tests.tournament.classroom.grades.publishing import override, publish
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_quickly, play_to_completion
+from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.selectors import hidden_runs_note, own_grades, todo_items
 from tournament.classroom.series.models import Series
@@ -72,6 +73,7 @@ def test_a_hidden_run_counts_only_once_it_is_public(grading, staff, course, eve,
     assert hidden_runs_note(grading)
     assert not todo_items(course)
     controls.set_visibility(tournament=hidden, actor=ada)
+    calculated.refresh(grading)
     assert todo_items(course)
     controls.set_visibility(tournament=first, actor=ada, shown_until=HIDDEN)
     assert not own_grades(eve.pk, course)

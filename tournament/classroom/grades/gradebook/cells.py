@@ -24,7 +24,7 @@ KEPT, EXCUSED = "kept above the recalculated grade", "excused"
 _NO_RESULT = -1  # the result of a grade that comes from overrides alone
 _COMPARED = (
     *("grading", "person", "team", "entry__team", "value", "most", "is_excused", "sanctions"),
-    *("reason", "base_value", "base_reason"),
+    *("reason", "outline", "base_value", "base_reason", "base_outline", "is_provisional"),
 )
 
 
@@ -42,6 +42,7 @@ class Cell(NamedTuple):
     is_kept: bool = False
     is_excused: bool = False
     upcoming: Cell | None = None
+    is_provisional: bool = False
 
     @property
     def labels(self) -> list[str]:
@@ -75,16 +76,18 @@ class Columns:
 
 
 def load_cells(columns: Columns) -> Cells:
-    bases, changes = _calculated_marks(columns), columns.overrides
+    (bases, provisional), changes = _calculated_marks(columns), columns.overrides
     readers = {
-        one.pk: _ColumnReader(one, bases[one.pk], changes.get(one.pk) or SchemeOverrides())
+        one.pk: _ColumnReader(
+            one, bases[one.pk], changes.get(one.pk) or SchemeOverrides(), one.pk in provisional
+        )
         for one in columns.schemes
     }
     cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
     differing = []
     for row in _published_rows(columns):
         key, pk, person = row[:3]
-        if cell := readers[pk].not_lowered(person, row[3:]):
+        if cell := readers[pk].not_kept(person, row[3:]):
             cells[person][pk] = cell
         else:
             differing.append(key)
@@ -102,7 +105,10 @@ def load_cells(columns: Columns) -> Cells:
 class _ColumnReader:
     """Makes the cells of one column. Equal grades, such as those of teammates, share a cell."""
 
-    def __init__(self, scheme: Grading, bases: dict[int, Mark], own: SchemeOverrides) -> None:
+    def __init__(
+        self, scheme: Grading, bases: dict[int, Mark], own: SchemeOverrides, is_provisional: bool
+    ) -> None:
+        self.is_provisional = is_provisional
         self.scheme, self.most, self.bases, self.own = scheme, scheme.most, bases, own
         self.current = _with_overrides(bases, own, self.most)
         self._known: dict[object, Cell] = {}
@@ -111,27 +117,28 @@ class _ColumnReader:
         if not (cell := self._known.get(mark)):
             is_overridden = mark.is_overridden and not (self.scheme.is_manual or mark.is_excused)
             cell = Cell(mark.value, self.most, False, is_overridden, is_excused=mark.is_excused)
-            self._known[mark] = cell
+            self._known[mark] = cell = cell._replace(is_provisional=self.is_provisional)
         return cell
 
-    def not_lowered(self, person: int, stored: tuple[Any, ...]) -> Cell | None:
+    def not_kept(self, person: int, stored: tuple[Any, ...]) -> Cell | None:
         """Return the cell of a row of `_published_rows`, or None if the grade may be kept."""
         base, now = self.bases.get(person), self.current.get(person)
         if cell := self._known.get((base, now, stored)):
             return cell
-        value, most, result, is_excused, team = stored
+        value, most, result, is_excused, team, is_provisional = stored
         if not now or from_hundredths(most) != self.most:
             return None
         # An override can hide a changed result, so the values before overrides are compared too.
         result = None if result == _NO_RESULT else from_hundredths(result)
         latest, before = self.unpublished(now), (from_hundredths(value), is_excused)
-        cell = latest._replace(is_published=True)
+        cell = latest._replace(is_published=True, is_provisional=is_provisional)
         if (result, *before) != (base.value if base else None, now.value, now.is_excused):
-            if not (base and result is not None and result < base.value and team == now.team):
+            has_risen = base and result is not None and result < base.value and team == now.team
+            if not (has_risen or is_provisional):
                 return None
             if before != (now.value, now.is_excused):
                 cell = Cell(before[0], self.most, True, cell.is_overridden, True, False, is_excused)
-                cell = cell._replace(upcoming=latest)
+                cell = cell._replace(upcoming=latest, is_provisional=is_provisional)
         self._known[base, now, stored] = cell
         return cell
 
@@ -151,6 +158,7 @@ class _ColumnReader:
             is_kept=kept is not None and (now is None or kept.value != now.value),
             is_excused=grade.is_excused,
             upcoming=upcoming if is_outdated else None,
+            is_provisional=grade.is_provisional,
         )
 
 
@@ -172,7 +180,9 @@ def _published_rows(columns: Columns) -> Iterable[tuple[Any, ...]]:
         output_field=Field(),
     )
     numbers = (hundredths("value"), hundredths("most"), result)
-    return grades.values_list("pk", "grading", "person", *numbers, "is_excused", "team")
+    return grades.values_list(
+        "pk", "grading", "person", *numbers, "is_excused", "team", "is_provisional"
+    )
 
 
 def _with_current_sanctions(keys: list[int]) -> list[tuple[Grade, Sanctions | None]]:
@@ -184,18 +194,24 @@ def _with_current_sanctions(keys: list[int]) -> list[tuple[Grade, Sanctions | No
     return [(one, one.sanctions_now) for one in annotated]
 
 
-def _calculated_marks(columns: Columns) -> dict[int, dict[int, Mark]]:
-    """Return the calculated grades before overrides, by scheme ID and then by enrolment ID."""
+def _calculated_marks(columns: Columns) -> tuple[dict[int, dict[int, Mark]], set[int]]:
+    """Return the calculated grades before overrides, and the IDs of the provisional schemes.
+
+    The grades are keyed by scheme ID and then by enrolment ID.
+    """
+    provisional = set()
     calculated: dict[int, dict[int, Mark]] = {one.pk: {} for one in columns.schemes}
     rows = CalculatedGrade.objects.filter(grading__in=calculated)
     if columns.person:  # whom a team's override reaches depends on who is graded with the team
         teams = {team for own in columns.overrides.values() for team in own.teams}
         rows = rows.filter(Q(person=columns.person) | Q(entry__team__in=teams))
     mark = cache(lambda value, team: Mark(from_hundredths(value), team))
-    fields = ("grading", "person", hundredths("value"), "entry__team")
-    for pk, person, value, team in rows.values_list(*fields):
+    fields = ("grading", "person", hundredths("value"), "entry__team", "is_provisional")
+    for pk, person, value, team, is_provisional in rows.values_list(*fields):
         calculated[pk][person] = mark(value, team)
-    return calculated
+        if is_provisional:
+            provisional.add(pk)
+    return calculated, provisional
 
 
 def _with_overrides(

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from tournament.classroom.grades import calculated
+from tournament.classroom.grades import calculated, disqualifications
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.overrides import EXCUSED
 from tournament.classroom.grades.platform_export.export import Source
+from tournament.classroom.grades.selectors import grade_warnings
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed
@@ -46,6 +47,8 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
             **grades,
             **totals,
             "notes": " ".join(_notes(book, row, stale)),
+            "provisional": ", ".join(one.name for one in _provisional(book, row)),
+            "sanctions": disqualifications.describe(book.disqualified.get(person.pk, [])),
         }
 
 
@@ -71,6 +74,7 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     exported = [(row, total) for row, total in totals if missing_as_zero or not total.missing]
     grades = [total_grade(row.person, total) for row, total in exported]
     warnings = list(_total_warnings(book, [row for row, _ in exported]))
+    warnings += grade_warnings(course.pk, grades)
     if incomplete:
         names = listed([str(row.person) for row in incomplete], _NAMES_LISTED)
         effect = "count as 0" if missing_as_zero else "prevent a total"
@@ -88,7 +92,14 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
 
 
 def total_grade(person: Enrolment, total: Total) -> Grade:
-    return Grade(person=person, value=total.value, most=total.most, reason=total.explanation())
+    grade = Grade(person=person, value=total.value, most=total.most, reason=total.explanation())
+    grade.is_provisional = bool(total.provisional)
+    return grade
+
+
+def _provisional(book: Gradebook, row: Row) -> list[Grading]:
+    cells = ((one, row.cells.get(one.pk)) for one in book.schemes)
+    return [one for one, cell in cells if cell and cell.is_provisional]
 
 
 def _exported(cell: Cell | None) -> float | str | None:

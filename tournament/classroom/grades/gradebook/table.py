@@ -10,6 +10,7 @@ from functools import cached_property
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
+from tournament.classroom.grades import disqualifications
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading, Override
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
@@ -52,6 +53,10 @@ class Gradebook:
         )
         cells = {person.pk: load_cells(columns).get(person.pk, {})}
         return cls(columns.schemes, cells, frozenset(one.pk for one in columns.schemes) & graded)
+
+    @cached_property
+    def disqualified(self) -> disqualifications.ByStudent:
+        return disqualifications.of_course(self.schemes[0].course_id) if self.schemes else {}
 
     @cached_property
     def counted(self) -> list[Grading]:

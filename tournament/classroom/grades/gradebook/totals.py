@@ -32,6 +32,9 @@ class ExcusableMarks(Marks, Protocol):
     @property
     def is_excused(self) -> bool: ...
 
+    @property
+    def is_provisional(self) -> bool: ...
+
 
 @dataclass(frozen=True, slots=True)
 class Part:
@@ -39,7 +42,7 @@ class Part:
 
     scheme: Grading
     share: Decimal
-    grade: Marks | None
+    grade: ExcusableMarks | None
     points: Decimal | None
 
 
@@ -70,6 +73,10 @@ class Total:
     def is_complete(self) -> bool:
         return bool(self.parts) and not self.missing
 
+    @property
+    def provisional(self) -> list[Grading]:
+        return [part.scheme for part in self.parts if part.grade and part.grade.is_provisional]
+
     def explanation(self) -> str:
         """Return the feedback for an exported total, in which missing grades count as 0."""
         lines = [f"Term total: {format_score(self.value, self.most)}."]
@@ -78,6 +85,7 @@ class Total:
             if part.grade is not None and part.points is not None:
                 score = format_score(part.grade.value, part.grade.most)
                 outcome = f"{score} adds {format_number(part.points)}"
+                outcome += " (provisional)" * part.grade.is_provisional
             lines.append(_sentence(part, outcome))
         lines += [_sentence(part, "not graded yet, left out") for part in self.pending]
         lines += [f"Excused ({one.name}): the other parts count for more." for one in self.excused]

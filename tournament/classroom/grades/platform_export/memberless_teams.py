@@ -31,7 +31,7 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
         if one.entry.pk in memberless:
             team = one.entry.team_id
             is_graded = grading.absent_get_zero or not one.is_withdrawn
-            base = overrides.Mark(one.value, team, one.reason) if is_graded else None
+            base = overrides.Mark(one.value, team, one.explanation) if is_graded else None
             if mark := overrides.apply_to_student(changes, _NOBODY, team, base, most):
-                found[team] = Grade(value=mark.value, most=most, reason=mark.reason)
+                found[team] = Grade(value=mark.value, most=most, reason=mark.explanation.text)
     return found

@@ -177,6 +177,10 @@ class Tournament(models.Model):
         return self.system == System.KNOCKOUT
 
     @property
+    def has_qualification(self) -> bool:
+        return self.is_knockout and bool(self.top)
+
+    @property
     def draw_rule(self) -> str:
         return DRAW_RULE if self.is_knockout else ""
 

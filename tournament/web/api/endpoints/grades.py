@@ -8,7 +8,8 @@ from typing import Any
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
-from tournament.classroom.grades import calculated, models, overrides, selectors
+from tournament.classroom.grades import calculated, disqualifications, models, overrides, selectors
+from tournament.classroom.grades.disqualifications import ByStudent
 from tournament.classroom.grades.gradebook import listing, totals
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.student import Item, report_for
@@ -25,6 +26,8 @@ from tournament.web.common.current_course import course_of
 from tournament.web.grades.views import get_grading
 
 router = Router(tags=["Grades"])
+_PROVISIONAL = "Whether the grade still follows a series' results, up or down."
+_DISQUALIFIED = "The names of the tournaments from which the student's team was disqualified."
 
 
 class GradedStudent(Schema):
@@ -43,6 +46,7 @@ class Marks(Schema):
 
 class ExplainedMarks(Marks):
     explanation: str
+    is_provisional: bool = Field(description=_PROVISIONAL)
     is_excused: bool = Field(description="If true, `value` is not a grade and does not count.")
 
 
@@ -60,6 +64,7 @@ class Grade(Schema):
     is_kept: bool = Field(
         description="Whether `current` keeps a published result that a recalculation would lower."
     )
+    disqualified_from: list[str] = Field(description=_DISQUALIFIED)
 
 
 class GradebookGrade(Marks):
@@ -71,11 +76,13 @@ class GradebookGrade(Marks):
     is_overridden: bool
     is_outdated: bool = Field(description="Whether publishing would change the published grade.")
     is_kept: bool = Field(description="Whether the grade is kept above the recalculated one.")
+    is_provisional: bool = Field(description=_PROVISIONAL)
 
 
 class GradebookRow(Schema):
     student: GradedStudent
     team_name: str | None = Field(description="The name of the student's current team.")
+    disqualified_from: list[str] = Field(description=_DISQUALIFIED)
     grades: list[GradebookGrade]
     total: Marks | None = Field(
         description="The weighted total of the schemes graded so far, including unpublished grades."
@@ -118,7 +125,8 @@ def list_grades(request: HttpRequest, id: int, query: Query[PageQuery]) -> dict[
     if preview.is_pending:
         detail = "The grades are being calculated. Try again in a moment."
         raise Problem(409, "grades-pending", detail, {"Retry-After": "5"})
-    describe = partial(_grade, overrides.of_scheme(grading))
+    disqualified = disqualifications.of_course(grading.course_id)
+    describe = partial(_grade, overrides.of_scheme(grading), disqualified)
     return paginate(request, query, preview.rows, lambda rows: map(describe, rows))
 
 
@@ -135,8 +143,9 @@ def get_gradebook(
     if query.has_left:
         people = listing.find_students(columns.course, has_left=True)
     rows = partial(load_rows, columns, book, has_left=query.has_left)
+    describe = partial(_gradebook_row, book.disqualified)
     return {
-        **paginate(request, query, people, lambda keys: map(_gradebook_row, rows(keys))),
+        **paginate(request, query, people, lambda keys: map(describe, rows(keys))),
         "total_obstacle": book.total_obstacle,
         "calculating": sorted(calculated.pending_schemes(columns.course.pk)),
     }
@@ -177,10 +186,15 @@ def _explained(grade: models.Grade | None) -> ExplainedMarks | None:
     if grade is None:
         return None
     marks = _marks(grade).model_dump()
-    return ExplainedMarks(**marks, explanation=grade.reason, is_excused=grade.is_excused)
+    return ExplainedMarks(
+        **marks,
+        explanation=grade.reason,
+        is_excused=grade.is_excused,
+        is_provisional=grade.is_provisional,
+    )
 
 
-def _grade(changes: overrides.SchemeOverrides, row: Change) -> Grade:
+def _grade(changes: overrides.SchemeOverrides, disqualified: ByStudent, row: Change) -> Grade:
     new = row.new
     return Grade(
         student=_student(row.person),
@@ -189,17 +203,19 @@ def _grade(changes: overrides.SchemeOverrides, row: Change) -> Grade:
         current=_explained(new),
         is_outdated=bool(row.old) and row.changes_value,
         is_overridden=bool(
-            new and (new.person_id in changes.people or new.team_id in changes.teams)
+            new and (new.person_id in changes.people or changes.of_team(new.person_id, new.team_id))
         ),
         is_kept=row.is_kept,
+        disqualified_from=[one.name for one in disqualified.get(row.person.pk, ())],
     )
 
 
-def _gradebook_row(row: Row) -> GradebookRow:
+def _gradebook_row(disqualified: ByStudent, row: Row) -> GradebookRow:
     total = row.total
     return GradebookRow(
         student=_student(row.person),
         team_name=row.team or None,
+        disqualified_from=[one.name for one in disqualified.get(row.person.pk, ())],
         grades=[
             GradebookGrade(grading=pk, out_of=float(cell.most), **cell._asdict())
             for pk, cell in sorted(row.cells.items())

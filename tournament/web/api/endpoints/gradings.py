@@ -19,7 +19,7 @@ from tournament.classroom.grades import (
 )
 from tournament.classroom.grades.gradebook import totals, weights
 from tournament.classroom.grades.manual import services as manual
-from tournament.classroom.grades.preview import Change
+from tournament.classroom.grades.preview import Change, Preview
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted, listed
 from tournament.domain.permissions import Resource
@@ -47,6 +47,7 @@ from tournament.web.grades.weights_form import WeightsForm
 from .series import series_of
 
 router = Router(tags=["Grades"])
+_WARNINGS = "Sentences about provisional grades, and about disqualified students who get marks."
 
 
 class Grading(Schema):
@@ -71,6 +72,7 @@ class GradingStatus(Grading):
 
     obstacle: str = Field(description="The reason why no grade can be published now, or empty.")
     issues: list[str] = Field(description="Unresolved matters that can still change grades.")
+    warnings: list[str] = Field(description=_WARNINGS)
     unpublished_changes: int | None = Field(
         description="The number of grades that publishing would add or change. Null while the"
         " grades are being calculated."
@@ -117,9 +119,10 @@ class GradePublication(Schema):
     """The numbers of grades that a publication affected."""
 
     changed: int = Field(description="New or changed grades. These students were notified.")
-    kept: int = Field(description="Published grades that a recalculation would have lowered.")
-    lowered: int = Field(description="Published grades that an override or a sanction has lowered.")
+    kept: int = Field(description="Final grades that a recalculation would have lowered.")
+    lowered: int = Field(description="Grades that are now lower than when last published.")
     left_out: int = Field(description="New or changed grades of teams that were not selected.")
+    warnings: list[str] = Field(description=_WARNINGS)
 
 
 @router.get(
@@ -195,6 +198,7 @@ def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
         **_describe([grading])[0],
         "obstacle": selectors.publication_blocker(grading),
         "issues": list(map(str, selectors.team_issues(grading))),
+        "warnings": selectors.grade_warnings(grading.course_id, preview.grades),
         "unpublished_changes": None if preview.is_pending else len(preview.changes),
         "digest": None if preview.is_pending else preview.digest,
     }
@@ -205,12 +209,12 @@ def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
 )
 def publish_grades(
     request: SignedInRequest, id: int, body: GradePublicationOptions = _DEFAULT_OPTIONS
-) -> dict[str, int]:
+) -> dict[str, Any]:
     """Publish the current grades, and notify the students whose grade is new or has changed.
 
     The tournament must have finished, and its results must be public. If a published grade would
-    change, the response is 409 unless you send `confirm`. A recalculation never lowers a published
-    grade here; you can choose that on the scheme's page.
+    change, the response is 409 unless you send `confirm`. A provisional grade follows the results
+    in both directions. A final grade is lowered only if you choose that on the scheme's page.
     """
     grading = views.get_grading(id)
     if obstacle := selectors.publication_blocker(grading):
@@ -222,15 +226,18 @@ def publish_grades(
     else:
         keys = team_keys(grading.course, "teams", body.teams)
         selected = [one for one in groups if one.team and one.team.pk in keys]
+    chosen = Preview([row for one in selected for row in one.rows])
     if not body.confirm:
-        _check_consequences(grading, [row for one in selected for row in one.rows])
+        _check_consequences(grading, chosen.rows)
     outcome = services.publish(
         grading=grading,
         seen=preview.digest if body.digest is None else body.digest,
         actor=request.user,
         only=[one.key for one in selected] if groups or body.teams is not None else None,
     )
-    return outcome._asdict()
+    return outcome._asdict() | {
+        "warnings": selectors.grade_warnings(grading.course_id, chosen.grades)
+    }
 
 
 def _create(

@@ -84,7 +84,10 @@ def remove_student_override(request: SignedInRequest, id: int, student: int) -> 
 def override_team(
     request: SignedInRequest, id: int, team: str, body: NewOverride
 ) -> dict[str, Any]:
-    """Set or adjust a team's grade. A member's own override is applied afterwards."""
+    """Set or adjust a team's grade. A member's own override is applied afterwards.
+
+    It belongs to the students who were the team's when it was first set, even if they change teams.
+    """
     return _save(request, get_grading(id), _team(request, team), body)
 
 

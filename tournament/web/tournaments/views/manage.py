@@ -14,6 +14,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
+from tournament.classroom.grades.disqualifications import surviving_overrides
 from tournament.classroom.series import removals
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournament
@@ -87,12 +88,16 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     in_all_runs = tournament.series_id and form.cleaned_data["runs"] == "all"
     remove = removals.remove if in_all_runs else controls.remove_entry
     where = "all runs" if in_all_runs else "the tournament"
+
+    def act() -> None:
+        remove(entry=entry, state=state, reason=form.cleaned_data["reason"], actor=_actor(request))
+        if state == EntryState.DISQUALIFIED and (warning := surviving_overrides(entry)):
+            messages.warning(request, warning)
+
     return _run_action(
         request,
         _teams_tab(request, tournament),
-        lambda: remove(
-            entry=entry, state=state, reason=form.cleaned_data["reason"], actor=_actor(request)
-        ),
+        act,
         f"{entry.team.name} was removed from {where}. The standings have been recalculated.",
     )
 
