@@ -22,6 +22,7 @@ from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole, DeletedCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
+from tournament.results.notices.moved_deadlines import announce
 
 _INHERITED = (
     *ACCESS_RULES,
@@ -70,8 +71,10 @@ def create_course(
     return course
 
 
-def change_course(*, course: Course, by: User | None = None, **fields: Any) -> None:
+def change_course(*, course: Course, by: User | None = None, **fields: Any) -> list[str]:
     """Update the given fields of a course, and log the changes as actions of the user `by`.
+
+    Returns warnings about the deadlines that a new time zone has moved.
 
     Raises Refusal if the course is archived, the name is taken, or a team would be too large.
     """
@@ -83,10 +86,10 @@ def change_course(*, course: Course, by: User | None = None, **fields: Any) -> N
         if row.max_team_size < before.max_team_size:
             _check_team_sizes(row)
         row.save()
-        if row.zone != before.zone:
-            series.apply_time_zone(course=row)
+        moves = series.apply_time_zone(course=row, before=before) if row.zone != before.zone else []
         if by is not None:
             log_changes(before=before, after=row, by=by)
+        return announce(row, moves)
 
 
 @transaction.atomic

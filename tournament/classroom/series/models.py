@@ -6,10 +6,18 @@ from datetime import UTC, date, datetime, timedelta
 
 from django.db import models
 from django.urls import reverse
+from django.utils import timezone
 
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
 
 MAX_NAME = 42  # leaves space for the date in each tournament's name
+
+
+def open_drafts() -> models.QuerySet[Tournament]:
+    drafts = Tournament.objects.filter(state=TournamentState.DRAFT)
+    return drafts.filter(submissions_close_at__gt=timezone.now())
 
 
 class Series(models.Model):
@@ -60,6 +68,10 @@ class Series(models.Model):
             between = (self.first_day + timedelta(days=number) for number in span)
             found |= {day for day in between if day.weekday() in self.weekdays}
         return sorted(found - set(map(date.fromisoformat, self.without)))
+
+    @property
+    def open_drafts(self) -> models.QuerySet[Tournament]:
+        return open_drafts().filter(series=self)
 
     def moment(self, day: date) -> datetime:
         """Return the submission deadline on this day as a UTC datetime.

@@ -33,11 +33,13 @@ class MonthGrid:
 def month_grid(series: Series, since: datetime | None = None) -> MonthGrid:
     """Return the months that contain a scheduled or skipped date. `series` need not be saved.
 
-    Runs are upcoming from `since` on, which defaults to now.
+    Runs are upcoming from `since` on, which defaults to now. A draft that was kept outside the
+    schedule is upcoming too.
     """
     unskipped = copy(series)
     unskipped.without = []
-    upcoming = series.days_from(since or timezone.now())
+    drafts = series.open_drafts.values_list("night", flat=True) if series.pk else ()
+    upcoming = sorted({*series.days_from(since or timezone.now()), *filter(None, drafts)})
     marks = (
         dict.fromkeys(unskipped.days, "skipped")
         | dict.fromkeys(series.days, "past")

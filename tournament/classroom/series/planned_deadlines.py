@@ -1,15 +1,42 @@
-"""A team's deadlines for the runs of a series whose tournaments do not exist yet."""
+"""The runs of a series whose tournaments do not exist yet, and the teams' deadlines for them."""
 
 from __future__ import annotations
 
-from datetime import datetime
+from collections.abc import Iterable
+from datetime import date, datetime
 from typing import NamedTuple
 
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.extra_time import accommodated, accommodations_by_team
-from tournament.domain.tournaments.models import PlannedExtension
+from tournament.domain.tournaments.models import Accommodation, PlannedExtension
 
-from .run_extensions import FutureRun, future_runs
+from .models import Series
+
+
+class FutureRun(NamedTuple):
+    """A scheduled run whose tournament does not exist yet."""
+
+    series: Series
+    day: date
+
+    def __str__(self) -> str:
+        return self.series.name_of(self.day)
+
+    @property
+    def deadline(self) -> datetime:
+        return self.series.moment(self.day)
+
+
+def future_runs(course: Course) -> list[FutureRun]:
+    """Return the course's future runs, earliest first."""
+    existing = set(course.tournaments.exclude(night=None).values_list("series", "night"))
+    runs = (
+        FutureRun(series, day)
+        for series in course.series.all()
+        for day in series.days_from(series.next_at)
+        if (series.pk, day) not in existing
+    )
+    return sorted(runs, key=lambda run: run.deadline)
 
 
 class PlannedDeadline(NamedTuple):
@@ -17,11 +44,28 @@ class PlannedDeadline(NamedTuple):
     extension: PlannedExtension | None
     accommodated_until: datetime | None
 
+    @classmethod
+    def of(
+        cls,
+        run: FutureRun,
+        extension: PlannedExtension | None,
+        accommodations: Iterable[Accommodation],
+    ) -> PlannedDeadline:
+        zone = run.series.course.zone
+        return cls(run, extension, accommodated(run.deadline, accommodations, zone))
+
     @property
     def closes(self) -> datetime:
         """The team's deadline, including any extension and accommodation."""
         extended_until = self.extension.until if self.extension else None
         return max(filter(None, (self.run.deadline, extended_until, self.accommodated_until)))
+
+    @property
+    def penalty_after(self) -> datetime | None:
+        """The deadline after which the late penalty applies, or None if it never does."""
+        free = self.accommodated_until or self.run.deadline
+        is_penalised = self.extension and self.extension.is_penalised
+        return free if is_penalised and free < self.closes else None
 
 
 def planned_deadlines(course: Course, team: int | None) -> list[PlannedDeadline]:
@@ -31,11 +75,7 @@ def planned_deadlines(course: Course, team: int | None) -> list[PlannedDeadline]
         (one.series_id, one.day): one for one in PlannedExtension.objects.filter(team=team or 0)
     }
     return [
-        PlannedDeadline(
-            run,
-            extensions.get((run.series.pk, run.day)),
-            accommodated(run.deadline, accommodations),
-        )
+        PlannedDeadline.of(run, extensions.get((run.series.pk, run.day)), accommodations)
         for run in future_runs(course)
         if not run.series.teams or team in run.series.teams
     ]

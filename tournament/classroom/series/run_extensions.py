@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import date, datetime
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.db import transaction
 from django.db.models import F
@@ -11,46 +12,19 @@ from django.db.models import F
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.deadlines import format_moment, hours_after, penalty_note
+from tournament.domain.tournaments.extra_time import accommodations_by_team
 from tournament.domain.tournaments.models import PlannedExtension
 from tournament.pipeline.controls import Actor
 from tournament.pipeline.planning import extensions
 from tournament.results.notices.services import Notification, notify_teams
 
 from .models import Series
+from .planned_deadlines import FutureRun, PlannedDeadline
 
 
-class FutureRun(NamedTuple):
-    """A scheduled run whose tournament does not exist yet."""
-
-    series: Series
-    day: date
-
-    def __str__(self) -> str:
-        return self.series.name_of(self.day)
-
-    @property
-    def deadline(self) -> datetime:
-        return self.series.moment(self.day)
-
-
-def future_runs(course: Course) -> list[FutureRun]:
-    """Return the course's future runs, earliest first."""
-    existing = set(course.tournaments.exclude(night=None).values_list("series", "night"))
-    runs = (
-        FutureRun(series, day)
-        for series in course.series.all()
-        for day in series.days_from(series.next_at)
-        if (series.pk, day) not in existing
-    )
-    return sorted(runs, key=lambda run: run.deadline)
-
-
-def extend(
-    *, run: FutureRun, team: Team, until: datetime | None, reason: str, actor: Actor, **options: Any
-) -> extensions.Outcome:
-    """Extend a team's deadline for a future run. `options` are those of `extensions.extend`.
+def extend(*, run: FutureRun, team: Team, actor: Actor, **terms: Any) -> extensions.Outcome:
+    """Extend a team's deadline for a future run. `terms` are those of `extensions.extend`.
 
     Raise Refusal if the extension is not allowed.
     """
@@ -58,10 +32,26 @@ def extend(
         series = lock(run.series.course_id).series.get(pk=run.series.pk)
         tournament = series.nights.filter(night=run.day).first()
         if tournament is None:
-            return _plan(FutureRun(series, run.day), team, until, reason, options)
-    return extensions.extend(
-        tournament=tournament, team=team, until=until, reason=reason, actor=actor, **options
-    )
+            return _plan(FutureRun(series, run.day), team, **terms)
+    return extensions.extend(tournament=tournament, team=team, actor=actor, **terms)
+
+
+def follow_schedule(series: Series, moved: Mapping[date, date]) -> None:
+    """Move the planned extensions with their runs, and recalculate those given in hours.
+
+    `moved` maps runs' old dates to their new ones. The caller must hold the course's lock.
+    """
+    planned = series.planned_extensions
+    for old, new in moved.items():
+        teams = list(planned.filter(day=old).values_list("team", flat=True))
+        if teams:
+            # A team has one extension per run, and the one that was in effect wins.
+            planned.filter(day=new, team__in=teams).delete()
+            planned.filter(day=old).update(day=new)
+    for one in planned.all():
+        if one.hours:
+            one.until = hours_after(series.moment(one.day), one.hours, series.course.zone)
+            one.save(update_fields=["until"])
 
 
 @transaction.atomic
@@ -75,20 +65,31 @@ def revoke(planned: PlannedExtension) -> None:
 
 
 def _plan(
-    run: FutureRun, team: Team, until: datetime | None, reason: str, options: dict[str, Any]
+    run: FutureRun,
+    team: Team,
+    *,
+    reason: str,
+    hours: int | None = None,
+    until: datetime | None = None,
+    is_penalised: bool = False,
+    counts_for_all: bool = False,
 ) -> extensions.Outcome:
     series, zone = run.series, run.series.course.zone
     if run.day not in series.days_from(series.next_at):
         raise Refusal(f"{run} is no longer scheduled.")
+    if hours:
+        until = hours_after(run.deadline, hours, zone)
     if until is None or until <= run.deadline:
         deadline = format_moment(run.deadline, zone)
         raise Refusal(f"Choose a time after the tournament's deadline ({deadline}).")
     if series.teams and team.pk not in series.teams:
         raise Refusal(f"{team} is not in this tournament. Add the team in its settings first.")
-    fields = {"until": until, "reason": reason, "is_penalised": False, "counts_for_all": False}
-    series.planned_extensions.update_or_create(day=run.day, team=team, defaults=fields | options)
+    fields = {"until": until, "hours": hours, "reason": reason}
+    fields |= {"is_penalised": is_penalised, "counts_for_all": counts_for_all}
+    planned, _ = series.planned_extensions.update_or_create(day=run.day, team=team, defaults=fields)
+    own = PlannedDeadline.of(run, planned, accommodations_by_team(team.course_id).get(team.pk, []))
     message = extensions.granted_message(
-        team, format_moment(until, zone), reason, is_penalised=options.get("is_penalised", False)
+        team, format_moment(own.closes, zone), reason, penalty_note(own.penalty_after, zone)
     )
     _announce(run, team, message)
     return extensions.Outcome(message)

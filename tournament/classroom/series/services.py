@@ -5,7 +5,7 @@ Each tournament is created exactly once, even if its deadline passed while the s
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from copy import copy
 from datetime import date, datetime
 from itertools import count
@@ -23,11 +23,17 @@ from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import GRANTED, AuditEvent, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
-from tournament.pipeline.planning.drafts import create_tournament, update_draft
+from tournament.pipeline.planning.drafts import create_tournament, save_draft
+from tournament.pipeline.planning.extra_hours import follow_deadline
+from tournament.results.notices.moved_deadlines import Move, announce
 
-from . import publication
+from . import publication, run_extensions
 from .calendar_feed import CALENDAR_ACTIONS
-from .models import Series
+from .deadline_snapshots import Key, moves_since, snapshot
+from .models import Series, open_drafts
+from .planned_deadlines import FutureRun
+from .schedule_changes import ScheduleChange, match_runs
+from .schedule_warnings import warnings_about
 
 _DEADLINE = "submissions_close_at"
 
@@ -44,8 +50,10 @@ def create_series(*, course: Course, **fields: Any) -> Series:
     return series
 
 
-def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
-    """Update a series and apply the changes to its future tournaments.
+def change(*, series: Series, actor: controls.Actor, **fields: Any) -> list[str]:
+    """Update a series and its future tournaments, and return warnings for staff.
+
+    Runs move to their new dates as `match_runs` decides, and their teams are notified.
 
     A change to the visibility of results applies to its past tournaments too, but never hides
     results that are public. Raises Refusal if the course is archived.
@@ -55,13 +63,32 @@ def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
     with transaction.atomic():
         row = _locked(series)
         before, old_visibility = copy(row), publication.visibility(row)
+        old_deadlines, now = snapshot(row.course), timezone.now()
         for name, value in fields.items():
             setattr(row, name, value)
         if (row.publish_weekday, row.publish_time) != (before.publish_weekday, before.publish_time):
             row.next_publication_at = row.publication_after(timezone.now())
-        _reschedule(row, actor, timezone.now(), before=before)
+        dates = _settle_dates(before, row, now)
+        _reschedule(row, actor, now, before=before, moved=dates.moved)
+        moved: dict[Key, Key] = {
+            FutureRun(row, old): FutureRun(row, new) for old, new in dates.moved.items()
+        }
+        warnings = list(warnings_about(dates, before, row))
+        warnings += announce(row.course, moves_since(old_deadlines, row.course, moved))
     if old_visibility != publication.visibility(row):
         publication.apply_visibility(row, actor)
+    return warnings
+
+
+def _settle_dates(before: Series, series: Series, now: datetime) -> ScheduleChange:
+    """Add the skip dates and extra dates with which the current week keeps its number of runs."""
+    lock_rows(series.open_drafts)
+    drafts = {one.night for one in series.open_drafts.only("night", "series") if one.night}
+    existing = set(filter(None, series.nights.values_list("night", flat=True)))
+    dates = match_runs(before, series, drafts=drafts, over=existing - drafts, now=now)
+    series.without = sorted({*series.without, *map(date.isoformat, dates.repeats)})
+    series.also = sorted({*series.also, *map(date.isoformat, dates.stays)})
+    return dates
 
 
 @transaction.atomic
@@ -87,13 +114,23 @@ def forget_run(run: Tournament) -> None:
     series.save(update_fields=["without", "revision"])
 
 
-def apply_time_zone(*, course: Course) -> None:
-    """Reschedule the active series for a new time zone. The caller must hold the course's lock."""
-    for series in course.series.filter(next_publication_at__gt=timezone.now()):
-        series.next_publication_at = series.publication_after(timezone.now())
+def apply_time_zone(*, course: Course, before: Course) -> list[Move]:
+    """Apply a new time zone to the active series and to all extra time that is given in hours.
+
+    `before` is the course with its old time zone. The caller must hold the course's lock, and
+    `announce` the result.
+    """
+    drafts = course.tournaments.filter(state=TournamentState.DRAFT)
+    lock_rows(drafts)
+    old_deadlines, old_series, now = snapshot(before), before.series.in_bulk(), timezone.now()
+    for series in course.series.filter(next_publication_at__gt=now):
+        series.next_publication_at = series.publication_after(now)
         series.save(update_fields=["next_publication_at"])
     for series in course.series.exclude(next_at=None):
-        _reschedule(series, None, min(timezone.now(), series.next_at or timezone.now()))
+        _reschedule(series, None, min(now, series.next_at or now), before=old_series[series.pk])
+    for draft in drafts:
+        follow_deadline(draft)
+    return moves_since(old_deadlines, course)
 
 
 def customised_drafts(series: Series) -> list[Tournament]:
@@ -112,7 +149,7 @@ def drafts_with_overrides(series: Series) -> list[Tournament]:
 
     A draft that differs only in its deadline is not included.
     """
-    drafts = _open_drafts().filter(series=series).order_by("night").prefetch_related("teams")
+    drafts = series.open_drafts.order_by("night").prefetch_related("teams")
     by_day = {draft.night: draft for draft in drafts if draft.night}
     planned = _fields_by_day(series, by_day)
     return [
@@ -126,7 +163,7 @@ def due() -> QuerySet[Series]:
     A series is due when its latest tournament has reached its deadline, or was started or cancelled
     manually.
     """
-    none_open = ~Exists(_open_drafts().filter(series=OuterRef("pk")))
+    none_open = ~Exists(open_drafts().filter(series=OuterRef("pk")))
     return Series.objects.exclude(next_at=None).filter(Q(next_at__lte=timezone.now()) | none_open)
 
 
@@ -139,43 +176,42 @@ def _locked(series: Series) -> Series:
     return lock(series.course_id).series.get(pk=series.pk)
 
 
-def _open_drafts() -> QuerySet[Tournament]:
-    drafts = Tournament.objects.filter(state=TournamentState.DRAFT)
-    return drafts.filter(submissions_close_at__gt=timezone.now())
-
-
 def _reschedule(
-    series: Series, actor: controls.Actor, since: datetime | None, *, before: Series | None = None
+    series: Series,
+    actor: controls.Actor,
+    since: datetime | None,
+    *,
+    before: Series | None = None,
+    moved: Mapping[date, date] | None = None,
 ) -> None:
     """Apply the series' settings and schedule to its upcoming draft tournaments.
 
     Settings that were changed on an individual draft are kept. To detect these changes, each draft
-    is compared with `before`, the series as it was before this edit.
+    is compared with `before`, the series as it was before this edit. `moved` maps runs' old dates
+    to their new ones. A draft whose new time has already passed keeps its deadline.
 
     Tournaments are scheduled from the time `since` onwards. If `since` is None, the series ends.
     """
-    before, days = before or series, series.days_from(since)
-    drafts = _open_drafts().filter(series=series)
-    lock_rows(drafts)
-    dropped = []
-    for draft in _annotated(drafts):
-        if draft.night not in days and not _is_customised(draft, before):
+    before, moved, days = before or series, moved or {}, series.days_from(since)
+    lock_rows(series.open_drafts)
+    run_extensions.follow_schedule(series, moved)
+    dropped, redated = [], []
+    for draft in _annotated(series.open_drafts):
+        day = moved.get(draft.night, draft.night) if draft.night else None
+        if not (since and day in series.days) and not _is_customised(draft, before):
             dropped.append(draft.pk)
-        elif draft.night and since:
-            fields = _merged(
-                draft,
-                _tournament_fields(before, draft.night),
-                _tournament_fields(series, draft.night),
-            )
-            follows = draft.night in days and not _was_moved(draft, before)
-            fields[_DEADLINE] = (
-                series.moment(draft.night) if follows else draft.submissions_close_at
-            )
-            update_draft(tournament=draft, actor=actor, **fields)
+        elif draft.night and day and since:
+            old = _tournament_fields(before, draft.night)
+            fields = _merged(draft, old, _tournament_fields(series, day))
+            follows = day in days and not _was_moved(draft, before)
+            fields[_DEADLINE] = series.moment(day) if follows else draft.submissions_close_at
+            save_draft(tournament=draft, actor=actor, night=day, **fields)
+            if day != draft.night:
+                redated.append(draft.pk)
     # A calendar event's SEQUENCE counts these audit events. It must not decrease if the date is
     # added again.
     lost_events = AuditEvent.objects.filter(
-        tournament__in=dropped, action__in=CALENDAR_ACTIONS
+        tournament__in=dropped + redated, action__in=CALENDAR_ACTIONS
     ).count()
     Tournament.objects.filter(pk__in=dropped).delete()
     series.next_at = since
@@ -194,7 +230,7 @@ def _annotated(drafts: QuerySet[Tournament]) -> QuerySet[Tournament]:
 
 
 def _was_moved(draft: Tournament, series: Series) -> bool:
-    # After a change of time zone, only `next_at` still has the planned deadline.
+    # After a change of the site's time zone, only `next_at` still has the planned deadline.
     planned = (series.moment(draft.night) if draft.night else None, series.next_at)
     return draft.submissions_close_at not in (planned if vars(draft)["is_latest"] else planned[:1])
 
@@ -242,7 +278,7 @@ def _create_tournaments(series: Series) -> None:
         if day not in existing:
             fields = _tournament_fields(series, day) | publication.visibility(series)
             create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
-        if series.moment(day) > now and _open_drafts().filter(series=series, night=day).exists():
+        if series.moment(day) > now and series.open_drafts.filter(night=day).exists():
             series.next_at = series.moment(day)
             break
     series.save()

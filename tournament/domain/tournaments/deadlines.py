@@ -41,6 +41,19 @@ def is_open(deadline: datetime) -> bool:
     return deadline >= earliest_open()
 
 
+def hours_after(deadline: datetime, hours: int, zone: tzinfo) -> datetime:
+    """Add whole days by the clock in `zone`, and then the remaining hours.
+
+    Two days after 23:59 is therefore 23:59, even if the clocks change in between. A time of day
+    that occurs twice, or not at all, has two readings. The later one counts.
+    """
+    days, rest = divmod(hours, 24)
+    if days:
+        local = deadline.astimezone(zone) + timedelta(days=days)
+        deadline = max(local.replace(fold=fold).astimezone(UTC) for fold in (0, 1))
+    return deadline.astimezone(UTC) + timedelta(hours=rest)
+
+
 def common_deadline(tournament: Tournament) -> datetime | None:
     """Return the deadline for teams without an extension, or the tournament's start if earlier."""
     times = (tournament.submissions_close_at, tournament.start_asked_at, tournament.started_at)
@@ -50,6 +63,14 @@ def common_deadline(tournament: Tournament) -> datetime | None:
 def team_deadline(tournament: Tournament, extended_until: datetime | None) -> datetime | None:
     """Return one team's deadline. An extension never makes it earlier."""
     return max(filter(None, (common_deadline(tournament), extended_until)), default=None)
+
+
+def penalty_free_deadline(extension: Extension) -> datetime | None:
+    """Return the deadline after which the late penalty applies, or None if it never does."""
+    if not extension.is_penalised:
+        return None
+    free = team_deadline(extension.tournament, extension.penalty_after)
+    return free if free and free < extension.until else None
 
 
 def cutoff(tournament: Tournament) -> datetime | None:
@@ -83,6 +104,13 @@ def open_extensions() -> QuerySet[Extension]:
     """Return the extensions under which a team can still submit."""
     running = active_extensions().filter(until__gte=earliest_open())
     return running.exclude(tournament__state=TournamentState.CANCELLED)
+
+
+def penalty_note(penalty_after: datetime | None, zone: tzinfo) -> str:
+    """Return the sentence that follows the end of a team's extra time, with a leading space."""
+    if penalty_after is None:
+        return ""
+    return f" The late penalty applies after {format_moment(penalty_after, zone)}."
 
 
 def format_moment(moment: datetime, zone: tzinfo) -> str:

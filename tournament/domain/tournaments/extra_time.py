@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import datetime, tzinfo
 
 from django.db.models import IntegerField, OuterRef, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Membership
+from tournament.domain.tournaments.deadlines import hours_after
 from tournament.domain.tournaments.models import Accommodation
 
 
@@ -28,7 +29,13 @@ def accommodations_by_team(course: int) -> dict[int, list[Accommodation]]:
     return dict(found)
 
 
-def accommodated(deadline: datetime, accommodations: Iterable[Accommodation]) -> datetime | None:
-    """Return `deadline` plus the longest accommodation that was entered before it, if any."""
-    hours = max((one.hours for one in accommodations if one.created_at <= deadline), default=0)
-    return deadline + timedelta(hours=hours) if hours else None
+def accommodated_hours(deadline: datetime, accommodations: Iterable[Accommodation]) -> int:
+    """Return the hours of the longest accommodation that was entered before `deadline`, or 0."""
+    return max((one.hours for one in accommodations if one.created_at <= deadline), default=0)
+
+
+def accommodated(
+    deadline: datetime, accommodations: Iterable[Accommodation], zone: tzinfo
+) -> datetime | None:
+    hours = accommodated_hours(deadline, accommodations)
+    return hours_after(deadline, hours, zone) if hours else None

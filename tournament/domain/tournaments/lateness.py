@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import UTC, datetime, timedelta, tzinfo
+from datetime import datetime, tzinfo
 
 from django.db.models import OuterRef, QuerySet, Subquery
 
@@ -42,13 +42,8 @@ def started_days(due: datetime, moment: datetime, zone: tzinfo) -> int:
     """Count days by the clock in `zone`. A day has 23 or 25 hours when the clocks change."""
     if moment <= due:
         return 0
-    local = due.astimezone(zone)
     days = max((moment - due).days, 1)
-    # A time of day that occurs twice, or not at all, has two readings. The later one counts.
-    while all(
-        (local + timedelta(days=days)).replace(fold=fold).astimezone(UTC) < moment
-        for fold in (0, 1)
-    ):
+    while deadlines.hours_after(due, 24 * days, zone) < moment:
         days += 1
     return days
 

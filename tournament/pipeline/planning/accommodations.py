@@ -65,12 +65,12 @@ def outdated() -> list[Tournament]:
     accommodated = Extension.objects.filter(outcome="", accommodated_until__isnull=False)
     relevant = Q(course__in=Accommodation.objects.values("course"))
     relevant |= Q(pk__in=accommodated.values("tournament"))
-    since = timezone.now() - timedelta(hours=MAX_EXTRA_HOURS)
+    since = timezone.now() - timedelta(days=1, hours=MAX_EXTRA_HOURS)
     recent = Q(state__in=STARTED_STATES, submissions_close_at__gt=since)
     tournaments = Tournament.objects.filter(relevant, course__archived_at=None)
     by_course: dict[int, dict[int, list[Accommodation]]] = {}
     found = []
-    for one in tournaments.filter(Q(state__in=UPCOMING_STATES) | recent):
+    for one in tournaments.filter(Q(state__in=UPCOMING_STATES) | recent).select_related("course"):
         if one.course_id not in by_course:
             by_course[one.course_id] = extra_time.accommodations_by_team(one.course_id)
         if any(_changes(one, by_course[one.course_id])):
@@ -83,10 +83,13 @@ def update(tournament: Tournament) -> None:
     apply(Tournament.objects.select_for_update().get(pk=tournament.pk))
 
 
-def apply(tournament: Tournament) -> None:
-    """Make the tournament's extensions match the accommodations. The caller must hold its lock."""
+def apply(tournament: Tournament, *, has_moved: bool = False) -> None:
+    """Make the tournament's extensions match the accommodations. The caller must hold its lock.
+
+    Pass `has_moved` if the deadline or the course's time zone has just changed.
+    """
     by_team = extra_time.accommodations_by_team(tournament.course_id)
-    for extension, until in list(_changes(tournament, by_team)):
+    for extension, until in list(_changes(tournament, by_team, has_moved=has_moved)):
         one_off = extension.one_off_until if extension.pk else None
         if one_off or until:
             extension.set_deadlines(one_off, until)
@@ -102,7 +105,7 @@ def apply(tournament: Tournament) -> None:
 
 
 def _changes(
-    tournament: Tournament, by_team: dict[int, list[Accommodation]]
+    tournament: Tournament, by_team: dict[int, list[Accommodation]], *, has_moved: bool = False
 ) -> Iterator[tuple[Extension, datetime | None]]:
     """Yield each extension, possibly unsaved, whose accommodated deadline must change."""
     closes = tournament.submissions_close_at
@@ -111,12 +114,21 @@ def _changes(
         if not by_team:
             return
     teams = candidates(tournament).filter(pk__in=by_team) if by_team else ()
-    wanted = {one.pk: closes and extra_time.accommodated(closes, by_team[one.pk]) for one in teams}
+    wanted = {
+        one.pk: closes and extra_time.accommodated(closes, by_team[one.pk], tournament.course.zone)
+        for one in teams
+    }
     rows = {one.team_id: one for one in tournament.extensions.all()}
     for team in sorted(wanted.keys() - rows.keys() if tournament.started_at else {*wanted, *rows}):
         extension = rows.get(team) or Extension(tournament=tournament, team_id=team)
-        if extension.accommodated_until != wanted.get(team):
-            yield extension, wanted.get(team)
+        stored, until = extension.accommodated_until, wanted.get(team)
+        if closes and stored and until and stored > until and not has_moved:
+            # Earlier releases stored elapsed hours, which end later if the clocks go forward.
+            hours = extra_time.accommodated_hours(closes, by_team[team])
+            if stored == closes + timedelta(hours=hours):
+                continue
+        if stored != until:
+            yield extension, until
 
 
 def _still_to_enter(
@@ -130,7 +142,9 @@ def _still_to_enter(
     running = {
         team: found
         for team, found in by_team.items()
-        if deadlines.is_open(extra_time.accommodated(closes, found) or closes)
+        if deadlines.is_open(
+            extra_time.accommodated(closes, found, tournament.course.zone) or closes
+        )
     }
     if not running:
         return {}

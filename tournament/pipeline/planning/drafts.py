@@ -19,10 +19,13 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import AnyCourse, DeletedTournament, key_of
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.models import PlannedExtension, Tournament
+from tournament.domain.tournaments.deadlines import hours_after
+from tournament.domain.tournaments.models import GRANTED, Extension, PlannedExtension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.errors import NotADraft
 from tournament.pipeline.planning import accommodations
+from tournament.pipeline.planning.extra_hours import follow_deadline
+from tournament.results.notices.moved_deadlines import Move, announce, deadlines_of
 
 
 def create_tournament(
@@ -68,24 +71,34 @@ def create_tournament(
 
 
 def _adopt_planned_extensions(tournament: Tournament, teams: list[Team]) -> None:
-    """Move the extensions that were granted in advance for a run of a series to its new draft."""
-    if tournament.night is None:
+    """Move the extensions that were granted in advance for a run of a series to its draft."""
+    closes = tournament.submissions_close_at
+    if tournament.night is None or closes is None:
         return
     planned = PlannedExtension.objects.filter(series=tournament.series_id, day=tournament.night)
+    planned = planned.exclude(team__in=tournament.extensions.filter(GRANTED).values("team"))
     for one in planned.filter(team__in=teams) if teams else planned:
-        tournament.extensions.create(
-            team=one.team,
-            until=one.until,
-            reason=one.reason,
-            is_penalised=one.is_penalised,
-            counts_for_all=one.counts_for_all or one.team.is_baseline,
-        )
+        row = tournament.extensions.filter(team=one.team).first()
+        row = row or Extension(tournament=tournament, team=one.team)
+        until = hours_after(closes, one.hours, tournament.course.zone) if one.hours else one.until
+        row.set_deadlines(until, row.accommodated_until)
+        row.hours, row.reason, row.is_penalised = one.hours, one.reason, one.is_penalised
+        row.counts_for_all = one.counts_for_all or one.team.is_baseline
+        row.save()
         message = mention(one.team) + " has extra time that was given in advance."
         record(tournament=tournament, action=Action.EXTEND, sentence=message)
         one.delete()
 
 
-def update_draft(
+@transaction.atomic
+def update_draft(*, tournament: Tournament, actor: User | None, **settings: Any) -> list[str]:
+    """Call `save_draft`, notify the teams whose deadline moves, and return warnings for staff."""
+    before = deadlines_of(Tournament.objects.select_for_update().get(pk=tournament.pk))
+    draft = save_draft(tournament=tournament, actor=actor, **settings)
+    return announce(draft.course, [Move(before, deadlines_of(draft))])
+
+
+def save_draft(
     *,
     tournament: Tournament,
     actor: User | None,
@@ -93,18 +106,26 @@ def update_draft(
     teams: Iterable[Team] = (),
     **fields: Any,
 ) -> Tournament:
-    """Update a draft tournament. Raise NotADraft if it has started or was cancelled."""
+    """Update a draft and its extra time, within a transaction that goes on to `announce` the move.
+
+    Raise NotADraft if the tournament has started or was cancelled.
+    """
     teams = list(teams)
-    with transaction.atomic():
-        draft = Tournament.objects.select_for_update().get(pk=tournament.pk)
-        if draft.state != TournamentState.DRAFT:
-            raise NotADraft("This tournament is no longer a draft, so it cannot be edited.")
-        for field, value in _changes(name, teams, fields).items():
-            setattr(draft, field, value)
-        draft.full_clean()
-        draft.save()
-        draft.teams.set(teams)
-        record(tournament=draft, actor=actor, action=Action.EDIT, sentence="Edited the draft.")
+    draft = Tournament.objects.select_for_update().get(pk=tournament.pk)
+    if draft.state != TournamentState.DRAFT:
+        raise NotADraft("This tournament is no longer a draft, so it cannot be edited.")
+    closes, night = draft.submissions_close_at, draft.night
+    for field, value in _changes(name, teams, fields).items():
+        setattr(draft, field, value)
+    draft.full_clean()
+    draft.save()
+    draft.teams.set(teams)
+    record(tournament=draft, actor=actor, action=Action.EDIT, sentence="Edited the draft.")
+    if draft.night != night:
+        _adopt_planned_extensions(draft, teams)
+    if draft.submissions_close_at != closes:
+        follow_deadline(draft)
+    else:
         accommodations.apply(draft)
     return draft
 

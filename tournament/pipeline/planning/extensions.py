@@ -52,13 +52,16 @@ def extend(
     *,
     tournament: Tournament,
     team: Team,
-    until: datetime | None,
     reason: str,
     actor: Actor,
+    hours: int | None = None,
+    until: datetime | None = None,
     is_penalised: bool = False,
     counts_for_all: bool = False,
 ) -> Outcome:
-    """Extend a team's submission deadline to `until`, or to the current time if `until` is None.
+    """Extend a team's submission deadline by `hours`, or to `until`, or else to the current time.
+
+    Hours follow the tournament's deadline if it moves, whereas `until` stays.
 
     With `counts_for_all`, the team's new results also count for its opponents. A baseline's results
     always do.
@@ -67,34 +70,40 @@ def extend(
     submission immediately. Raise Refusal if the extension is not allowed.
     """
     now = timezone.now()
-    until = until or now
     with transaction.atomic():
         row = _lock(tournament)
+        zone, closes = row.course.zone, deadlines.common_deadline(row)
+        until = deadlines.hours_after(closes, hours, zone) if hours and closes else until or now
         _validate_extension(row, team, until)
         extension = row.extensions.filter(team=team).first() or Extension(tournament=row, team=team)
         previous = extension.one_off_until if extension.pk else None
-        ends = deadlines.format_moment(until, row.course.zone)
+        ends = deadlines.format_moment(until, zone)
         if previous and previous > until and not extension.outcome:
-            ends += f" instead of {deadlines.format_moment(previous, row.course.zone)}"
-        if previous and previous < until and extension.outcome and not extension.is_penalised:
-            extension.excused_until = previous
+            ends += f" instead of {deadlines.format_moment(previous, zone)}"
+        has_ended = extension.outcome or (previous and not deadlines.is_open(previous))
+        if previous and previous < until and has_ended and not extension.is_penalised:
+            extension.excused_until, extension.excused_hours = previous, extension.hours
         extension.set_deadlines(until, extension.accommodated_until)
+        extension.hours = hours
         extension.reason, extension.outcome, extension.is_penalised = reason, "", is_penalised
         extension.counts_for_all = counts_for_all or team.is_baseline
         extension.save()
-        message = granted_message(team, ends, reason, is_penalised=is_penalised)
         if extension.until > until:
-            later = deadlines.format_moment(extension.until, row.course.zone)
-            message = granted_message(team, later, reason, is_penalised=False)
+            ends = deadlines.format_moment(extension.until, zone)
+        message = granted_message(team, ends, reason, _penalty_note(extension))
         _announce(extension, Action.EXTEND, message, actor)
     is_over = row.started_at and extension.until <= now
     return (retried(partial(settle, extension)) if is_over else None) or Outcome(message)
 
 
-def granted_message(team: Team, ends: str, reason: str, *, is_penalised: bool) -> str:
-    penalty = " The late penalty applies." if is_penalised else ""
+def granted_message(team: Team, ends: str, reason: str, penalty: str) -> str:
     granted = mention(team) + f" has extra time until {ends}.{penalty}"
     return granted + private_reason(f" Reason: {reason}", team)
+
+
+def _penalty_note(extension: Extension) -> str:
+    zone = extension.tournament.course.zone
+    return deadlines.penalty_note(deadlines.penalty_free_deadline(extension), zone)
 
 
 @transaction.atomic
@@ -129,7 +138,10 @@ def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
     if not row.update(is_penalised=applies):
         raise Refusal("This extra time was revoked, or applies to every deadline.")
     message = f"The late penalty {'applies' if applies else 'was waived'} for "
-    _announce(extension, Action.PENALTY, message + mention(extension.team) + ".", actor)
+    message += mention(extension.team)
+    if free := deadlines.penalty_free_deadline(row.get()):
+        message += f" after {deadlines.format_moment(free, tournament.course.zone)}"
+    _announce(extension, Action.PENALTY, message + ".", actor)
 
 
 def _lock(tournament: Tournament) -> Tournament:

@@ -42,6 +42,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.errors import AWAITING_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
 from tournament.pipeline.planning import accommodations
+from tournament.pipeline.planning.extra_hours import follow_deadline
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
 from tournament.pipeline.planning.pinned_versions import Pins, pins_for
@@ -150,6 +151,7 @@ def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> N
         message = "The tournament could not start. " + why if why else "Reverted to draft."
         action = Action.START_FAILED if why else Action.REVERT_TO_DRAFT
         record(tournament=row, actor=actor, action=action, sentence=message)
+        follow_deadline(row)
 
 
 def ready_to_start() -> list[Tournament]:
@@ -256,6 +258,8 @@ def _commit_start(
         accommodations.apply(draft)
         fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **asdict(pins)}
         move(draft, TournamentState.RUNNING, **fields)
+        if draft.submissions_close_at is None:
+            follow_deadline(draft)
         _close_superseded_extensions(draft)
         entries = _create_entries(draft, plan.agents, groups)
         for entrant in plan.entrants:

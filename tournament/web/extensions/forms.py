@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
-from typing import Any
+from datetime import datetime
+from typing import Any, cast
 
 from django import forms
 from django.http import QueryDict
+from django.utils import timezone
 
 from tournament.classroom.series.models import Series
-from tournament.classroom.series.run_extensions import FutureRun, future_runs
+from tournament.classroom.series.planned_deadlines import FutureRun, future_runs
 from tournament.core.database.folding import Folded
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
-from tournament.domain.tournaments.deadlines import common_deadline
+from tournament.domain.tournaments.deadlines import common_deadline, hours_after
 from tournament.domain.tournaments.models import MAX_EXTRA_HOURS, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, UPCOMING_STATES
 from tournament.web.common.form_fields import CourseDateTimeField, FastSelect, ReasonField
@@ -27,12 +28,22 @@ Target = Tournament | FutureRun
 
 
 class ExtensionForm(forms.Form):
-    """Extra time until an exact time, in a tournament that the caller has identified.
+    """Extra time in a tournament that the caller has identified.
 
-    Without `until`, the team enters a started tournament now.
+    Without `hours` and `until`, the team enters a started tournament now.
     """
 
-    until = CourseDateTimeField("Or an exact deadline", "Replaces the extra hours.")
+    hours = IntegerField(
+        label="Extra hours",
+        help_text="Counted from the tournament's deadline, even if that moves.",
+        initial=DEFAULT_HOURS,
+        min_value=1,
+        max_value=MAX_EXTRA_HOURS,
+        required=False,
+    )
+    until = CourseDateTimeField(
+        "Or an exact deadline", "Replaces the extra hours, and stays if the deadline moves."
+    )
     reason = ReasonField(
         help_text="The team sees the reason, unless the extra time is for every deadline."
     )
@@ -62,15 +73,6 @@ class ExtraTimeForm(ExtensionForm):
     """
 
     use_required_attribute = False  # a reason is optional for every deadline
-
-    hours = IntegerField(
-        label="Extra hours",
-        help_text="Counted from the tournament's deadline.",
-        initial=DEFAULT_HOURS,
-        min_value=1,
-        max_value=MAX_EXTRA_HOURS,
-        required=False,
-    )
 
     def __init__(
         self,
@@ -107,6 +109,15 @@ class ExtraTimeForm(ExtensionForm):
     def has_advanced_values(self) -> bool:
         return any(self[name].value() for name in ("until", "is_penalised", "counts_for_all"))
 
+    @property
+    def new_deadline(self) -> datetime | None:
+        """The end of a valid form's extra time in one tournament, or None if it ends now."""
+        target, hours = self.cleaned_data["tournament"], self.cleaned_data["hours"]
+        deadline = target.deadline if isinstance(target, FutureRun) else common_deadline(target)
+        if hours and deadline:
+            return hours_after(deadline, hours, timezone.get_current_timezone())
+        return cast("datetime | None", self.cleaned_data["until"])
+
     def clean_tournament(self) -> Target | None:
         return self._targets.get(self.cleaned_data["tournament"])
 
@@ -122,10 +133,9 @@ class ExtraTimeForm(ExtensionForm):
             if data["team"] is None:
                 self.add_error("tournament", "This student has no team yet. Choose every deadline.")
                 return
-        hours, deadline = data.pop("hours"), _deadline(data["tournament"])
-        if data["until"] is None and hours and deadline:
-            data["until"] = deadline + timedelta(hours=hours)
-        elif data["until"] is None and not hours and "hours" in self.data:
+        if data["until"]:
+            data["hours"] = None
+        elif not data["hours"] and "hours" in self.data:
             self.add_error("hours", "Enter the extra hours.")
 
     def _clean_every_deadline(self, data: dict[str, Any]) -> None:
@@ -157,10 +167,6 @@ def _targets(course: Course, source: Tournament | Series | None) -> dict[str, li
         "Upcoming": [*upcoming, *later],
         "Started": list(tournaments.filter(state__in=STARTED_STATES).order_by("-started_at")),
     }
-
-
-def _deadline(target: Target) -> datetime | None:
-    return target.deadline if isinstance(target, FutureRun) else common_deadline(target)
 
 
 def _target_key(target: Target) -> str:

@@ -11,7 +11,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 
 from tournament.classroom.series import run_extensions
-from tournament.classroom.series.run_extensions import FutureRun
+from tournament.classroom.series.planned_deadlines import FutureRun
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Tournament
@@ -72,6 +72,7 @@ def _preview(request: SignedInRequest, form: ExtraTimeForm, back: str) -> HttpRe
     context: dict[str, Any] = {
         "posted": [pair for pair in form.data.items() if pair[0] != "csrfmiddlewaretoken"],
         "given": form.cleaned_data,
+        "deadline": form.new_deadline,
         "target": str(target),
         "back": back,
     }

@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.urls import reverse
 
 from tournament.classroom.series.models import Series
-from tournament.classroom.series.run_extensions import FutureRun, future_runs
+from tournament.classroom.series.planned_deadlines import FutureRun, future_runs
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments import deadlines

@@ -61,7 +61,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
         return _settings_tab(request, series, form)
     about_dates = form.warnings_about_dates()
     with flash_result(request, "Settings saved."):
-        services.change(series=series, actor=request.user, **form.values())
+        about_dates += services.change(series=series, actor=request.user, **form.values())
         series.refresh_from_db()
         for warning in filter(
             None, [*about_dates, _kept_runs_warning(series), _overrides_warning(series)]

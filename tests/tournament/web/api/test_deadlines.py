@@ -12,6 +12,7 @@ from tests.tournament.simulated_term import DAY, FORM, HOUR
 from tests.tournament.web.api.clients import API, api_client
 from tournament.classroom.series import run_extensions
 from tournament.classroom.series.calendar_feed import render_calendar
+from tournament.classroom.series.planned_deadlines import future_runs
 from tournament.domain.agents.selectors import latest_agent
 from tournament.domain.tournaments.team_deadlines import deadlines_for
 from tournament.pipeline.planning import accommodations, extensions
@@ -63,7 +64,7 @@ def test_planned_runs_have_the_calendars_deadlines(clock, course, rivals, ada, b
         "/series/new/", FORM | {"first_day": "2026-10-26", "last_day": "2026-10-28"}
     )
     accommodations.grant(holder=bob.enrolments.get(), hours=2, reason="Private", actor=ada)
-    run = run_extensions.future_runs(course)[-1]
+    run = future_runs(course)[-1]
     until = run.deadline + DAY
     run_extensions.extend(run=run, team=rivals[0], until=until, reason="Trip", actor=ada)
     own, others = (deadlines(api_client(user), course) for user in (bob, eve))

@@ -196,10 +196,20 @@ def test_an_extension_is_granted_replaced_and_revoked(staff, clock, bobs_team, b
     assert events("extend") == [(ada.pk,)] * 3
 
 
+def test_an_extension_is_stored_in_hours(staff, clock, bobs_team):
+    create(staff, deadline="2026-10-24T12:00")
+    terms = {"team": bobs_team.slug, "reason": "Ill"}
+    assert invalid_fields(post(staff, f"{CUP}/extensions", **terms)) == {"deadline"}
+    assert post(staff, f"{CUP}/extensions", hours=48, **terms).json()["hours"] == 48
+    assert Extension.objects.get().until == utc("2026-10-26 11:00")
+
+
 def test_an_invalid_extension_is_rejected(staff, clock, bobs_team):
     create(staff, deadline="2026-10-26T12:00")
     assert invalid_fields(extend(staff, Team(slug="nobody"))) == {"team"}
     assert invalid_fields(extend(staff, bobs_team, reason=" ")) == {"reason"}
+    assert invalid_fields(extend(staff, bobs_team, hours=24)) == {"hours"}
+    assert invalid_fields(extend(staff, bobs_team, hours=0, deadline=None)) == {"hours"}
     assert invalid_fields(extend(staff, bobs_team, deadline="9999-01-01T00:00")) == {"deadline"}
     assert invalid_fields(extend(staff, bobs_team, deadline="")) == {"deadline"}
     assert problem_of(extend(staff, bobs_team, deadline="2026-10-25T12:00")) == (409, "refused")

@@ -21,16 +21,22 @@ class Extension(models.Model):
 
     The row combines a one-off extension with the team's accommodation. `until` is the later of the
     two deadlines.
+
+    Time that was given in hours is stored in `hours` or `excused_hours`, from which the matching
+    moment is recalculated whenever the tournament's deadline moves. Without hours, the moment is
+    fixed.
     """
 
     tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="extensions")
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="extensions")
     until = models.DateTimeField()
+    hours = models.PositiveSmallIntegerField(null=True)
     reason = models.CharField(max_length=MAX_REASON)
     # If set, a grading scheme's late penalty applies to the extra time that the team uses.
     is_penalised = models.BooleanField(default=False, db_default=False)
     # The end of an earlier extension without a penalty, which this one has replaced.
     excused_until = models.DateTimeField(null=True)
+    excused_hours = models.PositiveSmallIntegerField(null=True)
     # If set, the new results also count for the opponents. Otherwise the opponents' results stand.
     counts_for_all = models.BooleanField(default=True, db_default=True)
     # The deadline that an accommodation gives the team. While it is set, `granted_until` holds the
@@ -67,12 +73,14 @@ class Extension(models.Model):
         self.granted_until = one_off if accommodated else None
         if one_off is None:
             self.reason, self.is_penalised, self.counts_for_all = "", False, False
+            self.hours = None
 
 
 class PlannedExtension(models.Model):
     """An extension for a run of a series whose tournament does not exist yet.
 
-    It becomes an `Extension` when the run's draft is created.
+    It becomes an `Extension` when the run's draft is created. `until` follows the run's deadline if
+    `hours` is set.
     """
 
     series = models.ForeignKey(
@@ -81,6 +89,7 @@ class PlannedExtension(models.Model):
     day = models.DateField()
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="+")
     until = models.DateTimeField()
+    hours = models.PositiveSmallIntegerField(null=True)
     reason = models.CharField(max_length=MAX_REASON)
     is_penalised = models.BooleanField(default=False)
     counts_for_all = models.BooleanField(default=False)

@@ -16,7 +16,7 @@ from tournament.domain.tournaments import models
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.extension_preview import possible_changes
 from tournament.web.api.access import BearerToken
-from tournament.web.api.error_handlers import cleaned_data
+from tournament.web.api.error_handlers import cleaned_data, invalid
 from tournament.web.api.form_input import (
     DeadlineText,
     Slug,
@@ -37,6 +37,7 @@ from tournament.web.extensions.rows import row_of
 router = Router(tags=["Extensions"])
 _PATH = "/tournaments/{slug:slug}/extensions"
 _NAMES = {"until": "deadline", "is_penalised": "has_late_penalty"}
+HOURS = "The extra hours, which follow the tournament's deadline. Null for a fixed time."
 
 
 class Extension(Schema):
@@ -44,6 +45,7 @@ class Extension(Schema):
 
     team: TeamReference
     deadline: datetime = Field(description="The team's deadline, which includes its whole minute.")
+    hours: int | None = Field(description=HOURS)
     reason: str
     has_late_penalty: bool
     counts_for_all: bool = Field(description="Whether new results count for the opponents too.")
@@ -62,9 +64,15 @@ class GrantedExtension(Extension):
 
 class NewExtension(StrictBody):
     team: Slug = Field(description="The team's slug.")
+    hours: int | None = Field(
+        None,
+        description="Extra hours, which follow the tournament's deadline if it moves. Send either"
+        " this or `deadline`.",
+    )
     deadline: DeadlineText | None = Field(
-        description="A time without an offset is in the course's time zone. Null adds the team to a"
-        " started tournament now, with its active submission."
+        None,
+        description="A fixed time. Without an offset, it is in the course's time zone. Null adds"
+        " the team to a started tournament now, with its active submission.",
     )
     reason: str = Field(description="Visible to the team and the staff.")
     has_late_penalty: bool = Field(False, description="The grading scheme sets the penalty.")
@@ -111,6 +119,10 @@ def confirmed_terms(
     body: NewExtension, course: Course, tournament: models.Tournament | None
 ) -> dict[str, Any]:
     """Return the arguments for `extend`, or raise a Problem. A future run has no `tournament`."""
+    if body.hours is None and "deadline" not in body.model_fields_set:
+        raise invalid(("deadline", "Send either `hours` or `deadline`."))
+    if body.hours is not None and body.deadline is not None:
+        raise invalid(("hours", "Send either `hours` or `deadline`, but not both."))
     data = form_values(body.model_dump(), _NAMES)
     (data["team"],) = team_keys(course, "team", [body.team])
     given = cleaned_data(ExtensionForm(data, course=course), _NAMES)
@@ -135,6 +147,7 @@ def _describe(extension: models.Extension) -> dict[str, Any]:
     return {
         "team": extension.team,
         "deadline": extension.until,
+        "hours": extension.hours,
         "reason": extension.reason,
         "has_late_penalty": extension.is_penalised,
         "counts_for_all": extension.counts_for_all,

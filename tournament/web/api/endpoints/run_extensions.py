@@ -10,6 +10,7 @@ from ninja import Field, Query, Router, Schema, Status
 
 from tournament.classroom.series import run_extensions
 from tournament.classroom.series.models import Series
+from tournament.classroom.series.planned_deadlines import FutureRun
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Extension, PlannedExtension
 from tournament.pipeline.planning import extensions
@@ -20,7 +21,7 @@ from tournament.web.api.schemas import TeamReference
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
 
-from .extensions import NewExtension, confirmed_terms, warnings_about
+from .extensions import HOURS, NewExtension, confirmed_terms, warnings_about
 from .series import series_of
 
 router = Router(tags=["Extensions"])
@@ -35,6 +36,7 @@ class RunExtension(Schema):
     day: date = Field(description="The date of the run.")
     team: TeamReference
     deadline: datetime
+    hours: int | None = Field(description=HOURS)
     reason: str
     has_late_penalty: bool
     counts_for_all: bool
@@ -63,7 +65,7 @@ def grant_run_extension(
     series, day = series_of(id), date.fromisoformat(body.day)
     tournament = series.nights.filter(night=day).first()
     given = confirmed_terms(body, course_of(request), tournament)
-    run = run_extensions.FutureRun(series, day)
+    run = FutureRun(series, day)
     outcome = run_extensions.extend(run=run, actor=request.user, **given)
     granted = _describe(_find(series, body.day, body.team))
     return Status(201, {**granted, "warnings": warnings_about(outcome, tournament)})
@@ -102,6 +104,7 @@ def _describe(one: _Granted) -> dict[str, Any]:
         "day": _day(one),
         "team": one.team,
         "deadline": one.until,
+        "hours": one.hours,
         "reason": one.reason,
         "has_late_penalty": one.is_penalised,
         "counts_for_all": one.counts_for_all,

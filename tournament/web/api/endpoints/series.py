@@ -71,7 +71,9 @@ class SeriesWithRuns(Series):
 
 
 class SavedSeries(SeriesWithRuns):
-    warnings: list[str] = Field(description="Dates without effect, and runs that are kept.")
+    warnings: list[str] = Field(
+        description="Dates and extra time without effect, and runs that are kept or skipped."
+    )
 
 
 @router.get("/courses/{slug:course}/series", auth=_INSTRUCTORS, response=Page[Series])
@@ -99,12 +101,13 @@ def get_series(request: HttpRequest, id: int) -> dict[str, Any]:
 def change_series(request: SignedInRequest, id: int, body: SeriesChanges) -> dict[str, Any]:
     """Change a series and the runs that have not started. This resumes a series that has ended.
 
+    A run whose date changes keeps its extensions and gradings, and its teams are notified.
     A change to `results` applies to past runs too, but never hides results that are public.
     """
     series = series_of(id)
     form = validated_form(body, course_of(request), series)
-    services.change(series=series, actor=request.user, **form.values())
-    return _saved(id, form.warnings_about_dates())
+    warnings = services.change(series=series, actor=request.user, **form.values())
+    return _saved(id, form.warnings_about_dates() + warnings)
 
 
 @router.post("/series/{int:id}/end", auth=_INSTRUCTORS, response=SavedSeries)

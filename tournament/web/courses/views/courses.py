@@ -61,13 +61,15 @@ def settings(request: SignedInRequest) -> HttpResponse:
         require(request.user, Resource.MANAGE, course)
     if form.is_valid():
         try:
-            lifecycle.change_course(course=course, by=request.user, **form.values())
+            warnings = lifecycle.change_course(course=course, by=request.user, **form.values())
         except lifecycle.TeamsTooLarge as refusal:
             form.add_error("max_team_size", str(refusal))
         except Refusal as refusal:
             form.add_error("name", str(refusal))
         else:
             messages.success(request, "Course settings saved.")
+            for warning in warnings:
+                messages.warning(request, warning)
             return redirect("course:settings")
     return render_settings(request, form=form)
 

@@ -107,12 +107,14 @@ def edit(request: SignedInRequest, slug: str) -> HttpResponse:
         try:
             if not is_draft:
                 raise NotADraft
-            update_draft(tournament=tournament, actor=request.user, **form.values())
+            warnings = update_draft(tournament=tournament, actor=request.user, **form.values())
         except NotADraft as error:
             raise Refusal(
                 "Nothing was saved. This tournament is no longer a draft, so its format and rules"
                 " cannot be edited. To play with other settings, copy it on the Settings tab."
             ) from error
+        for warning in warnings:
+            messages.warning(request, warning)
     return redirect(tournament)
 
 

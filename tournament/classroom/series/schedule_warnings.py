@@ -1,0 +1,40 @@
+"""Warnings for staff about the effects of changing the schedule of a series."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import date
+
+from tournament.core.plurals import listed
+
+from .models import Series
+from .schedule_changes import ScheduleChange
+
+
+def warnings_about(change: ScheduleChange, before: Series, after: Series) -> Iterator[str]:
+    for day in change.repeats:
+        yield (
+            f"{_day(day)} was added to the skip dates, because that week has already had its run."
+            " To play again on that day, remove it from the skip dates."
+        )
+    for day in change.stays:
+        yield (
+            f"The run on {_day(day)} stays as an extra date, because its new weekday has passed."
+            " To drop the run, remove it from the extra dates."
+        )
+    for grading in after.gradings.all():
+        first, last = grading.first_day or date.min, grading.last_day or date.max
+        for old, new in change.moved.items():
+            if (is_graded := first <= new <= last) != (first <= old <= last):
+                yield (
+                    f"The run that moved to {_day(new)} {'now' if is_graded else 'no longer'}"
+                    f" counts for “{grading}”. Check that column's first and last graded day."
+                )
+    removed = set(before.days) - set(after.days)
+    unused = after.planned_extensions.filter(day__in=removed).select_related("team")
+    if names := [f"{one.team} ({_day(one.day)})" for one in unused]:
+        yield f"This extra time has no effect, because its run was removed: {listed(names)}."
+
+
+def _day(day: date) -> str:
+    return f"{day:%A %-d %B}"

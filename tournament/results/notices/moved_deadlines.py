@@ -1,0 +1,124 @@
+"""Telling teams and staff about deadlines that have moved.
+
+The caller compares the deadlines before and after a whole change, so that a team gets one
+notification however many of its deadlines move.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime, tzinfo
+from typing import NamedTuple
+
+from tournament.core.plurals import counted
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.entrants import candidates
+from tournament.domain.tournaments.models import Tournament
+
+from .services import Notification, notify_teams
+
+
+class OwnDeadline(NamedTuple):
+    closes: datetime | None
+    penalty_after: datetime | None = None
+
+
+@dataclass(frozen=True)
+class Deadlines:
+    """A snapshot of the deadlines of one draft, or of one run that has no draft yet.
+
+    `fixed` has the ends of the extensions that were not given in hours.
+    """
+
+    name: str
+    common: datetime | None
+    teams: Collection[int]
+    extended: Mapping[int, OwnDeadline]
+    fixed: Mapping[Team, datetime]
+
+    def of(self, team: int) -> OwnDeadline:
+        return self.extended.get(team) or OwnDeadline(self.common)
+
+
+class Move(NamedTuple):
+    before: Deadlines
+    after: Deadlines
+
+
+def deadlines_of(draft: Tournament) -> Deadlines:
+    common = draft.submissions_close_at
+    extensions = list(draft.extensions.filter(outcome="").select_related("team"))
+    return Deadlines(
+        draft.name,
+        common,
+        set(candidates(draft).values_list("pk", flat=True)),
+        {
+            one.team_id: OwnDeadline(one.until, deadlines.penalty_free_deadline(one))
+            for one in extensions
+            if common and one.until > common
+        },
+        {one.team: one.one_off_until for one in extensions if one.one_off_until and not one.hours},
+    )
+
+
+def announce(course: Course, moves: Iterable[Move]) -> list[str]:
+    """Notify the teams whose deadlines differ, and return warnings for staff.
+
+    A notification gives the details of the team's first move. Call this last in a transaction,
+    because notifications come late in the lock order.
+    """
+    by_team: dict[int, list[Move]] = defaultdict(list)
+    warnings: list[str] = []
+    for move in moves:
+        before, after = move
+        has_moved = _minutes([before.common]) != _minutes([after.common])
+        for team in after.teams if has_moved else after.extended:
+            if team in before.teams and _minutes(before.of(team)) != _minutes(after.of(team)):
+                by_team[team].append(move)
+        if has_moved:
+            warnings += _fixed_time_warnings(after, course.zone)
+    key = f"moved-{secrets.token_hex(8)}"
+    notifications = {
+        team: Notification(
+            key, own[0].after.name, _sentence(team, own, course.zone), "my-team/", "My team"
+        )
+        for team, own in by_team.items()
+    }
+    if notifications:
+        notify_teams(course.pk, notifications)
+    return warnings
+
+
+def _minutes(moments: Iterable[datetime | None]) -> list[datetime | None]:
+    return [one and deadlines.minute_of(one) for one in moments]
+
+
+def _sentence(team: int, moves: list[Move], zone: tzinfo) -> str:
+    old, new = moves[0].before.of(team), moves[0].after.of(team)
+    if new.closes is None:
+        return "The deadline was removed. You can submit until the tournament starts."
+    text = f"Your deadline is now {format_moment(new.closes, zone)}"
+    if old.closes and old.closes != new.closes:
+        text += f" instead of {format_moment(old.closes, zone)}"
+    text += ". This includes your extra time." if team in moves[0].after.extended else "."
+    text += deadlines.penalty_note(new.penalty_after, zone)
+    if others := len(moves) - 1:
+        text += f" {counted(others, 'other deadline')} moved too."
+    return text
+
+
+def _fixed_time_warnings(after: Deadlines, zone: tzinfo) -> Iterator[str]:
+    """Extra time that stays while its deadline moves changes in length, which staff must know."""
+    for team, until in after.fixed.items():
+        is_overtaken = after.common is not None and until <= after.common
+        yield (
+            f"The extra time of {team} for {after.name} still ends on {format_moment(until, zone)}"
+            + (", so it has no effect." if is_overtaken else ".")
+            + " To make it follow the deadline, give it again in hours."
+        )
