@@ -44,6 +44,8 @@ def penalties_of(agent: Agent) -> list[LatePenalty]:
 def _message(extension: Extension, days: int) -> str:
     tournament = extension.tournament
     late = f"This code is {counted(days, 'day')} late for {tournament}"
+    if free := deadlines.penalty_free_deadline(extension):
+        late += f" (due {deadlines.format_moment(free, tournament.course.zone)})"
     applies = "applies" if extension.outcome else "applies if it plays there"
     graded = Q(tournament=tournament) | Q(series=tournament.series_id or 0)
     # The rate is part of a scheme's rules, which staff may not have revealed yet.

@@ -19,7 +19,7 @@ from django.utils import timezone
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.actions import Action
-from tournament.domain.tournaments.deadlines import minute_of, team_deadline
+from tournament.domain.tournaments.deadlines import minute_of, penalty_free_deadline, team_deadline
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -46,6 +46,14 @@ class Deadline(NamedTuple):
     at: datetime
     sequence: int
     is_cancelled: bool = False
+
+    def with_penalty_after(self, free: datetime | None) -> Iterator[Deadline]:
+        """Yield one event, or two if a late penalty applies after the deadline `free`."""
+        if free is None:
+            yield self
+        else:
+            yield self._replace(at=free)
+            yield self._replace(uid=f"{self.uid}-late", name=f"{self.name} (with late penalty)")
 
 
 def feed_url(course: Course, user: int | None) -> str:
@@ -112,14 +120,16 @@ def render_calendar(course: Course, team: int | None) -> bytes:
 
 def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
     series = course.series.in_bulk()
-    extensions = dict(Extension.objects.filter(team=team or 0).values_list("tournament", "until"))
+    own = Extension.objects.filter(team=team or 0).select_related("tournament")
+    extensions = {one.tournament_id: one for one in own}
     chosen = {*extensions, *Tournament.objects.filter(teams=team or 0).values_list("pk", flat=True)}
     changes = Count("events", filter=Q(events__action__in=CALENDAR_ACTIONS))
     now = timezone.now()
     recent = Q(submissions_close_at__gt=now - MAX_EVENT_AGE) | Q(pk__in=extensions)
     for one in course.tournaments.filter(recent).annotate(changes=changes):
         uid = _uid(one.series_id, one.night) if one.night else f"tournament-{one.pk}"
-        at = team_deadline(one, extensions.get(one.pk))
+        extension = extensions.get(one.pk)
+        at = team_deadline(one, extension.until if extension else None)
         if (
             at is None
             or at <= now - MAX_EVENT_AGE
@@ -128,10 +138,14 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
             continue
         if one.all_ready or one.pk in chosen:
             sequence = one.changes + (series[one.series_id].revision if one.series_id else 0)
-            yield Deadline(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
+            event = Deadline(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
+            yield from event.with_penalty_after(
+                penalty_free_deadline(extension) if extension else None
+            )
     for planned in planned_deadlines(course, team):
         rule, day = planned.run
-        yield Deadline(_uid(rule.pk, day), str(planned.run), planned.closes, rule.revision)
+        event = Deadline(_uid(rule.pk, day), str(planned.run), planned.closes, rule.revision)
+        yield from event.with_penalty_after(planned.penalty_after)
 
 
 def _uid(series: int | None, day: date) -> str:

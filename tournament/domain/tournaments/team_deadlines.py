@@ -47,6 +47,20 @@ class TeamDeadline:
         return deadlines.team_deadline(self.tournament, self.extended_until)
 
     @property
+    def penalty_after(self) -> datetime | None:
+        """The deadline after which the team's extra time has a late penalty, if it has one."""
+        return deadlines.penalty_free_deadline(self.extension) if self.extension else None
+
+    @property
+    def is_penalty_ahead(self) -> bool:
+        return self.penalty_after is not None and deadlines.is_open(self.penalty_after)
+
+    @property
+    def next_due(self) -> datetime | None:
+        """The deadline to count down to: the penalty-free one for as long as it can be met."""
+        return self.penalty_after if self.is_penalty_ahead else self.closes
+
+    @property
     def is_open(self) -> bool:
         """True while a new submission from the team would still count for this tournament."""
         may_change = self.extension is not None or self.tournament.state == TournamentState.DRAFT
@@ -105,7 +119,7 @@ def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
         else _team_deadline(one, team, newest, one.played, one.extended_until)
         for one in found
     )
-    return sorted(filter(None, team_deadlines), key=lambda deadline: deadline.closes or now)
+    return sorted(filter(None, team_deadlines), key=lambda deadline: deadline.next_due or now)
 
 
 def open_deadlines(course: Course, team: int | None) -> list[TeamDeadline]:
@@ -124,7 +138,7 @@ def open_deadlines(course: Course, team: int | None) -> list[TeamDeadline]:
         for one in extensions.select_related("tournament"):
             team_deadlines[one.tournament_id] = TeamDeadline(one.tournament, extension=one)
     return sorted(
-        team_deadlines.values(), key=lambda deadline: (deadline.closes, deadline.tournament.pk)
+        team_deadlines.values(), key=lambda deadline: (deadline.next_due, deadline.tournament.pk)
     )
 
 

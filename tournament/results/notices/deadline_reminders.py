@@ -9,7 +9,12 @@ from django.db.models import F, Q, QuerySet
 from django.utils import timezone
 
 from tournament.domain.agents.models import Membership
-from tournament.domain.tournaments.deadlines import active_extensions, format_moment
+from tournament.domain.tournaments.deadlines import (
+    active_extensions,
+    format_moment,
+    penalty_free_deadline,
+    penalty_note,
+)
 from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
@@ -56,10 +61,15 @@ def remind(tournament: Tournament) -> None:
 
 
 def due_extensions() -> QuerySet[Extension]:
-    """Return the teams' deadline extensions that end soon, even if the tournament has started."""
+    """Return the extensions whose end or late penalty may be near, even after the start."""
     now = timezone.now()
+    near = (now, now + REMINDER_LEAD_TIME)
+    free_times = ("tournament__submissions_close_at", "accommodated_until", "excused_until")
+    penalty = Q(*((f"{name}__range", near) for name in free_times), _connector=Q.OR)
     soon = active_extensions().filter(
-        until__gt=now, until__lte=now + REMINDER_LEAD_TIME, tournament__course__archived_at=None
+        Q(until__range=near) | Q(penalty, is_penalised=True),
+        until__gt=now,
+        tournament__course__archived_at=None,
     )
     return soon.exclude(tournament__state=TournamentState.CANCELLED).select_related(
         "tournament__course"
@@ -69,17 +79,22 @@ def due_extensions() -> QuerySet[Extension]:
 def remind_of_extension(extension: Extension) -> None:
     """Remind a team's subscribed members that its deadline extension ends soon.
 
-    Each member is reminded once, and again if the end of the extension is moved.
+    Each member is reminded once, and again if the end of the extension is moved. If there is a late
+    penalty, they are also reminded of the last deadline without it.
     """
-    tournament = extension.tournament
-    key = f"{DEADLINE_PREFIX}-extension-{tournament.pk}-{extension.until.timestamp():.0f}"
+    tournament, free, now = extension.tournament, penalty_free_deadline(extension), timezone.now()
+    due_at = free if free and free >= now else extension.until
+    if due_at > now + REMINDER_LEAD_TIME:
+        return
+    key = f"{DEADLINE_PREFIX}-extension-{tournament.pk}-{due_at.timestamp():.0f}"
     reminded = Notice.objects.filter(key=key).values("user")
     people = _subscribers().filter(team=extension.team_id).exclude(user__in=reminded)
     removed = tournament.entries.filter(team=extension.team_id).exclude(state=EntryState.ACTIVE)
     if not people or removed.exists():
         return
-    when = f"Your extra time ends on {format_moment(extension.until, tournament.course.zone)}"
-    when += ", and it has a late penalty" if extension.is_penalised else ""
+    zone = tournament.course.zone
+    when = f"{penalty_note(free, zone)} Your extra time ends on ".lstrip()
+    when += format_moment(extension.until, zone)
     notification = _reminder(tournament, key, when, entrant_after_extension(extension))
     with transaction.atomic():
         notify_users(tournament.course_id, {one.user_id: notification for one in people})

@@ -29,7 +29,7 @@ class OwnExtension(Schema):
     reason: str
     is_penalised: bool = Field(description="True if the late penalty applies to the extra time.")
     penalty_after: datetime | None = Field(
-        description="If set, the late penalty applies only after this time."
+        description="The last deadline without the late penalty. Null if there is no penalty."
     )
 
 
@@ -79,9 +79,7 @@ def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -
 
 
 def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
-    extension = one.extension and _extension(
-        one.extension.reason, one.extension.is_penalised, one.extension.penalty_after
-    )
+    extension = one.extension and _extension(one.extension.reason, one.penalty_after)
     return {
         "name": one.tournament.name,
         "tournament": one.tournament,
@@ -92,22 +90,19 @@ def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -
 
 
 def _planned(one: PlannedDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
-    granted = one.extension
-    reason, is_penalised = (granted.reason, granted.is_penalised) if granted else ("", False)
+    reason = one.extension.reason if one.extension else ""
     is_extended = one.closes > one.run.deadline
     return {
         "name": str(one.run),
         "tournament": None,
         "deadline": one.closes,
-        "extension": (
-            _extension(reason, is_penalised, one.accommodated_until) if is_extended else None
-        ),
+        "extension": _extension(reason, one.penalty_after) if is_extended else None,
         **_submission(entrant_for(one.run.series.pattern.get("backend", ""))),
     }
 
 
-def _extension(reason: str, is_penalised: bool, free_until: datetime | None) -> OwnExtension:
-    penalty_after = free_until if is_penalised else None
+def _extension(reason: str, penalty_after: datetime | None) -> OwnExtension:
+    is_penalised = penalty_after is not None
     return OwnExtension(reason=reason, is_penalised=is_penalised, penalty_after=penalty_after)
 
 

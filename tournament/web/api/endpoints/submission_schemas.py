@@ -76,6 +76,9 @@ class NextTournament(TournamentReference):
     """A tournament that a submission is going to play in."""
 
     deadline: datetime | None = Field(description="The team's deadline, including any extension.")
+    penalty_after: datetime | None = Field(
+        description="The last deadline without a late penalty. Null if there is no penalty."
+    )
 
 
 class LatePenalty(Schema):
@@ -144,7 +147,12 @@ def describe(agent: Agent) -> Submission:
     upcoming = None
     if first := first_played_by(deadlines, agent):
         tournament = first.tournament
-        upcoming = NextTournament(slug=tournament.slug, name=tournament.name, deadline=first.closes)
+        upcoming = NextTournament(
+            slug=tournament.slug,
+            name=tournament.name,
+            deadline=first.closes,
+            penalty_after=first.penalty_after,
+        )
     (summary,) = summarise_all([agent])
     penalties = [LatePenalty.from_orm(one) for one in penalties_of(agent)]
     return Submission(
