@@ -137,6 +137,7 @@ def test_a_threshold_needs_the_same_confidence_as_a_beaten_baseline(rivals):
         ("60", None, True, 0),
         ("10", 15, True, 42.5),
         ("10", 20, True, 40),
+        ("10", 50, True, 40),
     ],
 )
 def test_each_started_day_of_lateness_costs_a_share_of_the_maximum(

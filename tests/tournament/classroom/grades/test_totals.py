@@ -4,6 +4,7 @@ import random
 from decimal import Decimal
 
 from tournament.classroom.grades.gradebook.totals import share_of, total_of
+from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.team_marks import rounded
 
@@ -68,3 +69,18 @@ def test_an_excuse_rescales_the_other_weights():
 
 def test_a_student_who_is_excused_from_everything_has_no_total():
     assert not total([1, 1], ["EX", "EX"]).is_complete
+
+
+def test_an_excused_column_is_never_pending():
+    schemes = columns(1, 1, 2)
+    grades = {1: Grade(value=Decimal(10), most=20), 2: Grade(value=0, most=20, is_excused=True)}
+    found = total_of(grades, schemes, schemes[:1], schemes[1:])
+    assert [(part.scheme.name, part.share) for part in found.pending] == [("C3", Decimal("66.67"))]
+    assert found.excused == [schemes[1]]
+
+
+def test_a_new_column_gets_no_weight_once_another_has_left_the_total(course):
+    course.gradings.create(name="Counts", weight=1)
+    assert default_weight(course) == 1
+    course.gradings.create(name="Left out", weight=None)
+    assert default_weight(course) is None
