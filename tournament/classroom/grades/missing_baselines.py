@@ -1,8 +1,14 @@
-"""Checks that the baselines for which a grading scheme awards marks played in its tournaments."""
+"""Checks that the baselines for which a grading scheme awards marks play in its tournaments."""
 
 from __future__ import annotations
 
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+
+from tournament.classroom.series.models import Series
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
@@ -11,6 +17,51 @@ from .calculation import graded_tournaments
 from .models import Grading
 
 _LISTED_RUNS = 3
+
+
+def expected_baselines(source: Tournament | Series) -> set[int]:
+    """Return the IDs of the baselines that have played in a source, or are going to."""
+    is_series = isinstance(source, Series)
+    entries = Entry.objects.filter(**{"tournament__series" if is_series else "tournament": source})
+    played = set(entries.filter(team__is_baseline=True).values_list("team", flat=True))
+    if isinstance(source, Tournament) and source.started_at:
+        return played
+    return played | baselines_among(_candidates(source))
+
+
+def baselines_among(teams: QuerySet[Team]) -> set[int]:
+    return set(teams.filter(is_baseline=True).values_list("pk", flat=True))
+
+
+def lost_marks(source: Tournament | Series, teams: QuerySet[Team]) -> list[str]:
+    """Return an error for each column that gives marks for a baseline that an edit leaves out.
+
+    `teams` are those that take part after the edit of the draft or series `source`.
+    """
+    lost = baselines_among(_candidates(source)) - baselines_among(teams)
+    if not lost:
+        return []
+    if isinstance(source, Series):
+        later = Q(last_day=None) | Q(last_day__gte=timezone.localdate())
+        graded = Q(later, series=source) | Q(tournament__in=source.open_drafts)
+    else:
+        graded = Q(tournament=source)
+        if source.night:
+            outside = Q(first_day__gt=source.night) | Q(last_day__lt=source.night)
+            graded |= Q(series=source.series_id) & ~outside
+    errors = []
+    for one in Grading.objects.filter(graded):
+        marked = {*one.threshold_marks, *(one.baselines if one.for_baselines else ())}
+        if names := [team.name for team in Team.objects.filter(pk__in=marked & lost)]:
+            errors.append(
+                f"“{one}” gives marks for beating {listed(names)}, which would no longer play."
+                " Change those marks first."
+            )
+    return errors
+
+
+def _candidates(source: Tournament | Series) -> QuerySet[Team]:
+    return source.candidates() if isinstance(source, Series) else candidates(source)
 
 
 def blocker(grading: Grading, sources: list[Tournament]) -> str:

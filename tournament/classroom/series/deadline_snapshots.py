@@ -7,13 +7,11 @@ from collections.abc import Iterator, Mapping
 from datetime import date
 
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.extra_time import accommodations_by_team
-from tournament.domain.tournaments.models import HIDDEN, PlannedExtension, Tournament
+from tournament.domain.tournaments.models import HIDDEN, PlannedExtension
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.notices.moved_deadlines import Deadlines, Move, OwnDeadline, deadlines_of
 
-from .models import Series
 from .planned_deadlines import FutureRun, PlannedDeadline, future_runs
 
 Key = FutureRun | int
@@ -40,7 +38,10 @@ def moves_since(
 
 def _planned(course: Course) -> Iterator[tuple[FutureRun, Deadlines]]:
     accommodations, runs = accommodations_by_team(course.pk), future_runs(course)
-    teams = {series: _teams(series) for series in {run.series for run in runs}}
+    teams = {
+        series: set(series.candidates().values_list("pk", flat=True))
+        for series in {run.series for run in runs}
+    }
     granted: dict[tuple[int, date], dict[int, PlannedExtension]] = defaultdict(dict)
     for one in PlannedExtension.objects.filter(series__course=course).select_related("team"):
         granted[one.series_id, one.day][one.team_id] = one
@@ -52,9 +53,3 @@ def _planned(course: Course) -> Iterator[tuple[FutureRun, Deadlines]]:
                 extended[team] = OwnDeadline(own.closes, own.penalty_after)
         fixed = {one.team: one.until for one in given.values() if not one.hours}
         yield run, Deadlines(str(run), run.deadline, teams[run.series], extended, fixed)
-
-
-def _teams(series: Series) -> set[int]:
-    teams = candidates(Tournament(course=series.course, series=series))
-    chosen = teams.filter(pk__in=series.teams) if series.teams else teams
-    return set(chosen.values_list("pk", flat=True))

@@ -8,7 +8,9 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -72,6 +74,10 @@ class Series(models.Model):
     @property
     def open_drafts(self) -> models.QuerySet[Tournament]:
         return open_drafts().filter(series=self)
+
+    def candidates(self) -> models.QuerySet[Team]:
+        """Return the teams that take part in a future run if they have a ready submission."""
+        return candidates(Tournament(course=self.course, series=self, **self.pattern), self.teams)
 
     def moment(self, day: date) -> datetime:
         """Return the submission deadline on this day as a UTC datetime.

@@ -12,6 +12,7 @@ class Action(StrEnum):
     REVERT_TO_DRAFT = "recall"
     START_FAILED = "no_start"
     SKIPPED_SUBMISSION = "field"
+    SEEDING = "seeding"
     START = "start"
     PAUSE = "pause"
     AUTO_PAUSED = "hold"

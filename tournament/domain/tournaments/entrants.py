@@ -7,7 +7,7 @@ deadline.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from copy import copy
 from dataclasses import dataclass
 from enum import StrEnum
@@ -42,6 +42,8 @@ class NotPlayingReason(StrEnum):
     NOT_CHOSEN = "is not the team's active submission"
     NOTHING = "no code has been submitted"
     NOT_QUALIFIED = "not among the highest seeds"
+    UNRANKED = "has no rank, so it cannot qualify"
+    REMOVED = "was removed from a tournament that gives the seeds"
 
 
 PENDING_REASONS = (NotPlayingReason.CHECKING, NotPlayingReason.BROKEN)
@@ -229,9 +231,14 @@ def _in_time(tournament: Tournament) -> Q:
     return Q() if closed is None else Q(uploaded_at__lte=closed)
 
 
-def candidates(tournament: Tournament) -> QuerySet[Team]:
-    """Return the teams that take part if they have a ready submission."""
-    if tournament.all_ready:
+def candidates(tournament: Tournament, selected: Collection[int] = ()) -> QuerySet[Team]:
+    """Return the teams that take part if they have a ready submission.
+
+    `selected` replaces the `teams` of a tournament that has not been saved.
+    """
+    if selected:
+        teams = Team.objects.filter(pk__in=selected, course=tournament.course_id)
+    elif tournament.all_ready:
         chosen = tournament.baselines
         plays = PLAYS if chosen is None else COMPETES | Q(pk__in=chosen)
         teams = Team.objects.filter(plays, course=tournament.course_id).distinct()

@@ -2,15 +2,49 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from django.db.models import Q
 
 from pacman_engine.job_random import JobRandom
+from tournament.core.plurals import counted, listed
+from tournament.core.sentences import mention
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason
-from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.selectors import standings
+
+MAX_NAMED_TEAMS = 6
+
+
+@dataclass(frozen=True)
+class Seeding:
+    """A knockout's teams, highest seed first, and those that do not play.
+
+    `problem` says why the knockout cannot start, and `warnings` what staff may not expect.
+    """
+
+    seeds: list[Team]
+    left_out: dict[Team, NotPlayingReason] = field(default_factory=dict)
+    problem: str = ""
+    warnings: list[str] = field(default_factory=list)
+
+    def arrange(self, entrants: list[Entrant]) -> list[Entrant]:
+        """Return the entrants in the order of their seeds, followed by those that do not play."""
+        by_team = {one.team: one for one in entrants}
+        others = [
+            replace(by_team[team], agent=None, other=None, reason=reason)
+            for team, reason in self.left_out.items()
+        ]
+        return [
+            *map(by_team.__getitem__, self.seeds),
+            *others,
+            *(e for e in entrants if not e.agent),
+        ]
 
 
 def leaderboard_ranks(tournament: Tournament) -> dict[int, int]:
@@ -22,49 +56,130 @@ def leaderboard_ranks(tournament: Tournament) -> dict[int, int]:
     return {line.team.pk: line.rank for line in lines}
 
 
-def seed_entrants(tournament: Tournament, entrants: list[Entrant]) -> tuple[list[Entrant], str]:
-    """Return a knockout's entrants with the highest seed first, and why it cannot start, or "".
+def seed_teams(tournament: Tournament, teams: Sequence[Team]) -> Seeding:
+    """Seed the `teams` that are ready to play. The knockout need not have been saved.
 
     Teams that share a rank, or have none, are ordered at random. If only the top teams play, a team
-    without a rank never qualifies.
+    needs a rank, however few teams there are.
     """
-    ranks, problem = _ranks(tournament)
-    if problem:
-        return entrants, problem
-    rng = JobRandom(tournament.secret, "", "seeding")
-
-    def strength(team: Team) -> tuple[bool, int, int]:
-        return team.pk not in ranks, ranks.get(team.pk, 0), rng.number(2**64, team.name)
-
-    ready = sorted((one for one in entrants if one.agent), key=lambda one: strength(one.team))
-    places = len(ready)
-    if tournament.top and tournament.top < places:
-        places = min(tournament.top, sum(one.team.pk in ranks for one in ready))
-        if places < 2:
-            return entrants, (
-                f"The top {tournament.top} teams cannot be chosen, because fewer than two teams"
-                " have a rank. Seed the teams from a tournament that they have played, or let all"
-                " teams play."
-            )
-    others = [
-        replace(one, agent=None, other=None, reason=NotPlayingReason.NOT_QUALIFIED)
-        for one in ready[places:]
-    ]
-    return [*ready[:places], *others, *(one for one in entrants if not one.agent)], ""
-
-
-def _ranks(tournament: Tournament) -> tuple[dict[int, int], str]:
-    if not tournament.seeded_from:
-        return leaderboard_ranks(tournament), ""
     same_course = Tournament.objects.filter(course=tournament.course_id)
     source = same_course.filter(slug=tournament.seeded_from).first()
+    if tournament.seeded_from and (problem := _source_problem(source)):
+        return Seeding(list(teams), problem=problem)
+    if source:
+        ranks = {line.entry.team_id: line.rank for line in standings(source) if line.rank}
+    else:
+        ranks = leaderboard_ranks(tournament)
+    removals = _removals(tournament, source, teams)
+    barred = {one.team: one for one in removals if _bars(one, tournament, source)}
+    left_out = {team: NotPlayingReason.REMOVED for team in teams if team in barred}
+    if tournament.top:
+        unranked = (team for team in teams if team.pk not in ranks and team not in barred)
+        left_out |= dict.fromkeys(unranked, NotPlayingReason.UNRANKED)
+    rng = JobRandom(tournament.secret, "", "seeding")
+    ordered = sorted(
+        (team for team in teams if team not in left_out),
+        key=lambda team: (
+            team.pk not in ranks,
+            ranks.get(team.pk, 0),
+            rng.number(2**64, team.name),
+        ),
+    )
+    warnings = [] if source else list(_hidden_results(tournament))
+    if tournament.top and len(ordered) < 2:
+        problem = (
+            "Only ranked teams qualify, and fewer than two teams have a rank, so this knockout"
+            " cannot start yet. First play a tournament and release its results. Or leave the"
+            " number of teams blank, so that all teams play and unranked ones get random seeds."
+        )
+        return Seeding(list(teams), problem=problem, warnings=warnings)
+    seeds = ordered[: tournament.top]
+    warnings += _random_choices(ordered, ranks, len(seeds))
+    warnings += _removal_warnings(removals, seeds, barred)
+    if count := list(left_out.values()).count(NotPlayingReason.UNRANKED):
+        warnings.append(f"{counted(count, 'team has', 'teams have')} no rank, and cannot qualify.")
+    left_out = dict.fromkeys(ordered[len(seeds) :], NotPlayingReason.NOT_QUALIFIED) | left_out
+    return Seeding(seeds, left_out, warnings=warnings)
+
+
+def _source_problem(source: Tournament | None) -> str:
     if source is None or source.state == TournamentState.CANCELLED:
-        return {}, "The tournament that gives the seeds was cancelled or deleted. Choose another."
+        return "The tournament that gives the seeds was cancelled or deleted. Choose another."
     if source.state != TournamentState.FINISHED:
-        return {}, f"The seeds come from {source}, which has not finished."
+        return f"The seeds come from {source}, which has not finished."
     if source.withholds:
-        return {}, (
+        return (
             f"The seeds would give away the hidden results of {source}. Release those results, or"
             " seed the teams from the leaderboard."
         )
-    return {line.entry.team_id: line.rank for line in standings(source) if line.rank}, ""
+    return ""
+
+
+def _removals(
+    knockout: Tournament, source: Tournament | None, teams: Sequence[Team]
+) -> list[Entry]:
+    """Return the teams' disqualifications, and their withdrawals from the source or a series."""
+    matters = Q(state=EntryState.DISQUALIFIED) | Q(is_out_of_series=True) | Q(tournament=source)
+    entries = Entry.objects.filter(
+        matters, tournament__course=knockout.course_id, tournament__state__in=STARTED_STATES
+    )
+    removed = entries.exclude(state=EntryState.ACTIVE).select_related("team", "tournament")
+    return [one for one in removed if one.team in teams]
+
+
+def _bars(removal: Entry, knockout: Tournament, source: Tournament | None) -> bool:
+    """Return True if a removal from the source of the seeds keeps a team out of the knockout.
+
+    The leaderboard's sources are all rated tournaments. Without a limit, only a disqualification
+    keeps a team out, and staff can overrule it by selecting the team.
+    """
+    is_source = removal.tournament == source if source else removal.tournament.counts
+    is_sanction = removal.state == EntryState.DISQUALIFIED and knockout.all_ready
+    return is_source and bool(knockout.top or is_sanction)
+
+
+def _removal_warnings(
+    removals: list[Entry], seeds: list[Team], barred: dict[Team, Entry]
+) -> Iterator[str]:
+    for team, one in ({one.team: one for one in removals} | barred).items():
+        if team in barred or team in seeds:
+            effect = "so it is left out" if team in barred else "but it plays in this knockout"
+            state = one.get_state_display().lower()
+            yield mention(team) + f" was {state} from {one.tournament}, {effect}."
+
+
+def _hidden_results(knockout: Tournament) -> Iterator[str]:
+    rated = Tournament.objects.filter(course=knockout.course_id, counts=True)
+    started = rated.filter(state__in=STARTED_STATES).exclude(shown_until=None)
+    if names := [one.name for one in started if one.withholds]:
+        yield (
+            f"The leaderboard gives the seeds, and leaves out the hidden results of"
+            f" {listed(names, 3)}. To use those results, release them before the start."
+        )
+
+
+def _random_choices(ordered: list[Team], ranks: Mapping[int, int], places: int) -> Iterator[str]:
+    by_rank: dict[int | None, list[Team]] = defaultdict(list)
+    for team in ordered:
+        by_rank[ranks.get(team.pk)].append(team)
+    free, tied = places, 0
+    for rank, teams in by_rank.items():
+        if 0 < free < len(teams):
+            last = "place is" if free == 1 else f"{free} places are"
+            yield f"The last {last} drawn at random among " + _names(teams) + "."
+        elif free > 0 and len(teams) > 1 and rank is None:
+            yield f"{len(teams)} teams have no rank, so their seeds are drawn at random."
+        elif free > 0 and len(teams) > 1:
+            tied += len(teams)
+        free -= len(teams)
+    if tied:
+        yield f"{tied} teams share their rank with another, so their order is drawn at random."
+
+
+def _names(teams: Iterable[Team]) -> str:
+    first, *others = sorted(teams, key=lambda team: team.name)
+    text = mention(first)
+    for team in others[: MAX_NAMED_TEAMS - 1]:
+        text += ", " + mention(team)
+    rest = len(others) + 1 - MAX_NAMED_TEAMS
+    return text + (f" and {rest} more" if rest > 0 else "")

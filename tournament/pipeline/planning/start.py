@@ -269,6 +269,8 @@ def _commit_start(
                     action=Action.SKIPPED_SUBMISSION,
                     sentence=_skipped_submission_message(entrant),
                 )
+        for warning in plan.seeding_warnings:
+            record(tournament=draft, action=Action.SEEDING, sentence=warning)
         message = f"Started with {len(plan.agents)} teams and {counted(plan.jobs, 'pairing')}."
         record(tournament=draft, actor=actor, action=Action.START, sentence=message)
         record_participants(entries)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -20,7 +21,7 @@ from tournament.domain.tournaments.time_estimates import (
     estimate_duration,
 )
 from tournament.pipeline.errors import backend_unavailable_message, size_error
-from tournament.pipeline.planning.seeding import seed_entrants
+from tournament.pipeline.planning.seeding import Seeding, seed_teams
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 
@@ -35,6 +36,7 @@ class Plan:
     worst_case: WorstCase
     backend_problem: str
     seeding_problem: str = ""
+    seeding_warnings: Sequence[str] = ()
 
     @cached_property
     def agents(self) -> list[Agent]:
@@ -89,9 +91,10 @@ def _count_teams(entrants: list[Entrant]) -> tuple[int, int]:
 
 
 def plan_of(tournament: Tournament) -> Plan:
-    entrants, seeding_problem = entrants_of(tournament), ""
+    entrants, seeding = entrants_of(tournament), Seeding([])
     if tournament.is_knockout:
-        entrants, seeding_problem = seed_entrants(tournament, entrants)
+        seeding = seed_teams(tournament, [one.team for one in entrants if one.agent])
+        entrants = seeding.arrange(entrants)
     jobs = tournament.schedule.jobs(
         *_count_teams([entrant for entrant in entrants if entrant.agent])
     )
@@ -105,7 +108,8 @@ def plan_of(tournament: Tournament) -> Plan:
             limits={**TimeLimits().document(), **tournament.limits},
         ),
         backend_problem=_backend_problem(tournament) or _numpy_problem(tournament, entrants),
-        seeding_problem=seeding_problem,
+        seeding_problem=seeding.problem,
+        seeding_warnings=seeding.warnings,
     )
 
 

@@ -49,7 +49,7 @@ def tournament_for(
     secret = hashlib.sha256(os.fsencode(seed)).hexdigest() if seed else last and last.secret
     settings = {**settings, "secret": secret or secrets.token_hex(32)}
     if settings["system"] == System.KNOCKOUT:
-        settings["seeded_from"] = _seeding_source(settings["top"], agents)
+        settings["seeded_from"] = _seeding_source(settings["top"])
     inputs = _digest(agents, settings)
     if last and last.pk == folder.tournament_for(inputs) and _can_continue(last):
         resuming = "Resuming the interrupted run."
@@ -62,7 +62,7 @@ def tournament_for(
     return tournament
 
 
-def _seeding_source(top: int | None, agents: Sequence[Agent]) -> str:
+def _seeding_source(top: int | None) -> str:
     """Return the slug of the last finished run in another format, or "" for random seeds.
 
     An earlier knockout is no source, or else running the same command twice would change the seeds.
@@ -73,7 +73,7 @@ def _seeding_source(top: int | None, agents: Sequence[Agent]) -> str:
         output.write(f"The seeds are the ranks of an earlier run ({source.get_system_display()}).")
         return source.slug
     advice = "first run a round robin with the same --out folder."
-    if top and top < sum(not agent.team.is_baseline for agent in agents):
+    if top:
         raise RunError(f"--top needs ranks. To rank the teams, {advice}")
     output.write(f"The seeds are random. To seed by rank, {advice}")
     return ""

@@ -47,11 +47,11 @@ class NewGrading(StrictBody):
     name: str | None = Field(None, description="The default is the tournament's name.")
     marks: GradingMarks | None = Field(
         None,
-        description="The default is 100 marks for baselines beaten, or for points if there are no"
-        " baselines.",
+        description="The default is 100 marks for baselines beaten, or for points if no"
+        " baselines play.",
     )
     baselines: list[Slug] | None = Field(
-        None, description="The slugs of the baselines to beat. The default is all of them."
+        None, description="The slugs of the baselines to beat. The default is all that play."
     )
     confidence: int | None = Field(
         None,
@@ -110,5 +110,5 @@ def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
 
 
 def _default_marks(form: GradingForm) -> GradingMarks:
-    part = "baselines_beaten" if form.baseline_names else "points"
+    part = "baselines_beaten" if form.initial["baselines"] else "points"
     return GradingMarks.model_validate({part: FULL_MARKS})

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from datetime import date
 from decimal import Decimal
 from typing import Any
@@ -10,12 +10,14 @@ from typing import Any
 from django import forms
 from django.db.models import Q
 
+from tournament.classroom.grades.missing_baselines import expected_baselines
 from tournament.classroom.grades.models import PARTS, Grading
+from tournament.classroom.series.models import Series
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.form_fields import FastCheckboxSelect
 from tournament.web.common.number_fields import DecimalField, IntegerField
 
@@ -36,12 +38,6 @@ _ADVANCED = (
     "for_baselines",
 )
 _BLANK_MEANS = dict.fromkeys((*PARTS, "late_penalty"), Decimal()) | {"best_runs": 1, "nights": 1}
-
-
-def default_baseline_marks(course: Course) -> list[list[Any]]:
-    """Return `Grading.thresholds` that rise evenly to 100, in the order of the baselines' list."""
-    teams = course.teams.filter(is_baseline=True, retired=False).order_by("pk")
-    return _rising_marks(list(teams.values_list("pk", flat=True)))
 
 
 def _rising_marks(teams: list[int]) -> list[list[Any]]:
@@ -96,6 +92,9 @@ class MarksForm(forms.Form):
     `run_days` has the dates of a repeating tournament, and may be assigned until validation. None
     means that the tournament runs once. A text field that a post lacks keeps the value in
     `grading`, because the forms of earlier releases had fewer fields.
+
+    Marks are accepted only for the baselines that play. `expected` has their IDs if the tournament
+    is being created, and otherwise they follow from `source`.
     """
 
     use_required_attribute = False
@@ -153,22 +152,33 @@ class MarksForm(forms.Form):
         grading: Grading,
         prefix: str | None = None,
         run_days: Iterable[date] | None = None,
+        expected: Collection[int] | None = None,
     ) -> None:
         super().__init__(data, initial=forms.model_to_dict(grading), prefix=prefix)
         self.grading, self.run_days = grading, run_days
+        self.source: Tournament | Series | None = grading.tournament or grading.series
+        self.expected = expected
         self.settings: dict[str, Any] = {}
         for name in (*PARTS, "late_penalty"):
             self.initial[name] = self.initial[name] or None
         self._add_baseline_fields()
         if grading.pk is None:
-            self.initial["baselines"] = grading.baselines or list(self.baseline_names)
+            playing = self._playing_baselines()
+            self.initial["baselines"] = grading.baselines or playing
             if not grading.most:
-                self._suggest_marks()
+                self._suggest_marks(playing)
 
-    def _suggest_marks(self) -> None:
-        for team, marks in _rising_marks(list(self.baseline_names)):
+    def _playing_baselines(self) -> list[int]:
+        """Return the offered baselines that can earn marks, weakest first."""
+        expected = self.expected
+        if expected is None and self.source and self.baseline_names:
+            expected = expected_baselines(self.source)
+        return [team for team in self.baseline_names if expected is None or team in expected]
+
+    def _suggest_marks(self, baselines: list[int]) -> None:
+        for team, marks in _rising_marks(baselines):
             self.initial[f"threshold_{team}"] = Decimal(marks)
-        if not self.baseline_names:
+        if not baselines:
             self.initial["for_points"] = FULL_MARKS
 
     def _add_baseline_fields(self) -> None:
@@ -260,6 +270,20 @@ class MarksForm(forms.Form):
             self.add_error("for_points", "Give more than 0 marks for at least one row.")
         if self.run_days is not None:
             self._check_runs(set(self.run_days))
+        if not (isinstance(self.source, Tournament) and self.source.started_at):
+            self._check_baselines_play(thresholds)
+
+    def _check_baselines_play(self, thresholds: Iterable[int]) -> None:
+        uses = [(f"threshold_{team}", team) for team in thresholds]
+        if self.settings["for_baselines"]:
+            uses += [("baselines", team) for team in self.settings["baselines"]]
+        playing = self._playing_baselines() if uses else []
+        for field, team in uses:
+            if team not in playing:
+                name = self.baseline_names[team]
+                self.add_error(
+                    field, f"{name} does not play in this tournament, so it can earn no marks."
+                )
 
     def _fill_in_blanks(self) -> None:
         data, marks = self.cleaned_data, self.grading.threshold_marks

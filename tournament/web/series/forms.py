@@ -179,6 +179,9 @@ class SeriesForm(TournamentForm):
             return "There are no future dates. Tick a day of the week, and enter a later last day."
         return ""
 
+    def _edited(self) -> Series | None:
+        return self.series
+
     def _has_weekly_rule(self) -> bool:
         return self._withholds() and self.cleaned_data.get("publish_weekday") is not None
 

@@ -7,11 +7,16 @@ from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
+from django.db.models import QuerySet
 from django.utils.functional import cached_property
 
-from tournament.domain.agents.models import Agent
+from tournament.classroom.grades import missing_baselines
+from tournament.classroom.series.models import Series
+from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.selectors import ready_agents
-from tournament.domain.courses.models import AnyCourse
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.models import AnyCourse, key_of
+from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.settings_table import (
@@ -24,6 +29,7 @@ from tournament.domain.tournaments.settings_table import (
 )
 from tournament.domain.tournaments.visibility_settings import VISIBILITY
 from tournament.pipeline.errors import backend_unavailable_message
+from tournament.pipeline.planning.seeding import seed_teams
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
 from tournament.pipeline.planning.setting_validation import SCHEDULE, validate
 from tournament.pipeline.planning.worst_case import WorstCase
@@ -132,6 +138,34 @@ class TournamentForm(ReleaseFields):
             return 0
         return ready_agents(self.choices.course).filter(native_only=True).count()
 
+    @property
+    def seeding_notes(self) -> list[str]:
+        """What staff should know about the seeds, if the entered knockout started now."""
+        if self.value("system") != System.KNOCKOUT:
+            return []
+        ready = Agent.objects.filter(state=AgentState.READY).values("team")
+        seeding = seed_teams(self._proposal(), list(self.candidates().filter(pk__in=ready)))
+        return list(filter(None, (seeding.problem, *seeding.warnings)))
+
+    def candidates(self) -> QuerySet[Team]:
+        """Return the teams that the entered settings let take part."""
+        return candidates(self._proposal(), self._selected(self.value)["teams"] or ())
+
+    def _proposal(self) -> Tournament:
+        selected = self._selected(self.value)
+        return Tournament(
+            course_id=key_of(self.choices.course),
+            series_id=self.tournament.series_id if self.tournament else None,
+            system=self.value("system"),
+            seeded_from=(self.cleaned_data if self.is_bound else self.initial).get(
+                "seeded_from", ""
+            ),
+            top=self.value("top"),
+            secret="preview",  # No note depends on the outcome of a random choice.
+            all_ready=not selected["teams"],
+            baselines=selected["baselines"],
+        )
+
     def value(self, name: str) -> Any:
         """Return a field's valid value, or else its initial one if it cannot be empty."""
         if not self.is_bound:
@@ -171,7 +205,14 @@ class TournamentForm(ReleaseFields):
         except ValidationError as error:
             self.add_error(None, error)
         self.check_release()
+        if not self.errors and (edited := self._edited()):
+            field = "system" if given["system"] == System.KNOCKOUT else "field"
+            for message in missing_baselines.lost_marks(edited, self.candidates()):
+                self.add_error(field, message)
         return self.cleaned_data
+
+    def _edited(self) -> Tournament | Series | None:
+        return self.tournament
 
     def values(self) -> dict[str, Any]:
         """Return a valid form's arguments for `create_tournament` or `update_draft`."""

@@ -5,6 +5,7 @@ from contextlib import suppress
 from decimal import Decimal
 
 import pytest
+from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.knockouts import (
@@ -17,9 +18,11 @@ from tests.tournament.knockouts import (
 )
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import (
+    HOUR,
     make_baselines,
     notifications_of,
     play_jobs,
+    play_to_completion,
     tick,
     update_ratings,
 )
@@ -27,7 +30,9 @@ from tournament.classroom.disputes.services import apply_ruling
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.team_marks import team_marks
 from tournament.core.errors import Refusal
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST
+from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import EntryState
@@ -50,6 +55,11 @@ def knockout(teams, **fields):
 
 def seeded(tournament):
     return [entry.team for entry in tournament.entries.order_by("number")]
+
+
+def remove(tournament, team, state):
+    entry = tournament.entries.get(team=team)
+    controls.remove_entry(entry=entry, state=state, reason="", actor=None)
 
 
 @pytest.fixture
@@ -76,11 +86,56 @@ class TestSeeding:
         source = qualifier(teams[2:]).slug
         assert seeded(knockout(teams, seeded_from=source, top=3)) == teams[2:5]
         assert seeded(knockout(teams, name="Five", seeded_from=source, top=5)) == teams[2:]
-        assert seeded(knockout(teams, name="All", seeded_from=source, top=8))[:4] == teams[2:]
+        assert seeded(knockout(teams, name="All", seeded_from=source, top=8)) == teams[2:]
 
-    def test_the_top_teams_are_not_picked_at_random(self):
+    @pytest.mark.parametrize("top", [2, 8])
+    def test_the_top_teams_are_not_picked_at_random(self, top):
         with pytest.raises(CannotStart, match="fewer than two teams have a rank"):
-            knockout(make_teams(3), top=2)
+            knockout(make_teams(3), top=top)
+
+    @pytest.mark.parametrize("state", [EntryState.DISQUALIFIED, EntryState.WITHDRAWN])
+    def test_a_removed_team_does_not_qualify_for_a_small_final(self, state):
+        teams = make_teams(3)
+        source = qualifier(teams)
+        remove(source, teams[0], state)
+        assert seeded(knockout(teams, seeded_from=source.slug, top=8)) == teams[1:]
+
+    def test_a_disqualified_team_does_not_qualify_with_its_other_results(self):
+        teams = make_teams(3)
+        remove(qualifier(teams), teams[0], EntryState.DISQUALIFIED)
+        remove(qualifier(teams, "Week 2"), teams[2], EntryState.WITHDRAWN)
+        assert teams[0] in [line.team for line in leaderboard(course=FIRST)]
+        assert set(seeded(knockout(teams, top=8))) == set(teams[1:])
+
+    def test_without_a_limit_a_disqualified_team_plays_only_if_it_is_selected(self):
+        teams = make_teams(3)
+        Team.objects.update(plays_without_members=True)
+        source = qualifier(teams)
+        remove(source, teams[0], EntryState.DISQUALIFIED)
+        for name, selected, expected in (("All", [], 2), ("Selected", teams, 3)):
+            cup = knockout(selected, name=name, seeded_from=source.slug)
+            assert seeded(cup) == [*teams[1:], teams[0]][:expected]
+            assert teams[0].name in cup.events.get(action=Action.SEEDING).sentence
+
+    def test_the_log_names_the_teams_among_which_the_last_place_was_drawn(self):
+        teams = make_teams(4)
+        source = started_knockout(teams)
+        play_knockout()
+        cup = knockout(teams, name="Three", seeded_from=source.slug, top=3)
+        logged = cup.events.get(action=Action.SEEDING).sentence
+        assert [team.name in logged for team in teams] == [False, False, True, True]
+
+    def test_frozen_results_give_no_seeds(self, clock):
+        teams = make_teams(3)
+        source = started_tournament(teams, name="Frozen", shown_until=timezone.now() + HOUR)
+        play_jobs(1)
+        clock.shift(2 * HOUR)
+        play_to_completion()
+        source.refresh_from_db()
+        assert (source.state, source.withholds, source.is_hidden) == ("finished", True, False)
+        for name, slug in (("Direct", source.slug), ("Leaderboard", "")):
+            with pytest.raises(CannotStart):
+                knockout(teams, name=name, seeded_from=slug, top=2)
 
     def test_a_source_must_be_finished_and_public(self):
         teams = make_teams(2)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 from django.http import HttpRequest
@@ -17,6 +19,7 @@ from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
 from tournament.pipeline.errors import ConcurrentChange
 from tournament.pipeline.planning import drafts, start
+from tournament.pipeline.planning.start_plan import plan_of
 from tournament.web.api.access import BearerToken
 from tournament.web.api.form_input import StrictBody, confirmation_required
 from tournament.web.api.tournament_settings import NewTournament, validated_settings
@@ -43,21 +46,31 @@ class PublishOptions(StrictBody):
     confirm: bool = Field(False, description="Publish even if a team can still submit.")
 
 
+class CreatedTournament(Tournament):
+    warnings: list[str] = Field(
+        description="For a knockout: why it cannot start yet, and which seeds would be random."
+    )
+
+
 _DEFAULT_START = StartOptions.model_validate({})
 DEFAULT_PUBLISH = PublishOptions.model_validate({})
 
 
-@router.post("/courses/{slug:course}/tournaments", auth=_INSTRUCTORS, response={201: Tournament})
+@router.post(
+    "/courses/{slug:course}/tournaments", auth=_INSTRUCTORS, response={201: CreatedTournament}
+)
 def create_tournament(
     request: SignedInRequest, course: str, body: NewTournament
-) -> Status[Tournament]:
+) -> Status[dict[str, Any]]:
     """Create a draft tournament. Only `name` is required."""
     settings = {**validated_settings(body, course_of(request)), "course": course_of(request)}
     try:
         created = drafts.create_tournament(actor=request.user, **settings)
     except (IntegrityError, ValidationError) as error:
         raise Refusal("Another tournament with a similar name has just been created.") from error
-    return Status(201, _current(request, created.slug))
+    plan = plan_of(created) if created.is_knockout else None
+    warnings = list(filter(None, (plan.seeding_problem, *plan.seeding_warnings))) if plan else []
+    return Status(201, {**dict(_current(request, created.slug)), "warnings": warnings})
 
 
 @router.post("/tournaments/{slug:slug}/start", auth=_INSTRUCTORS, response=Tournament)
