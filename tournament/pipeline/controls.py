@@ -28,6 +28,7 @@ from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.deadlines import format_moment, open_extensions
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import (
+    ANNULMENT_FIELDS,
     HIDDEN,
     MAX_REASON,
     AuditEvent,
@@ -194,7 +195,7 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
         if new_seeds:
             changes["spec"] = with_new_seeds(locked.spec, row, f"{locked.key}#{generation}")
         if new_seeds or locked.state == JobState.CANCELLED:
-            changes["annulled"] = ""
+            changes |= dict.fromkeys(ANNULMENT_FIELDS, "")
         move(locked, JobState.WAITING, **UNPLAYED_FIELDS, **changes)
         reopen(row)
         seeds = " with new seeds" if new_seeds else ""
@@ -215,7 +216,7 @@ def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
     discard_matches(locked)
     jobs = Job.objects.filter(pk__in=[job.pk for job in locked])
     move_all(jobs, set(JobState) - {JobState.WAITING}, JobState.WAITING, **UNPLAYED_FIELDS)
-    jobs.update(generation=F("generation") + 1, former=None, annulled="")
+    jobs.update(generation=F("generation") + 1, former=None, annulled="", annulment_cause="")
     out = list(entry.tournament.entries.exclude(state=EntryState.ACTIVE))
     _cancel_jobs(jobs.filter(Q(first__in=out) | Q(second__in=out)), OPEN_JOB_STATES)
 
@@ -276,11 +277,11 @@ def annul_job(*, job: Job, actor: Actor, reason: str = "") -> None:
         if locked.state != JobState.DONE:
             if locked.state != JobState.UNDECIDED:
                 raise IllegalTransition(what=str(locked), old=locked.state, new=JobState.CANCELLED)
-            move(locked, JobState.CANCELLED, annulled=reason)
+            move(locked, JobState.CANCELLED, annulled=reason, annulment_cause="")
         else:
             reject_if_cancelled(row)
-            locked.annulled = reason
-            locked.save(update_fields=["annulled"])
+            locked.annulled, locked.annulment_cause = reason, ""
+            locked.save(update_fields=ANNULMENT_FIELDS)
         message = f"Annulled pairing {locked.key}: {reason}"
         record(tournament=row, actor=actor, action=Action.ANNUL, sentence=message, job=locked)
         notify_job_change(locked, f"The pairing was annulled and does not count: {reason}")
@@ -293,8 +294,8 @@ def restore_job(*, job: Job, actor: Actor) -> None:
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.DONE or not locked.annulled:
             raise IllegalTransition(what=str(locked), old=locked.state, new="restored")
-        locked.annulled = ""
-        locked.save(update_fields=["annulled"])
+        locked.annulled = locked.annulment_cause = ""
+        locked.save(update_fields=ANNULMENT_FIELDS)
         message = f"Restored pairing {locked.key}."
         record(tournament=row, actor=actor, action=Action.RESTORE, sentence=message, job=locked)
         notify_job_change(locked, "The pairing was restored and counts again.")

@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from tournament.domain.tournaments.bracket import JobKey
-from tournament.domain.tournaments.models import SUPERSEDED, Job, Tournament
+from tournament.domain.tournaments.models import AutomaticAnnulment, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
 from tournament.results.standings.knockout import Knockout
 
 
 @dataclass(frozen=True)
 class KnockoutWork:
-    """The jobs to create, and the played jobs whose unsaved `annulled` must change.
+    """The jobs to create, and the played jobs whose unsaved annulment has changed.
 
     `later` counts the pairings whose teams are not known yet.
     """
@@ -44,9 +44,8 @@ def knockout_work(tournament: Tournament) -> KnockoutWork:
     active = {entry.pk for entry in knockout.entries.values() if entry.is_active}
     for job in jobs:
         is_outside = job.pk not in in_bracket and {job.first_id, job.second_id} <= active
-        wanted = SUPERSEDED if is_outside else ""
-        if job.state == JobState.DONE and job.annulled in {"", SUPERSEDED} - {wanted}:
-            job.annulled = wanted
+        is_done = job.state == JobState.DONE
+        if is_done and job.annul_while(AutomaticAnnulment.SUPERSEDED, applies=is_outside):
             changed.append(job)
     needed = [one.needs for one in pairings if one.needs]
     return KnockoutWork(

@@ -19,7 +19,14 @@ from tournament.domain.files.references import release
 from tournament.domain.tournaments import rulings
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament
+from tournament.domain.tournaments.models import (
+    ANNULMENT_FIELDS,
+    AutomaticAnnulment,
+    Job,
+    Match,
+    Ruling,
+    Tournament,
+)
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 from tournament.results.notices.result_notifications import notify_job_change
@@ -32,8 +39,6 @@ from .models import Contest
 from .selectors import disputes_of, open_disputes
 
 MAX_OPEN_DISPUTES = 3
-# Stored in `Job.annulled` and compared later, so a new wording needs a data migration.
-ALL_ANNULLED = "all three matches are annulled."
 
 
 @dataclass(frozen=True)
@@ -118,7 +123,7 @@ def apply_ruling(*, match: Match, ruling: str, reason: str, actor: controls.Acto
     with controls.locked_tournament(match.job.tournament) as row:
         job = _lock_job(match)
         _apply(job, match, ruling)
-        job.save(update_fields=[*rulings.RESULT_FIELDS, "annulled"])
+        job.save(update_fields=[*rulings.RESULT_FIELDS, *ANNULMENT_FIELDS])
         # The ruling may change which match is shown as a GIF on the job's page. The page renders
         # the new GIF.
         outdated = Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0)
@@ -154,7 +159,5 @@ def _apply(job: Job, match: Match, ruling: str) -> None:
     matches = {one.pk: one for one in Match.objects.filter(job=job)} | {match.pk: copy(match)}
     matches[match.pk].ruling = ruling
     rulings.apply_rulings(job, list(matches.values()))
-    if all(one.ruling == Ruling.ANNULLED for one in matches.values()):
-        job.annulled = job.annulled or ALL_ANNULLED
-    elif job.annulled == ALL_ANNULLED:
-        job.annulled = ""
+    all_annulled = all(one.ruling == Ruling.ANNULLED for one in matches.values())
+    job.annul_while(AutomaticAnnulment.ALL_MATCHES, applies=all_annulled)

@@ -9,7 +9,7 @@ from django.db import OperationalError, transaction
 from django.db.models import Exists, Func, OuterRef, QuerySet, Subquery
 
 from pacman_engine.layout import Layout
-from tournament.domain.tournaments.models import Entry, Job, Tournament
+from tournament.domain.tournaments.models import ANNULMENT_FIELDS, Entry, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState, TournamentState
 from tournament.pipeline.blockers import pause
 from tournament.pipeline.job_specs import layouts_of, spec_of
@@ -66,7 +66,7 @@ def add_jobs(tournament: Tournament) -> None:
             Job.objects.bulk_create(jobs, batch_size=BATCH_SIZE)
             result_reuse.copy_matches(reused)
             Entry.objects.bulk_update(step.changed, ["byes", "in_final_since"])
-            Job.objects.bulk_update(step.changed_jobs, ["annulled"])
+            Job.objects.bulk_update(step.changed_jobs, ANNULMENT_FIELDS)
             written += len(jobs)
             remaining = planned - written if step.remaining is None else step.remaining
             row.unpaired = 0 if step.is_last and batch is batches[-1] else max(1, remaining)

@@ -3,8 +3,10 @@
 import random
 from contextlib import suppress
 from decimal import Decimal
+from importlib import import_module
 
 import pytest
+from django.apps import apps
 from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_teams
@@ -29,11 +31,12 @@ from tests.tournament.simulated_term import (
 from tournament.classroom.disputes.services import apply_ruling
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.team_marks import team_marks
+from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.actions import Action
-from tournament.domain.tournaments.models import HIDDEN
+from tournament.domain.tournaments.models import HIDDEN, AutomaticAnnulment
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.transitions import IllegalTransition
@@ -284,3 +287,23 @@ def test_after_any_changes_exactly_the_brackets_pairings_count(seed):
     assert counted == bracket.jobs - {job.pk for job in cup.jobs.filter(annulled="A fault")}
     stored = {entry.number: entry.totals.rank for entry in cup.entries.all() if entry.is_active}
     assert stored == bracket.ranks()
+
+
+def test_an_instructors_reason_is_never_read_as_a_code(cup):
+    job = cup.jobs.first()
+    controls.annul_job(job=job, actor=None, reason=AutomaticAnnulment.SUPERSEDED.label)
+    play_knockout()
+    job.refresh_from_db()
+    assert (job.counts, job.is_superseded) == (False, False)
+
+
+@pytest.mark.database
+def test_the_upgrade_recognises_the_sites_own_annulments(cup):
+    reasons = [*AutomaticAnnulment.labels, "Wrong layout", ""]
+    with controls.locked_tournament(cup):
+        lock_rows(cup.jobs.all())
+        for job, reason in zip(cup.jobs.all(), reasons, strict=True):
+            cup.jobs.filter(pk=job.pk).update(annulled=reason)
+        migration = import_module("tournament.domain.tournaments.migrations.0023_annulment_cause")
+        migration.store_causes(apps, None)
+    assert [job.annulment_cause for job in cup.jobs.all()] == [*AutomaticAnnulment, "", ""]

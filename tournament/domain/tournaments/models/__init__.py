@@ -14,7 +14,12 @@ from tournament.domain.tournaments.models.extensions import (
     Extension,
     PlannedExtension,
 )
-from tournament.domain.tournaments.models.jobs import SUPERSEDED, Failure, Job
+from tournament.domain.tournaments.models.jobs import (
+    ANNULMENT_FIELDS,
+    AutomaticAnnulment,
+    Failure,
+    Job,
+)
 from tournament.domain.tournaments.models.master_seat import MasterSeat
 from tournament.domain.tournaments.models.matches import Fault, Match, Ruling, Side, Winner
 from tournament.domain.tournaments.models.queue_sweep import QueueSweep
@@ -38,6 +43,7 @@ from tournament.domain.tournaments.settings_table import (
 )
 
 __all__ = [
+    "ANNULMENT_FIELDS",
     "GRANTED",
     "HIDDEN",
     "MAX_EXTRA_HOURS",
@@ -46,9 +52,9 @@ __all__ = [
     "MAX_REASON",
     "MAX_ROUNDS",
     "MIN_LENGTH",
-    "SUPERSEDED",
     "Accommodation",
     "AuditEvent",
+    "AutomaticAnnulment",
     "Backend",
     "ComputedBy",
     "Entry",

@@ -20,8 +20,15 @@ from tournament.domain.tournaments.states import (
 if TYPE_CHECKING:
     from tournament.domain.agents.models import Agent
 
-# Stored in `Job.annulled` and compared later, so a new wording needs a data migration.
-SUPERSEDED = "an earlier round has changed, so these teams no longer meet."
+
+class AutomaticAnnulment(models.TextChoices):
+    """The causes for which the site itself annuls a job, for as long as they apply."""
+
+    SUPERSEDED = "superseded", "an earlier round has changed, so these teams no longer meet."
+    ALL_MATCHES = "all_matches", "all three matches are annulled."
+
+
+ANNULMENT_FIELDS = ("annulled", "annulment_cause")
 
 
 class Job(models.Model):
@@ -81,8 +88,12 @@ class Job(models.Model):
     hosts = models.JSONField(default=list, editable=False)
     # The previous result of a re-run job (see `previous_result.py`), or None for other jobs.
     former = models.JSONField(null=True, default=None, editable=False)
-    # The instructor's reason for annulling the job, shown to both teams. Empty if the job counts.
+    # The reason for annulling the job, shown to both teams. Empty if the job counts.
     annulled = models.CharField(max_length=200, blank=True, default="")
+    # Empty if the job counts, or if an instructor annulled it.
+    annulment_cause = models.CharField(
+        max_length=12, choices=AutomaticAnnulment, blank=True, default="", db_default=""
+    )
     # When the projector view showed the result. Students then see it in the bracket, and only
     # there, although the tournament's results are hidden.
     revealed_at = models.DateTimeField(null=True, editable=False)
@@ -148,7 +159,20 @@ class Job(models.Model):
     @property
     def is_superseded(self) -> bool:
         """True for a knockout's job that is no longer part of the bracket."""
-        return self.annulled == SUPERSEDED
+        return self.annulment_cause == AutomaticAnnulment.SUPERSEDED
+
+    def annul_while(self, cause: AutomaticAnnulment, *, applies: bool) -> bool:
+        """Annul or restore the job without saving, and return True if that changed it.
+
+        An annulment with another cause, or by an instructor, stays as it is.
+        """
+        if applies and not self.annulled:
+            self.annulled, self.annulment_cause = cause.label, cause
+        elif not applies and self.annulment_cause == cause:
+            self.annulled = self.annulment_cause = ""
+        else:
+            return False
+        return True
 
     @property
     def counts(self) -> bool:
