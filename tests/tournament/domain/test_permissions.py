@@ -122,6 +122,7 @@ ENDPOINTS = [
     Endpoint("/teams/{slug}/rename/", allow(T, I), "post"),
     Endpoint("/teams/{slug}/merge/", allow(T, I), "post"),
     Endpoint("/teams/{slug}/retire/", allow(I), "post"),
+    Endpoint("/teams/{slug}/strength/", allow(I), "post"),
     Endpoint("/memberships/{membership}/lead/", allow(T, I), "post"),
     Endpoint("/people/{person}/", allow(T, I)),
     Endpoint("/people/{person}/remind/", allow(T, I), "post"),

@@ -9,6 +9,7 @@ from django.db import transaction
 from tournament.classroom.courses.access import Access
 from tournament.classroom.courses.lifecycle import change_course
 from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import BY_STRENGTH
 from tournament.domain.courses.models import FIRST, Course, CourseRole
 
 INITIAL_NAME = "Pacman"
@@ -35,7 +36,7 @@ def is_being_set_up(course: Course) -> bool:
 def checklist(course: Course) -> Checklist:
     access = Access.of(course)
     is_untouched = (course.pk, course.name, access) == (FIRST, INITIAL_NAME, Access.OPEN)
-    baselines = course.teams.filter(is_baseline=True, retired=False).order_by("pk")
+    baselines = course.teams.filter(is_baseline=True, retired=False).order_by(*BY_STRENGTH)
     return Checklist(
         access=access,
         is_named=course.is_confirmed or not is_untouched,

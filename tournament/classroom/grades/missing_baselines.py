@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import listed
-from tournament.domain.agents.models import Team
+from tournament.domain.agents.models import BY_STRENGTH, Team
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -96,7 +96,7 @@ def warnings(grading: Grading) -> list[str]:
             f"None of the chosen baselines is in {_names(lacking)}, so every team gets 0 there for"
             " “Baselines beaten”."
         )
-    for team in Team.objects.filter(pk__in=list(grading.threshold_marks)).order_by("pk"):
+    for team in Team.objects.filter(pk__in=list(grading.threshold_marks)).order_by(*BY_STRENGTH):
         if lacking := [one for one in graded if team.pk not in playing[one.pk]]:
             found.append(
                 f"{team} is not in {_names(lacking)}, so no team can earn its marks there."

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import count
 
 from django.db import transaction
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, OuterRef, QuerySet
 
 from pacman_engine.ladder import label
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, read_archive
@@ -13,7 +13,8 @@ from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents import publishing
-from tournament.domain.agents.models import MAX_TEAM_NAME, Agent, Team
+from tournament.domain.agents.models import BY_STRENGTH, MAX_TEAM_NAME, Agent, Team
+from tournament.domain.agents.public_sources import ladder_position
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.enrolment import lock
@@ -32,11 +33,57 @@ LADDER = ("wanderer", "baseline", "tactician")
 def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Agent:
     """Add a submission to the baseline team with this name, creating the team if necessary.
 
-    Raises Refusal if the course is archived or a student team has the name.
+    A new baseline counts as the strongest, unless it is a built-in team and the course has a
+    stronger one. Raises Refusal if the course is archived or a student team has the name.
     """
-    known = lock(course).teams.filter(is_baseline=True, name_key=same_name_key(name)).first()
+    agent = _add(lock(course), name, archive, filename)
+    if agent.version == 1:
+        _insert(course, [agent])
+    return agent
+
+
+def _add(course: Course, name: str, archive: TeamArchive, filename: str) -> Agent:
+    known = course.teams.filter(is_baseline=True, name_key=same_name_key(name)).first()
     team = known or membership.create_empty_teams(course, [name], is_baseline=True)[0]
     return uploads.add_version(team=team, user=None, filename=filename, archive=archive)
+
+
+def _insert(course: Course, added: list[Agent]) -> None:
+    order = [team.pk for team in _in_order(course).exclude(agents__in=added)]
+    agents = Agent.objects.filter(team__course=course, team__is_baseline=True).order_by("version")
+    known = {team: ladder_position(code) for team, code in agents.values_list("team", "sha256")}
+    for agent in added:
+        own = known[agent.team_id]
+        stronger = (
+            at for at, team in enumerate(order) if own is not None and (known.get(team) or 0) > own
+        )
+        order.insert(next(stronger, len(order)), agent.team_id)
+    _store_order(order)
+
+
+@transaction.atomic
+def move(*, team: Team, is_stronger: bool) -> None:
+    """Swap a baseline with its neighbour in the order of strength. No stored marks change.
+
+    Retired baselines are listed apart, so they swap only with each other. Raises Refusal if the
+    course is archived.
+    """
+    teams = list(_in_order(lock(team.course_id)))
+    at = teams.index(team)
+    beyond = range(at + 1, len(teams)) if is_stronger else range(at - 1, -1, -1)
+    other = next((one for one in beyond if teams[one].retired == teams[at].retired), at)
+    teams[at], teams[other] = teams[other], teams[at]
+    _store_order([one.pk for one in teams])
+
+
+def _in_order(course: Course) -> QuerySet[Team]:
+    return course.teams.filter(is_baseline=True).order_by(*BY_STRENGTH)
+
+
+def _store_order(teams: list[int]) -> None:
+    positions = {team: position for position, team in enumerate(teams, 1)}
+    for team in sorted(positions):
+        Team.objects.filter(pk=team).update(strength=positions[team])
 
 
 @transaction.atomic
@@ -45,12 +92,12 @@ def add_ladder(*, course: Course) -> list[str]:
 
     Raises Refusal if the course is archived or a student team has one of the names.
     """
-    teams = lock(course).teams
+    teams, added = lock(course).teams, []
     for sample in LADDER:
         name = label(sample)
         team = teams.filter(name_key=same_name_key(name)).first()
         if team is None:
-            add(course=course, name=name, archive=builtin_team(sample), filename=sample)
+            added.append(_add(course, name, builtin_team(sample), sample))
         elif team.is_baseline:
             retire(team=team, retired=False)
         else:
@@ -58,6 +105,7 @@ def add_ladder(*, course: Course) -> list[str]:
                 f"Nothing was added, because a student team is called {team}. Rename that team, or"
                 " add baselines with other names under Settings."
             )
+    _insert(course, added)
     return [label(sample) for sample in LADDER]
 
 
@@ -74,19 +122,22 @@ def inherit(*, course: Course, former: Course, best: int) -> None:
 
     The published submissions of the former course's top `best` teams become baselines too. If the
     former course is private, those copies get neutral names and their code is not published.
+
+    The baselines keep their order of strength, and the former teams follow, the best one last.
     """
-    kept = ready_agents(former).filter(team__is_baseline=True)
-    sources = [(agent.team.name, agent) for agent in kept]
+    kept = {agent.team_id: agent for agent in ready_agents(former).filter(team__is_baseline=True)}
+    sources = [(team.name, kept[team.pk]) for team in _in_order(former) if team.pk in kept]
     for number, agent in enumerate(_published(former)[:best], 1):
         name = f"Former team {number}" if former.is_private else _name_with_course(agent.team)
         sources.append((name, agent))
+    locked, copies = lock(course), []
     for name, agent in sources:
         archive = read_archive(store.path(agent.sha256))
-        made = add(
-            course=course, name=_unused_name(course, name), archive=archive, filename="agent.zip"
-        )
+        made = _add(locked, _unused_name(course, name), archive, "agent.zip")
+        copies.append(made.team_id)
         may_publish = not former.is_private or (course.is_private and agent.team.is_baseline)
         publishing.publish(agents=[made.pk], published=agent.published and may_publish)
+    _store_order([*copies[: len(kept)], *reversed(copies[len(kept) :])])
 
 
 def _published(course: Course) -> list[Agent]:

@@ -45,6 +45,8 @@ class Team(models.Model):
     former_key = ExactField(max_length=160, blank=True, default="", editable=False)
     # A baseline is an opponent provided by the course. It has no members and no rank.
     is_baseline = models.BooleanField(default=False)
+    # A baseline's position in the course's order of strength, weakest first. See `BY_STRENGTH`.
+    strength = models.PositiveSmallIntegerField(null=True, editable=False)
     # The staff provided the code of this team while it had no members. The first member who joins
     # clears the flag.
     plays_without_members = models.BooleanField(default=False, db_default=False)
@@ -75,6 +77,8 @@ class Team(models.Model):
         return reverse("agents:team", args=[self.slug])
 
 
+BY_STRENGTH = (models.F("strength").asc(nulls_last=True), "pk")
+"""The order of baselines, weakest first. New ones come last until they are given a position."""
 COMPETES = models.Q(memberships__isnull=False) | models.Q(plays_without_members=True, retired=False)
 """Filter for the teams in `PLAYS` that are not baselines."""
 PLAYS = COMPETES | models.Q(is_baseline=True, retired=False)

@@ -13,6 +13,7 @@ from django.urls import reverse
 
 from pacman_engine.agents import team_names
 from pacman_engine.earlier_teams import earlier_teams
+from pacman_engine.ladder import LADDER
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import current_image_or_none
@@ -39,6 +40,14 @@ def baseline_of(sha256: str) -> TeamArchive | None:
     """Return the built-in team with this SHA-256, from this release or an earlier one."""
     teams = (*baselines().values(), *earlier_teams())
     return next((team for team in teams if team.sha256 == sha256), None)
+
+
+def ladder_position(sha256: str) -> int | None:
+    """Return the index in `LADDER` of the built-in team with this SHA-256, from any release."""
+    for position, name in enumerate(LADDER):
+        if any(team.sha256 == sha256 for team in (baselines()[name], *earlier_teams(name))):
+            return position
+    return None
 
 
 def is_public(sha256: str, hidden_courses: Collection[int]) -> bool:

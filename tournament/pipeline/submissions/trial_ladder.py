@@ -7,7 +7,7 @@ from typing import Any
 from pacman_engine.ladder import LADDER, label
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.active_version import active_versions
-from tournament.domain.agents.models import PLAYS, Agent, Team
+from tournament.domain.agents.models import BY_STRENGTH, PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 
 
@@ -15,7 +15,8 @@ def course_ladder(team: Team) -> list[dict[str, Any]]:
     """Return the course's baselines, weakest first, or [] if the built-in ladder applies.
 
     A course that has turned off practice keeps its baselines for tournaments. Baselines themselves
-    play the built-in ladder, which orders them until all of them have a rating.
+    play the built-in ladder, which orders them until all of them have a rating. Ties follow the
+    order of strength that staff have set.
     """
     if team.is_baseline or not team.course.practice_matches:
         return []
@@ -25,7 +26,9 @@ def course_ladder(team: Team) -> list[dict[str, Any]]:
     if all(map(_is_on_builtin_ladder, found)):
         return []
     is_rated = all(hasattr(one.team, "rating") and one.team.rating.matches for one in found)
-    found.sort(key=lambda one: (one.team.rating.points if is_rated else _beats(one), one.team_id))
+    order = list(teams.order_by(*BY_STRENGTH).values_list("pk", flat=True))
+    found.sort(key=lambda one: order.index(one.team_id))
+    found.sort(key=lambda one: one.team.rating.points if is_rated else _beats(one))
     return [
         {"opponent": f"submission-{one.pk}", "label": one.team.name, "submission": one.pk}
         for one in found

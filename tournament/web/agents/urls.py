@@ -49,6 +49,7 @@ urlpatterns = [
     path("teams/<slug:slug>/rename/", team_management.rename, name="rename"),
     path("teams/<slug:slug>/merge/", team_management.merge, name="merge"),
     path("teams/<slug:slug>/retire/", baselines.retire, name="retire"),
+    path("teams/<slug:slug>/strength/", baselines.move, name="move_baseline"),
     path("memberships/<int:pk>/lead/", team_management.make_lead, name="make_lead"),
     path("agents/<int:pk>/", uploads.report, name="agent"),
     path("agents/<int:pk>/report/", uploads.report_fragment, name="report"),

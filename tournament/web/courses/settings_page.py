@@ -8,6 +8,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 
 from tournament.classroom.archive_warnings import archive_warnings
+from tournament.domain.agents.models import BY_STRENGTH
 from tournament.domain.agents.selectors import team_rows
 from tournament.domain.permissions import Resource
 from tournament.results.agent_status import failing_ids
@@ -27,7 +28,7 @@ def render_settings(
     course = course_of(request)
     form = form or CourseSettingsForm(course=course)
     baseline_form = baseline_form or BaselineForm()
-    lines = team_rows(course.teams.filter(is_baseline=True).order_by("retired", "pk"))
+    lines = team_rows(course.teams.filter(is_baseline=True).order_by("retired", *BY_STRENGTH))
     context: dict[str, Any] = {
         "form": form,
         "baseline_form": baseline_form,

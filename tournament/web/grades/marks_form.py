@@ -15,7 +15,7 @@ from tournament.classroom.grades.models import PARTS, Grading
 from tournament.classroom.series.models import Series
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.core.plurals import counted
-from tournament.domain.agents.models import Team
+from tournament.domain.agents.models import BY_STRENGTH, Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.form_fields import FastCheckboxSelect
@@ -189,7 +189,7 @@ class MarksForm(forms.Form):
         else:
             offered |= Q(retired=False)
         teams = Team.objects.filter(offered, course=grading.course_id, is_baseline=True)
-        self.baseline_names = dict(teams.order_by("pk").values_list("pk", "name"))
+        self.baseline_names = dict(teams.order_by(*BY_STRENGTH).values_list("pk", "name"))
         if not (self.baseline_names and (grading.nights > 1 or (tournament and tournament.night))):
             del self.fields["nights"]
         if not self.baseline_names:

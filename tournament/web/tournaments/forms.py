@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Mapping
 from typing import Any
 
@@ -161,7 +162,7 @@ class TournamentForm(ReleaseFields):
                 "seeded_from", ""
             ),
             top=self.value("top"),
-            secret="preview",  # No note depends on the outcome of a random choice.
+            secret=secrets.token_hex(),  # No note depends on the outcome of a random choice.
             all_ready=not selected["teams"],
             baselines=selected["baselines"],
         )

@@ -1,4 +1,4 @@
-"""Staff views for adding and retiring a course's baseline opponents."""
+"""Staff views for adding, ordering and retiring a course's baseline opponents."""
 
 from __future__ import annotations
 
@@ -50,6 +50,15 @@ def add_ladder(request: HttpRequest) -> HttpResponse:
 
 def _to_list() -> HttpResponse:
     return redirect(reverse("course:settings", fragment="baselines"))
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def move(request: HttpRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, is_baseline=True, slug=slug)
+    with flash_result(request):
+        baselines.move(team=team, is_stronger=bool(request.POST.get("stronger")))
+    return _to_list()
 
 
 @require_POST
