@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import datetime
-
 from django.db.models import Q
 
 from tournament.core.sentences import mention
@@ -17,15 +15,17 @@ from tournament.pipeline.planning import accommodations
 def follow_deadline(tournament: Tournament) -> None:
     """Recalculate the extra time after a change of the deadline or the course's time zone.
 
-    The caller must hold the tournament's lock. A tournament without a deadline closes at its start.
+    The caller must hold the tournament's lock.
     """
-    deadline = tournament.submissions_close_at or deadlines.common_deadline(tournament)
-    if deadline:
-        _recalculate(tournament, deadline)
+    recalculate_extensions(tournament)
     accommodations.apply(tournament, has_moved=True)
 
 
-def _recalculate(tournament: Tournament, deadline: datetime) -> None:
+def recalculate_extensions(tournament: Tournament) -> None:
+    """Count the hours of one-off extensions from the deadline, or without one from the start."""
+    deadline = tournament.submissions_close_at or deadlines.common_deadline(tournament)
+    if deadline is None:
+        return
     in_hours = Q(hours__isnull=False) | Q(excused_hours__isnull=False)
     for one in tournament.extensions.filter(in_hours).select_related("team"):
         zone, before = tournament.course.zone, one.until

@@ -42,7 +42,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.errors import AWAITING_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
 from tournament.pipeline.planning import accommodations
-from tournament.pipeline.planning.extra_hours import follow_deadline
+from tournament.pipeline.planning.extra_hours import follow_deadline, recalculate_extensions
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
 from tournament.pipeline.planning.pinned_versions import Pins, pins_for
@@ -255,11 +255,12 @@ def _commit_start(
         removed = removals_from_series(draft).filter(team__in=[one.team for one in plan.agents])
         if not is_current() or removed.exists():
             raise _OutdatedPlan
-        accommodations.apply(draft)
+        if draft.submissions_close_at:
+            accommodations.apply(draft)
         fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **asdict(pins)}
         move(draft, TournamentState.RUNNING, **fields)
         if draft.submissions_close_at is None:
-            follow_deadline(draft)
+            recalculate_extensions(draft)
         _close_superseded_extensions(draft)
         entries = _create_entries(draft, plan.agents, groups)
         for entrant in plan.entrants:
