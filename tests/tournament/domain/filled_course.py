@@ -15,6 +15,7 @@ from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.trial_plan import new_trial
 from tests.pacman_engine.playback import scripted_replays
 from tests.tournament.factories import enter_teams, make_teams, make_tournament, store_totals
+from tests.tournament.simulated_term import make_baselines
 from tests.tournament.volunteers.boinc_factories import (
     make_host,
     make_returned_result,
@@ -165,12 +166,14 @@ def _add_invitations(team, member, invitee):
     revoked = invite(team=team, by=member, who="somebody@uni.example")
     revoke(invitation=revoked)
     waiting = invite(team=team, by=member, who=invitee.username)
+    [baseline] = make_baselines(1)
     [empty] = make_teams(1, "Empty")
     Team.objects.filter(pk=empty.pk).update(plays_without_members=True)
     return {
         "invitations/pk": waiting.pk,
         "invitations/token": revoked.link.rstrip("/").rpartition("/")[2],
         **dict.fromkeys(("teams/slug/give", "teams/slug/retire"), empty.slug),
+        "teams/slug/strength": baseline.slug,
     }
 
 
