@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test-affected test test-db test-mysql test-all lint bench soak worker pins expected screenshots
+.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all lint bench soak worker pins expected screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -30,6 +30,10 @@ test-affected: ## Run only the quick tests that your changes can affect
 test: ## Run `make check`, then the end-to-end tests (upgrades, browser, BOINC client, installation)
 	@scripts/setup.sh test
 	@scripts/test.sh test
+
+test-slow: ## Run the slow tests that need only Python, except the most expensive ones
+	@scripts/setup.sh check
+	@scripts/test.sh slow
 
 test-db: ## Run the database tests on MariaDB
 	@scripts/setup.sh test-db

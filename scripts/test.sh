@@ -3,6 +3,8 @@
 # Usage: scripts/test.sh check      lint, types and the quick tests, which need only Python
 #        scripts/test.sh affected   the quick tests that a change can affect
 #        scripts/test.sh test       the same, and the end-to-end tests marked `journey`
+#        scripts/test.sh slow       the slow tests that need only Python, except those of `database`
+#                                   and those in tests/nightly_only.txt
 #        scripts/test.sh database   the `database` tests on MariaDB
 #        scripts/test.sh mysql      the `database` tests on MySQL
 #        scripts/test.sh rest       `mysql`, and every test that the modes above leave out
@@ -85,6 +87,11 @@ test)
     check
     waiting_tests "end-to-end tests" journey tests/system
     ;;
+slow)
+    # shellcheck disable=SC2046 # one word for each test
+    (workers=$((cores + 1)) && python_tests "slow tests" "slow and not database" --durations=5 \
+        $(sed -n 's/^tests/--deselect=tests/p' tests/nightly_only.txt))
+    ;;
 database) database MariaDB tests.mariadb ;;
 mysql) database MySQL tests.mysql ;;
 rest)
@@ -113,7 +120,7 @@ rest)
     tests "tests with numpy" load numpy tests/system tests/pymw_bridge/interpreter
     ;;
 *)
-    echo "Usage: $0 check|affected|test|database|mysql|rest" >&2
+    echo "Usage: $0 check|affected|test|slow|database|mysql|rest" >&2
     exit 2
     ;;
 esac
