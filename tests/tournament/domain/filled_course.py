@@ -111,6 +111,7 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
         "side": "red",
         **dict.fromkeys(("number", "first"), 1),
         "second": 2,
+        "groups/key": "x",
         **dict.fromkeys(("name", "token", "secret", "result", "uidb64", "step_id"), "x"),
     }
 

@@ -71,6 +71,7 @@ DERIVED: Tables = {
     "ratings.VersionRating": "course",
     "ratings.TeamRating": "course",
     "grades.Recalculation": "grading__course",
+    "similarity.StarterCode": "course",
     "lti.Transfer": "connection__course",
     "lti.Connection": "course",
     "grades.Grading": "course",

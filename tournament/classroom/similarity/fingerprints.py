@@ -2,7 +2,8 @@
 
 Every sequence of `WINDOW_TOKENS` tokens is hashed. To save space, only hashes divisible by
 `SAMPLE_MODULUS` are kept, and these are called fingerprints. Unlike a random sample, this rule
-picks the same hashes from a passage in whichever program it appears.
+picks the same hashes from a passage in whichever program it appears. `StarterCode` rows store
+fingerprints, so they have no effect after a change to how these are computed.
 
 This module does not use the database.
 """
@@ -16,6 +17,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import combinations
+from typing import NamedTuple
 
 WINDOW_TOKENS, SAMPLE_MODULUS = 30, 3
 MIN_SHARED, MIN_SHARE, ALWAYS_REPORT_SHARED = 15, 0.2, 100
@@ -76,26 +78,29 @@ def fingerprints_of(files: Files) -> Fingerprints:
     return found
 
 
-def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> tuple[list[Pair], set[int]]:
-    """Find the teams that have similar code.
+class Overlap(NamedTuple):
+    """The code that a tournament's teams have in common.
 
-    `teams` has each team's fingerprints (hashes of short code passages). Two kinds are ignored:
-
-    - those in `given`, which come from the code provided to everyone
-    - those found in more than five teams and also in more than a tenth of all teams
-
-    Returns (pairs of similar teams, remaining fingerprints that at least two teams have). The most
-    similar pair comes first.
+    - `pairs` has the pairs of similar teams, the most similar first.
+    - `shared` has the fingerprints that occur in at least two teams but are not widespread.
+    - `widespread` has the teams of each fingerprint that occurs in more than five teams and also in
+      more than a tenth of all teams. It counts for no pair, because pairs grow quadratically.
     """
+
+    pairs: list[Pair]
+    shared: set[int]
+    widespread: dict[int, list[int]]
+
+
+def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> Overlap:
+    """Compare the teams' fingerprints, ignoring `given`, the code provided to everyone."""
     holders: defaultdict[int, list[int]] = defaultdict(list)
     for team in sorted(teams):
         for fingerprint in set(teams[team]) - given:
             holders[fingerprint].append(team)
-    rare = {
-        fingerprint: owners
-        for fingerprint, owners in holders.items()
-        if len(owners) <= max(5, len(teams) / 10)
-    }
+    limit = max(5, len(teams) / 10)
+    rare = {one: owners for one, owners in holders.items() if len(owners) <= limit}
+    widespread = {one: owners for one, owners in holders.items() if len(owners) > limit}
     own = Counter(team for owners in rare.values() for team in owners)
     shared = Counter(pair for owners in rare.values() for pair in combinations(owners, 2))
     pairs = [
@@ -105,11 +110,11 @@ def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> tuple[list
         pair for pair in pairs if pair.share >= MIN_SHARE or pair.shared >= ALWAYS_REPORT_SHARED
     ]
     listed.sort(key=lambda pair: (-pair.share, -pair.shared, pair.first, pair.second))
-    return listed, {fingerprint for fingerprint, owners in rare.items() if len(owners) > 1}
+    return Overlap(listed, {one for one, owners in rare.items() if len(owners) > 1}, widespread)
 
 
 def shared_passages(
-    first: Fingerprints, second: Fingerprints, hashes: set[int]
+    first: Fingerprints, second: Fingerprints, hashes: Collection[int]
 ) -> list[tuple[Passage, Passage]]:
     """Return the merged pairs of passages that have the given hashes, longest first."""
     found: list[tuple[Passage, Passage]] = []

@@ -19,7 +19,9 @@ from tournament.domain.agents.public_sources import baselines
 from tournament.domain.tournaments.models import Entry, Tournament
 
 from .code_selection import Selection, select
-from .fingerprints import Pair, compare, fingerprints_of
+from .fingerprints import Files, Pair, Passage, compare, fingerprints_of, shared_passages
+from .groups import Group, groups_of
+from .models import StarterCode
 
 
 def entries_of(tournament: Tournament) -> QuerySet[Entry]:
@@ -51,20 +53,22 @@ class Comparison:
     - `pairs` has the pairs of similar teams.
     - `shared` has the hashes of code passages that occur in at least two teams but are not
       widespread.
+    - `groups` has the widespread code.
     - `cut` lists each team's files that were too long to be compared in full.
     """
 
     pairs: list[Pair]
     shared: set[int]
+    groups: list[Group]
     cut: dict[int, list[str]]
 
 
 def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
-    """Compare the code of a tournament's entries, caching the result until a submission changes."""
-    published = _published(tournament)
+    """Compare the code of a tournament's entries, caching the result until the input changes."""
+    published, marked = _published(tournament), starter_code_of(tournament)
 
     def make() -> Comparison:
-        given: set[int] = set()
+        given = {one for code in marked.values_list("fingerprints", flat=True) for one in code}
         for _, archive in _provided_code(published):
             given.update(fingerprints_of(select(archive, unused_too=True).files))
         teams, cut = {}, {}
@@ -73,13 +77,33 @@ def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
             teams[entry.number] = list(fingerprints_of(code.files))
             if code.cut:
                 cut[entry.number] = code.cut
-        return Comparison(*compare(teams, given), cut)
+        overlap = compare(teams, given)
+        return Comparison(overlap.pairs, overlap.shared, groups_of(overlap.widespread), cut)
 
     version = (
         sorted((entry.number, entry.agent.sha256) for entry in entries),
         [agent.sha256 for agent in published],
+        list(marked.values_list("key", flat=True)),
     )
     return cached(f"similar-{tournament.pk}", version, make)
+
+
+def starter_code_of(tournament: Tournament) -> QuerySet[StarterCode]:
+    return StarterCode.objects.filter(course=tournament.course_id).defer("fingerprints")
+
+
+def group_passages(
+    group: Group, members: Sequence[Entry]
+) -> Iterator[tuple[Entry, Files, Passage]]:
+    """Yield each passage of a group's code once, from the first of `members` that has it."""
+    left = set(group.fingerprints)
+    for entry in members:
+        if not left:
+            return
+        code = code_of(entry.agent).files
+        own = fingerprints_of(code)
+        yield from ((entry, code, passage) for passage, _ in shared_passages(own, own, left))
+        left -= own.keys()
 
 
 def code_of(agent: Agent) -> Selection:

@@ -93,6 +93,7 @@ GUARDED = {
     "grades.Override": "courses.Course",
     "grades.OverrideEvent": "courses.Course",
     "grades.CalculatedGrade": "courses.Course",
+    "similarity.StarterCode": "courses.Course",
     "lti.Connection": "courses.Course",
     "lti.SentGrade": "courses.Course",
     "tournaments.Extension": "tournaments.Tournament",

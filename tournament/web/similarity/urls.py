@@ -9,4 +9,7 @@ urlpatterns = [
     path("tournaments/<slug:slug>/sources.zip", views.archive, name="archive"),
     path("tournaments/<slug:slug>/similar/", views.pairs, name="pairs"),
     path("tournaments/<slug:slug>/similar/<int:first>-<int:second>/", views.pair, name="pair"),
+    path("tournaments/<slug:slug>/similar/groups/<slug:key>/", views.group, name="group"),
+    path("tournaments/<slug:slug>/similar/groups/<slug:key>/mark/", views.mark, name="mark"),
+    path("tournaments/<slug:slug>/similar/groups/<slug:key>/unmark/", views.unmark, name="unmark"),
 ]

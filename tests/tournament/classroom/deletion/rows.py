@@ -11,6 +11,7 @@ from tests.tournament.simulated_term import update_ratings
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.models import CalculatedGrade, OverrideEvent, Recalculation
 from tournament.classroom.lti.models import Connection, Transfer
+from tournament.classroom.similarity.models import StarterCode
 from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.models import User, no_address
 from tournament.domain.agents.models import (
@@ -73,6 +74,7 @@ def fill_remaining_tables(course, job, user):
         transfer = Transfer.objects.create(connection=connection, grading=scheme, maximum=1)
         transfer.grades.create(person=person)
         ImportedSubmitter.objects.create(course=course, key="key", team=team)
+        StarterCode.objects.create(course=course, key="key", fingerprints=[], teams=6)
         MergedAccount.objects.create(person=person)
         event = CourseEvent.objects.create(course=course, actor=user, agent=job.first.agent)
         OverrideEvent.objects.create(event=event, grading=scheme, person=person, team=team)

@@ -1,9 +1,10 @@
-"""Tests that the similarity check finds disguised copies and ignores code that many teams share."""
+"""Tests that the similarity check finds disguised copies and groups code that many teams share."""
 
 from __future__ import annotations
 
 import ast
 import io
+import random
 import zipfile
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from tests.tournament.factories import enter_teams, make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import SOURCE, upload_agent, zipped
 from tournament.classroom.similarity.code_selection import MAX_CHARACTERS, select
 from tournament.classroom.similarity.fingerprints import compare, fingerprints_of
+from tournament.classroom.similarity.groups import groups_of
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.submissions.uploads import upload
@@ -68,10 +70,55 @@ def test_the_archive_has_a_folder_for_each_team_and_the_starter_code(staff):
     assert archive.read("base/starters/classic.py").decode() == starter("classic")
 
 
-def test_common_code_and_tables_of_numbers_are_ignored():
-    prints = fingerprints_of({"a.py": OWN})
-    assert [len(compare(dict.fromkeys(range(n), prints), set())[0]) for n in (5, 6)] == [10, 0]
+def test_tables_of_numbers_are_ignored():
     assert fingerprints_of({"a.py": repr([[n, -n] for n in range(500)])}) == {}
+
+
+def test_fingerprints_keep_the_values_that_courses_have_stored():
+    source = "def f(a, b):\n    return [x * 2 for x in a if x > b] or {b: (a, -1)}\n"
+    assert sorted(fingerprints_of({"a.py": source})) == [4587146990149192752, 6511529069859974163]
+
+
+def groups_in(teams):
+    return [set(one.teams) for one in groups_of(compare(teams, set()).widespread)]
+
+
+@pytest.mark.parametrize(("copies", "pairs", "groups"), [(5, 10, 0), (6, 0, 1), (200, 0, 1)])
+def test_copies_are_listed_as_pairs_or_as_one_group(copies, pairs, groups):
+    teams = dict.fromkeys(range(copies), range(300))
+    assert len(compare(teams, set()).pairs) == pairs
+    assert groups_in(teams) == [set(teams)] * groups
+
+
+@pytest.mark.parametrize("kept", [0.97, 0.6])
+def test_edited_copies_form_one_group(kept):
+    pick = random.Random(1)
+    teams = {team: [n for n in range(300) if pick.random() < kept] for team in range(30)}
+    assert groups_in(teams) == [set(teams)]
+
+
+def test_a_shared_solution_is_not_grouped_with_the_starter_code():
+    teams = {team: range(350 if team < 6 else 200) for team in range(7)}
+    assert groups_in(teams) == [set(range(7)), set(range(6))]
+
+
+def test_staff_mark_a_group_as_starter_code_for_the_course(make_team, ada, client_of):
+    teams, staff = [make_team(f"Copy {n}") for n in range(6)], client_of(ada)
+    for team in teams:
+        upload_agent(team, ada, f"{OTHER}\n{starter('classic')}".encode())
+    for name in ("Spring cup", "Autumn cup"):
+        enter_teams(make_tournament(name=name, state="running"), teams)
+    other_page = "/tournaments/autumn-cup/similar/"
+    page = staff.get(PAGE)
+    assert all(team.name in text_of(page) for team in teams)
+    url = f"{PAGE}groups/{page.context['groups'][0][0].key}/"
+    assert "def " in text_of(staff.get(url))
+    staff.post(f"{url}mark/")
+    for page in map(staff.get, (PAGE, other_page)):
+        assert (page.context["groups"], list(page.context["page"])) == ([], [])
+        assert "unmark/" in page.text
+    staff.post(f"{url}unmark/")
+    assert len(staff.get(other_page).context["groups"]) == 1
 
 
 def listed(staff):

@@ -51,6 +51,7 @@ NOT_REFERENCES = {
     "ratings.TournamentRating": "faults pairs places ratings ratings_key",
     "ratings.VersionRating": "kept",
     "series.Series": "also pattern teams weekdays without",
+    "similarity.StarterCode": "fingerprints",
     "standings.EntryTotals": "against",
     "standings.SiteTotals": "statistics",
     "standings.TeamTotals": "against",

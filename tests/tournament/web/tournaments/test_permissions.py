@@ -63,6 +63,10 @@ WALK = [
     *(Endpoint(path, allow(I)) for path in INSTRUCTOR_PAGES),
     *(Endpoint(TOURNAMENT + page, allow(T, I)) for page in STAFF_PAGES),
     Endpoint(f"{TOURNAMENT}live/staff-feed/", allow(T, I)),
+    *(
+        Endpoint(f"{TOURNAMENT}similar/groups/abc/{page}", allow(T, I), method)
+        for page, method in (("", "get"), ("mark/", "post"), ("unmark/", "post"))
+    ),
     *(Endpoint(path, allow(I), "post") for path in INSTRUCTOR_ACTIONS),
     *(Endpoint(f"{TOURNAMENT}{page}/", allow(I)) for page in ("settings", "extensions", "grades")),
     *(

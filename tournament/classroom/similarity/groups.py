@@ -1,0 +1,59 @@
+"""Grouping of the code that too many teams share to list them in pairs.
+
+Such code is either starter code or a solution that has spread, and only staff can tell which.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from .fingerprints import ALWAYS_REPORT_SHARED, MIN_SHARED
+
+MAX_GROUPS = 50
+MIN_OVERLAP = 0.8
+"""The fraction of their teams that a short passage and a group must have in common to be merged."""
+
+
+@dataclass(frozen=True)
+class Group:
+    """Code that many teams share. `teams` starts with the team that has the most of it."""
+
+    fingerprints: frozenset[int]
+    teams: tuple[int, ...]
+
+    @property
+    def key(self) -> str:
+        """A digest of the code, so that a request can never refer to code that was not shown."""
+        return hashlib.sha256(repr(sorted(self.fingerprints)).encode()).hexdigest()[:16]
+
+
+def groups_of(widespread: Mapping[int, Sequence[int]]) -> list[Group]:
+    """Group fingerprints by the teams that have them, the most code first.
+
+    Long passages with different teams stay apart, so that marking the starter code does not hide
+    a solution that some of its users share. Scattered passages form one last group.
+    """
+    by_teams: dict[frozenset[int], list[int]] = defaultdict(list)
+    for fingerprint, owners in widespread.items():
+        by_teams[frozenset(owners)].append(fingerprint)
+    merged: dict[frozenset[int], list[int]] = {}
+    scattered: list[int] = []
+    for teams, code in sorted(by_teams.items(), key=lambda item: (-len(item[1]), min(item[1]))):
+        alike = (one for one in merged if len(one & teams) >= MIN_OVERLAP * len(one | teams))
+        if len(code) < ALWAYS_REPORT_SHARED and (group := next(alike, None)):
+            merged[group] += code
+        elif len(code) >= MIN_SHARED and len(merged) < MAX_GROUPS - 1:
+            merged[teams] = code
+        else:
+            scattered += code
+    groups = (_group(code, widespread) for code in (*merged.values(), scattered))
+    return [group for group in groups if len(group.teams) > 1]
+
+
+def _group(code: Sequence[int], widespread: Mapping[int, Sequence[int]]) -> Group:
+    counts = Counter(team for fingerprint in code for team in widespread[fingerprint])
+    teams = (team for team, count in counts.most_common() if count >= MIN_SHARED)
+    return Group(frozenset(code), tuple(teams))
