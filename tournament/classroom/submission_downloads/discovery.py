@@ -19,8 +19,9 @@ from tournament.classroom.submission_downloads.shapes import (
     has_framework,
     has_main_file,
     is_class_name,
+    is_class_word,
     is_generic_name,
-    is_section_name,
+    may_be_section_name,
     without_versions,
 )
 from tournament.classroom.submission_downloads.submission import Submission
@@ -144,7 +145,7 @@ def _is_one_team(folder: Entry, agents: list[Entry], shapes: Shapes) -> bool:
         if is_class_name(folder):
             return not others
         return sum(not one.is_source for one in others) < 2
-    if is_class_name(folder) or len(agents) != 1 or shapes.of(agents[0]) is not Shape.TEAM:
+    if is_class_word(folder) or len(agents) != 1 or shapes.of(agents[0]) is not Shape.TEAM:
         return False
     inner = agents[0]
     is_inner_named = inner.is_folder and _has_named_team(inner, shapes)
@@ -179,11 +180,12 @@ def _wrapper(folder: Entry, agents: list[Entry], shapes: Shapes) -> Entry | None
 def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
     """Return the entries of a class's folder that are downloads or sections, and not teams.
 
-    `Friday/bats/` could be a section with one team, or a team with a subfolder. Unless its name
-    decides, it is read like the level that holds most of the teams.
+    `Friday/bats/` could be a section with one team, or a team with a subfolder. It is read like
+    the level that holds most of the teams.
     """
     names = {one: shapes.names_in(one) for one in entries if shapes.of(one) is not Shape.NO_AGENT}
-    certain = {one for one in names if _is_section(one, shapes)}
+    certain = {one for one in names if shapes.of(one) is Shape.DOWNLOAD}
+    certain |= _named_sections(names, shapes)
     several = [one for one in names if shapes.of(one) is not Shape.TEAM]
     rest = [one for one in names if one not in certain and shapes.of(one) is Shape.TEAM]
     single = [one for one in rest if names[one] and not teams.follows_convention(one)]
@@ -196,12 +198,28 @@ def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
     return {*certain, *several, *single} if is_deeper else certain
 
 
-def _is_section(entry: Entry, shapes: Shapes) -> bool:
-    """Return True if an entry holds teams, whatever is next to it."""
-    if shapes.of(entry) is Shape.TEAM and entry.is_folder and is_class_name(entry):
-        return not (has_main_file(entry) or has_framework(entry))
-    is_named = is_section_name(entry) and bool(shapes.names_in(entry))
-    return is_named or shapes.of(entry) is Shape.DOWNLOAD
+def _named_sections(names: dict[Entry, list[str]], shapes: Shapes) -> set[Entry]:
+    """Return the entries that are named like sections, where the download's shape agrees.
+
+    `names` has, for each entry with an agent, the names of the teams that it holds as a section.
+    """
+    named = {one for one in names if may_be_section_name(one)}
+    others = [one for one in names if one not in named and not teams.is_baseline(one)]
+    plain = [one for one in others if shapes.of(one) is Shape.TEAM]
+    hold_most_teams = len({name for one in named for name in names[one]}) > len(plain)
+    are_archives = all(one.is_archive for one in plain)
+
+    def is_section(entry: Entry) -> bool:
+        if not names[entry]:
+            is_team = not entry.is_folder or has_main_file(entry) or has_framework(entry)
+            return is_class_word(entry) and not (is_team or plain)
+        holds_submission = any(
+            teams.follows_convention(one) or (one.is_archive and are_archives)
+            for one in shapes.agents_in(entry)
+        )
+        return hold_most_teams or holds_submission or len(names[entry]) > 1 or is_class_word(entry)
+
+    return set(filter(is_section, named))
 
 
 def _naming_entry(entry: Entry) -> Entry:
@@ -209,7 +227,7 @@ def _naming_entry(entry: Entry) -> Entry:
     current: Entry | None = entry
     while current and is_generic_name(current):
         current = current.parent
-    return current if current and not is_class_name(current) else entry
+    return current if current and not is_class_word(current) else entry
 
 
 def _is_failed_submission(entry: Entry, has_file_teams: bool) -> bool:

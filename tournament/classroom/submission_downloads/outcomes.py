@@ -54,7 +54,7 @@ def summarise(
     ]
     messages = [*warnings, *(one.submission.warning for one in named if not one.reason)]
     messages += [_starter_warning(one, name_of[id(one)]) for one in named if one.is_starter]
-    messages += copy_warnings(teams)
+    messages += copy_warnings(one.submission for one in named if not one.reason)
     for group in namesakes:
         if playing := [
             f"{names[at]} is {named[at].submission.path}" for at in group if not named[at].reason

@@ -14,9 +14,11 @@ from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.classroom.submission_downloads.formats import PLATFORMS, teams
 from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
 from tournament.classroom.submission_downloads.tree import Entry, peek
+from tournament.classroom.submission_downloads.version_marks import is_only_marks
 
 _CLASS_NAME = re.compile(
-    r"(.*[-_ ])?(teams|submissions|students|groups|repos|repositories|baselines)([-_ (]+\d+\)?)?"
+    r"(?P<prefix>.*[-_ ])?(teams|submissions|students|groups|repos|repositories|baselines)"
+    r"([-_ (]+\d+\)?)?"
     r"|(section|cohort|tutorial|class)[-_ ]*([a-z]|\d+)",
     re.IGNORECASE,
 )
@@ -30,10 +32,8 @@ _GENERIC_NAME = re.compile(
     r"[-_ ]*)+",
     re.IGNORECASE,
 )
-_VERSION_NAME = re.compile(
-    r"(v|ver|version|attempt|try)[-_ ]?[\d.]+|(old|new|backup|final|draft|tests?|src)[-_ ]?\d*",
-    re.IGNORECASE,
-)
+# Parts of one team's folder.
+_PART_NAME = re.compile(r"(old|new|backup|final|draft|tests?|src)[-_ ]?\d*", re.IGNORECASE)
 _MAX_NESTED_PROBES = 2  # per folder of an archive that is itself being classified
 
 
@@ -44,14 +44,24 @@ class Shape(Enum):
     DOWNLOAD = auto()
 
 
+def is_class_word(entry: Entry) -> bool:
+    """Return True for a name such as "teams" or "section 2", with no other word in it."""
+    found = _CLASS_NAME.fullmatch(entry.stem)
+    return found is not None and not found["prefix"]
+
+
 def is_class_name(entry: Entry) -> bool:
-    """Return True for a name such as "teams" or "section 2", which suggests a whole class."""
-    return _CLASS_NAME.fullmatch(entry.stem) is not None
+    """Return True if an entry is named like a whole class.
+
+    A longer name, such as "AI teams", counts only if nothing next to it could be another team.
+    """
+    is_longer_name = _CLASS_NAME.fullmatch(entry.stem) is not None
+    return is_class_word(entry) or (is_longer_name and not entry.has_siblings)
 
 
-def is_section_name(entry: Entry) -> bool:
-    """Return True for a name such as "Friday" or "Lab 2", which a team may have too."""
-    return _SECTION_NAME.fullmatch(entry.stem) is not None
+def may_be_section_name(entry: Entry) -> bool:
+    """Return True for a name such as "Friday" or "Dream Teams", which a team may have too."""
+    return any(pattern.fullmatch(entry.stem) for pattern in (_SECTION_NAME, _CLASS_NAME))
 
 
 def is_generic_name(entry: Entry) -> bool:
@@ -72,7 +82,9 @@ def without_versions(entries: list[Entry]) -> list[Entry]:
     return [
         entry
         for entry in entries
-        if not _VERSION_NAME.fullmatch(entry.stem) and entry.name not in FRAMEWORK
+        if not (
+            is_only_marks(entry.stem) or _PART_NAME.fullmatch(entry.stem) or entry.name in FRAMEWORK
+        )
     ]
 
 
@@ -138,6 +150,8 @@ class Shapes:
         agents = self.agents_in(folder)
         if not agents:
             return Shape.NO_AGENT
+        if _CLASS_NAME.fullmatch(folder.stem):
+            is_class |= sum(not is_generic_name(one) for one in without_versions(agents)) > 1
         if folder.is_repository and not is_class:
             return Shape.TEAM
         shapes = {self.of(agent) for agent in agents}

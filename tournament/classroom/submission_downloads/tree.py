@@ -75,6 +75,15 @@ class Entry:
     def children(self) -> list[Entry]:
         return [child for _, child in sorted((self._children or {}).items())]
 
+    @property
+    def has_siblings(self) -> bool:
+        """True if the entry's folder has another folder, archive or Python file."""
+        siblings = (self.parent._children or {}).values() if self.parent else ()
+        return any(
+            one.name != self.name and (one.is_folder or one.is_archive or one.is_source)
+            for one in siblings
+        )
+
     def add(self, path: str, file: Entry | None, max_depth: int) -> None:
         """Add a file at a relative path, or a folder if `file` is None. Junk is left out."""
         parts = unicodedata.normalize("NFC", path).replace("\\", "/").split("/")

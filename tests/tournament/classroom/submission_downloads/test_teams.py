@@ -66,6 +66,47 @@ def test_team_names(read, paths, names):
     assert (result.names, result.skipped) == (set(names.split()), [])
 
 
+@pytest.mark.parametrize("name", ["Dream Teams", "study-groups", "Friday Night", "Lab 7"])
+@pytest.mark.parametrize(
+    ("own", "others"),
+    [
+        ("src/myTeam.py", "myTeam.py"),
+        ("src/myTeam.py", "src/myTeam.py"),
+        ("bot/myTeam.py", "myTeam.py"),
+        ("bot/myTeam.py", "bot/myTeam.py"),
+        ("hunter.py", "myTeam.py"),
+        ("myTeam.py attack.py defend.py", "myTeam.py"),
+    ],
+)
+def test_a_team_named_like_a_class_is_read_like_the_other_teams(read, name, own, others):
+    paths = [*(f"{name}/{path}" for path in own.split()), f"owls/{others}", f"bats/{others}"]
+    result = read(downloaded(paths))
+    assert (result.names, result.skipped) == ({name, "owls", "bats"}, [])
+
+
+@pytest.mark.parametrize(
+    ("paths", "names"),
+    [
+        ("A-Teams/src/myTeam.py", "A-Teams"),
+        ("A-Teams/src/myTeam.py B-Teams/src/myTeam.py", "A-Teams B-Teams"),
+        ("Students/src/myTeam.py a/myTeam.py", "Students a"),
+        ("section1/a.zip section1/b.zip section2/pacman/myTeam.py", "a b pacman"),
+        ("a.zip b.zip late-submissions/c.zip", "a b c"),
+        ("a/myTeam.py b/myTeam.py late-teams/c/myTeam.py late-teams/d/myTeam.py", "a b c d"),
+        ("a/myTeam.py b/myTeam.py baselines/c.py", "a b c"),
+        ("x/ai-submissions/myTeam.py x/ai-submissions/a.py", "myTeam a"),
+    ],
+)
+def test_the_whole_download_decides_which_folders_are_teams(read, paths, names):
+    assert read(downloaded(paths.split())).names == set(names.split())
+
+
+def test_dated_folders_in_a_team_are_not_teams(read):
+    days = ("2026-10-05", "2026-10-06")
+    result = read(downloaded([f"{team}/{day}/myTeam.py" for team in "ab" for day in days]))
+    assert (result.names, result.skipped) == (set(), ["a", "b"])
+
+
 def test_sections_may_be_archives(read):
     north, south = downloaded(["a/myTeam.py", "b/myTeam.py"]), downloaded(["c/myTeam.py"])
     assert read({"north.zip": zipped(north), "south.zip": zipped(south)}).names == set("abc")
@@ -194,11 +235,44 @@ def test_two_people_with_one_name_both_play(read):
         ("owls.py", "Owls - Copy.zip"),
         ("owls.zip", "owls-2.zip"),
         ("owls_2026-10-05.zip", "owls_2026-10-05 (1).zip"),
+        ("owls.zip", "Copy of owls.zip"),
+        ("owls.zip", "owls korrigiert.zip"),
+        ("owls-2026-10-05.zip", "owls-2026-10-06.zip"),
+        ("owls_20261005.zip", "owls_20261006.zip"),
+        ("2026-10-05 owls.zip", "2026-10-06 owls.zip"),
+        ("owls 5.10.2026 9.30.zip", "owls 12.10.2026 14.05.zip"),
+        ("owls_10-05.py", "owls_10-12.py"),
+        ("owls Oct 5.zip", "owls 2nd November.zip"),
+        ("owls_5okt.zip", "owls_6okt.zip"),
+        ("owls_1759698180.zip", "owls_1759784580.zip"),
+        ("owls_v1.zip", "owls_v2.1.zip"),
+        ("owls_old.zip", "owls_FINAL2.zip"),
+        ("team-3-05-10-2026.zip", "team-3-06-10-2026.zip"),
+        ("team-3_rev1.zip", "team-3_rev2.zip"),
     ],
 )
 def test_a_second_copy_is_named_in_a_warning(read, pair):
     (warning,) = read(downloaded([*pair, "team-1.zip", "team-2.zip"])).warnings
     assert all(name in warning for name in pair)
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        "team-1 team-2 team-12",
+        "team-1-2026-10-05 team-2-2026-10-06",
+        "team-1-05-10-26 team-2-05-10-26",
+        "team-1_v1 team-2_v2",
+        "team_1001 team_1002",
+        "gruppe_a1 gruppe_a2 gruppe_b1",
+        "s1234567 s1234568",
+        "20261005 20261006",
+        "owls night-owls night-hawks",
+    ],
+)
+def test_different_teams_are_not_taken_for_copies(read, names):
+    result = read(downloaded([f"{name}.zip" for name in names.split()]))
+    assert (result.names, list(result.warnings)) == (set(names.split()), [])
 
 
 def test_same_submitter_in_two_paths(tmp_path):

@@ -17,6 +17,8 @@ from tournament.classroom.submission_downloads.timestamps import TIMESTAMP, sort
 from tournament.classroom.submission_downloads.tree import DownloadFile, Entry
 from tournament.domain.accounts.names import same_name_key
 
+NUMBERED_NAMES = ("team", "group")
+"""Words after which a number is a team's ID."""
 _STAMPED = re.compile(rf"(?P<name>.+?)_{TIMESTAMP}(?: ?[A-Z]{{3,4}})?")
 _BASELINE_PREFIX = "staff_team"
 _CLONES = re.compile(r"(?P<assignment>.+)[-_ ]submissions(?:[-_ ].*)?", re.IGNORECASE)
@@ -88,7 +90,7 @@ def _without_assignment(entry: Entry) -> str:
     clones = _CLONES.fullmatch(entry.parent.stem) if entry.parent else None
     if clones and name.lower().startswith(f"{clones['assignment']}-".lower()):
         rest = name[len(clones["assignment"]) + 1 :]
-        is_numbered = rest.isdigit() and clones["assignment"].lower() in ("team", "group")
+        is_numbered = rest.isdigit() and clones["assignment"].lower() in NUMBERED_NAMES
         return name if is_numbered else rest or name
     prefix = _ASSIGNMENT_PREFIX.match(name) if entry.is_repository else None
     if prefix and any(letter.isalpha() for letter in name[prefix.end() :]):
