@@ -11,12 +11,13 @@ from __future__ import annotations
 
 import importlib
 import json
-import os
 import platform
 import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
+
+from pymw_bridge.interpreter.cpus import usable_cpus
 
 HERE = Path(__file__).resolve().parent
 Measurement = Mapping[str, Any]
@@ -69,7 +70,7 @@ def main(arguments: list[str]) -> int:
         )
         return 2
     results = measure(arguments or benchmark_names())
-    machine = {"python": platform.python_version(), "cores": os.cpu_count()}
+    machine = {"python": platform.python_version(), "cores": usable_cpus()}
     target = HERE.parent / "var" / "bench.json"
     target.parent.mkdir(mode=0o700, exist_ok=True)
     target.write_text(json.dumps({"machine": machine, "results": results}, indent=1), "utf-8")

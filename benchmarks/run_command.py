@@ -31,9 +31,10 @@ from typing import Any, NamedTuple
 from pacman_engine.agents import good_team_names
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.upload.archive import builtin_team
+from pymw_bridge.interpreter.cpus import usable_cpus
 
 TEAMS = 20
-CORES = os.cpu_count() or 1
+CORES = usable_cpus()
 ROOT = Path(__file__).resolve().parent.parent
 PR_SET_CHILD_SUBREAPER = 36
 WORKER_NICENESS = 5  # `NICE` in tournament.processes.master, which needs Django to import

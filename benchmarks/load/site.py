@@ -17,6 +17,7 @@ from types import TracebackType
 from typing import Any
 
 from benchmarks.load.process_usage import cpu_seconds, resident
+from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.processes import subprocesses
 
 __all__ = ["Generator", "MeasuredSite"]
@@ -38,7 +39,7 @@ class MeasuredSite:
         self._port = _free_port()
         self._log = folder / "web.log"
         self.environment = {
-            "WEB_PROCESSES": str(os.cpu_count() or 1) if database else "1",
+            "WEB_PROCESSES": str(usable_cpus()) if database else "1",
             **{name: value for name, value in os.environ.items() if name != "DATABASE_URL"},
             "VAR_DIR": str(folder / "var"),
             "SITE_URL": f"http://127.0.0.1:{self._port}",

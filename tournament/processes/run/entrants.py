@@ -18,6 +18,7 @@ from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.native_only import imports
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import read_archive
+from pacman_engine.trial_text import describe_fault
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.classroom.teams.membership import create_empty_teams
 from tournament.core.files import store
@@ -31,8 +32,6 @@ from tournament.pipeline.submissions import checks, uploads
 from tournament.processes.run import output
 from tournament.processes.run.background import run_tasks
 from tournament.processes.sandbox_images import prepare_numpy_image
-
-MAX_REASON_LENGTH = 300
 
 
 @dataclass(frozen=True)
@@ -140,9 +139,8 @@ def _prepare_numpy(agents: Iterable[Agent]) -> None:
 
 def _rejection(agent: Agent) -> str:
     fault = agent.check_row.report["fault"]
-    message = readable_message(fault["message"])[:MAX_REASON_LENGTH].rstrip(".")
-    frames = fault.get("traceback") or ()
-    place = f" ({frames[-1].get('file')}, line {frames[-1].get('line')})" if frames else ""
+    shown = {**fault, "message": readable_message(fault["message"]), "own_move": None}
+    summary = describe_fault(shown).rstrip(".")
     hint = f" Hint: {parse_hint(fault['hint'])[1]}" if fault.get("hint") else ""
     advice = " To allow other packages, use --sandbox native." if agent.native_only else ""
-    return f"did not pass the check: {message}{place}.{hint}{advice}"
+    return f"did not pass the check: {summary}.{hint}{advice}"

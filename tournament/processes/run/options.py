@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from pacman_engine.agents import team_names
+from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.domain.tournaments.settings_table import SETTINGS, Flag, Kind, Section, Setting
 from tournament.processes.run.errors import RunError
 from tournament.processes.subprocesses import MAX_WORKERS
@@ -48,7 +49,7 @@ class Options:
     main: Sequence[tuple[str, str]] = ()
     skip_late: bool = False
     seed: str = ""
-    workers: int = field(default_factory=lambda: os.cpu_count() or 1)
+    workers: int = field(default_factory=lambda: min(usable_cpus(), MAX_WORKERS))
     interface: str = INTERFACES[0]
     broker: str = ""
     gifs: bool = True

@@ -132,6 +132,13 @@ def test_a_team_whose_new_code_fails_the_check_does_not_play_with_its_old_code(t
     assert (three_teams.teams(), three_teams.played()) == ({"Foxes", "Żółwie"}, 3)
 
 
+def test_a_rejection_names_the_teams_line_and_not_the_engines(workspace):
+    source = "import util\n\ndef createTeam(*a):\n    util.manhattanDistance(None, None)\n"
+    workspace.add("Owls")
+    workspace.write("teams/otters/myTeam.py", source)
+    assert re.search(r"otters.*myTeam\.py, line 4", workspace.run(code=2).stdout)
+
+
 def test_check_reports_are_written_even_if_too_few_teams_pass(workspace):
     workspace.add("Owls")
     workspace.write("teams/typo/myTeam.py", "\n\ndef createTeam(*a):\n    return undefined\n")

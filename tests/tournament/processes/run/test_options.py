@@ -212,3 +212,9 @@ class TestTournamentSettings:
         assert "%1 .... 2%" in layouts_named(["six"], course=FIRST)[0].text
         printed = capsys.readouterr().out
         assert [key for key in files if key not in printed] == ["corridor.lay"]
+
+
+def test_the_default_number_of_workers_respects_the_cpu_limit(monkeypatch):
+    monkeypatch.setattr("os.cpu_count", lambda: 64)
+    monkeypatch.setattr("os.sched_getaffinity", lambda pid: {3})
+    assert parse("teams").workers == 1
