@@ -1,4 +1,4 @@
-"""Import aliases for `tournament.APP.models`, the paths that operators' scripts use.
+"""Import aliases for `tournament.LABEL.models`, the paths that operators' scripts use.
 
 Each alias is the same module object as its target, so Django registers every model only once.
 """
@@ -10,22 +10,19 @@ from importlib import import_module
 from importlib.machinery import ModuleSpec
 from types import ModuleType
 
-APP_PACKAGES = {
-    "tournament.accounts": "tournament.domain.accounts",
-    "tournament.agents": "tournament.domain.agents",
-    "tournament.contests": "tournament.classroom.disputes",
-    "tournament.courses": "tournament.domain.courses",
-    "tournament.grades": "tournament.classroom.grades",
-    "tournament.layouts": "tournament.domain.layouts",
-    "tournament.notices": "tournament.results.notices",
-    "tournament.practice": "tournament.classroom.practice",
-    "tournament.ratings": "tournament.results.ratings",
-    "tournament.replays": "tournament.results.replays",
-    "tournament.series": "tournament.classroom.series",
-    "tournament.standings": "tournament.results.standings",
-    "tournament.tournaments": "tournament.domain.tournaments",
-}
-"""Maps each app's public import path to its package. `tournament.volunteers` needs no alias."""
+_ROOT = "tournament."
+
+
+def _package_of(alias: str) -> str:
+    """Return the package of the installed app that `tournament.LABEL` stands for, or "".
+
+    Models cannot be imported before Django is set up, so this function need not import Django.
+    """
+    registry = getattr(sys.modules.get("django.apps"), "apps", None)
+    if registry is None or not alias.startswith(_ROOT):
+        return ""
+    app = registry.app_configs.get(alias.removeprefix(_ROOT))
+    return str(app.name) if app and app.name.startswith(_ROOT) and app.name != alias else ""
 
 
 class ModelAliasImporter:
@@ -35,17 +32,18 @@ class ModelAliasImporter:
     """
 
     def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
-        if name.removesuffix(".models") not in APP_PACKAGES:
+        alias = name.removesuffix(".models")
+        if not _package_of(alias):
             return None
-        return ModuleSpec(name, self, is_package=name in APP_PACKAGES)  # type: ignore[arg-type]
+        return ModuleSpec(name, self, is_package=name == alias)  # type: ignore[arg-type]
 
     def create_module(self, spec: ModuleSpec) -> None:
         """Let Python create an empty module."""
 
     def exec_module(self, module: ModuleType) -> None:
         name = module.__name__
-        if name not in APP_PACKAGES:
-            package = APP_PACKAGES[name.removesuffix(".models")]
+        if name.endswith(".models"):
+            package = _package_of(name.removesuffix(".models"))
             sys.modules[name] = import_module(f"{package}.models")
 
 

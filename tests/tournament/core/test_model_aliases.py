@@ -16,6 +16,12 @@ def test_the_released_path_imports_the_models_of_the_app(label):
     assert import_module(f"tournament.{label}.models") is apps.get_app_config(label).models_module
 
 
+def test_every_app_with_models_has_the_short_path():
+    for app in apps.get_app_configs():
+        if app.name.startswith("tournament.") and app.models_module:
+            assert import_module(f"tournament.{app.label}.models") is app.models_module
+
+
 def test_every_form_of_the_import_statement_works():
     import tournament.agents.models
     from tournament.accounts.models import User
