@@ -11,6 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from django.conf import settings
+from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest
 from ninja.security import HttpBearer
 
@@ -28,6 +29,7 @@ from tournament.domain.permissions import (
 )
 from tournament.web.common.course_prefix import activate_course
 from tournament.web.common.current_course import course_id_of, resolved_access, set_current_access
+from tournament.web.common.tournament_lookups import reject_hidden_result
 
 from .middleware import ROOT
 from .problems import Problem
@@ -82,6 +84,7 @@ class BearerToken(HttpBearer):
 
     def __call__(self, request: HttpRequest) -> Caller:
         caller = Caller(self._admit(request))
+        _reject_hidden_result(request, caller.token)
         _enter_course(request)
         access = resolved_access(request)
         is_write = request.method not in ("GET", "HEAD")
@@ -134,6 +137,23 @@ class BearerToken(HttpBearer):
         return found
 
 
+def _reject_hidden_result(request: HttpRequest, token: AccessToken | None) -> None:
+    given = request.resolver_match.kwargs if request.resolver_match else {}
+    if "id" not in given:
+        return
+    as_staff = token is not None and token.has_staff_rights
+    try:
+        reject_hidden_result(request, _first_segment(request), given["id"], as_staff=as_staff)
+    except PermissionDenied:
+        if not as_staff and any(one.role in STAFF for one in course_access(request.user).values()):
+            raise _missing_scope(TokenScope.STAFF) from None
+        raise
+
+
+def _first_segment(request: HttpRequest) -> str:
+    return request.path_info.removeprefix(ROOT).partition("/")[0]
+
+
 def _enter_course(request: HttpRequest) -> None:
     """Make the course in the URL the request's course, if the user may see that course.
 
@@ -142,7 +162,7 @@ def _enter_course(request: HttpRequest) -> None:
     given = request.resolver_match.kwargs if request.resolver_match else {}
     if not given:
         return
-    segment = request.path_info.removeprefix(ROOT).partition("/")[0]
+    segment = _first_segment(request)
     accesses = course_access(request.user)
     if segment == "courses":
         noun = "course"
@@ -176,6 +196,8 @@ def forbidden(request: HttpRequest) -> Problem:
         return _missing_scope(TokenScope.STAFF)
     if tournament := vars(request).get("withheld"):
         return Problem(403, "results-hidden", f"The results of {tournament} are not public yet.")
+    if detail := vars(request).get("unknown_result"):
+        return Problem(403, "results-hidden", detail)
     return Problem(403, "forbidden", "You do not have permission to do this.")
 
 

@@ -10,6 +10,7 @@ from collections.abc import Callable
 
 from django.conf import settings
 from django.contrib import messages
+from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import set_urlconf
@@ -22,10 +23,13 @@ from .current_course import (
     COOKIE,
     access_from_prefix,
     course_of,
+    default_access,
     reject_deleted_course,
+    set_current_access,
     split_course_prefix,
     urlconf_of,
 )
+from .tournament_lookups import reject_hidden_result
 
 _READ_ONLY_WHEN_ARCHIVED = {
     "agents",
@@ -61,6 +65,15 @@ def activate_course(request: HttpRequest) -> None:
         set_urlconf(urlconf_of(course.slug))
 
 
+def _reject_hidden_result(request: HttpRequest, pk: int) -> None:
+    """Keep the course of a hidden job or match out of the answer, including the error page."""
+    try:
+        reject_hidden_result(request, request.path_info.split("/")[1], pk)
+    except (Http404, PermissionDenied):
+        set_current_access(request, access_from_prefix(request) or default_access(request))
+        raise
+
+
 class CourseMiddleware:
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
@@ -89,6 +102,8 @@ class CourseMiddleware:
             raise Http404("This course or page does not exist.")
         if not is_course_view:
             return None
+        if "pk" in found.kwargs and len(course_access(request.user)) > 1:
+            _reject_hidden_result(request, int(found.kwargs["pk"]))
         reject_deleted_course(request)
         course = course_of(request)
         activate_course(request)

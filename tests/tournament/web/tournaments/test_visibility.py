@@ -24,10 +24,11 @@ from tests.tournament.simulated_term import (
 )
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.endpoints import readable_urls
+from tournament.classroom.courses.lifecycle import create_course
 from tournament.core.cache import clear_all
 from tournament.core.files import store
-from tournament.domain.courses.models import FIRST
-from tournament.domain.tournaments.models import HIDDEN
+from tournament.domain.courses.models import FIRST, Course, Enrolment
+from tournament.domain.tournaments.models import HIDDEN, Match
 from tournament.domain.tournaments.progress import progress
 from tournament.pipeline import controls
 from tournament.results.ratings.leaderboard import leaderboard
@@ -193,6 +194,42 @@ def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
         assert "public" not in response.get("Cache-Control", "")
     assert client_of(bob).post(f"{match}contest/").status_code == 403
     assert "meadow" in fetch_text(client_of(ada), f"{CUP}matches.csv")
+
+
+@pytest.mark.parametrize("site", ["one course", "two courses", "private course"])
+def test_a_hidden_job_or_match_gets_the_answer_of_a_missing_one(
+    rivals, client_of, ada, bob, ida, anonymous, site
+):
+    started_tournament(rivals, shown_until=HIDDEN)
+    play_to_completion()
+    match = Match.objects.first()
+    if site != "one course":
+        create_course(name="Robotics", owner=ida)
+        Course.objects.filter(pk=FIRST).update(is_private=site == "private course")
+        Enrolment.objects.filter(course=FIRST, user=ida).delete()
+    pages = ["/jobs/{0}/", "/jobs/{0}/film/", "/matches/{1}/", "/matches/{1}/notes-red.json"]
+    forms = ["/jobs/{0}/requeue/", "/matches/{1}/contest/"]
+    in_api = [f"{API}/matches/{{1}}{end}" for end in ("", "/logs/red")]
+    browsers = (anonymous, client_of(bob), client_of(ida))
+    requests = [
+        *((client.get, path) for client in browsers for path in pages),
+        *((client.post, path) for client in browsers for path in forms),
+        *(
+            (one.get, path)
+            for one in (anonymous, api_client(bob), api_client(ada, "submit"))
+            for path in in_api
+        ),
+    ]
+
+    def answer(send, path):
+        response = send(path)
+        text = re.sub(r'csrfmiddlewaretoken" value="\w+', "", response.text)
+        return response.status_code, text.replace(path, "")
+
+    for send, path in requests:
+        hidden = answer(send, path.format(match.job_id, match.pk))
+        assert hidden == answer(send, path.format(9999, 9999)), path
+        assert hidden[0] != 200
 
 
 @pytest.mark.database
