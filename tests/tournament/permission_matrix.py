@@ -38,7 +38,7 @@ class Endpoint:
         location = response.get("Location", "")
         sent_to_sign_in = response.status_code == 302 and "/accounts/sign-in/" in location
         if audience in self.open_to:
-            return response.status_code in (200, 302, 400, 404, 422) and not sent_to_sign_in
+            return response.status_code in (200, 302, 404, 422) and not sent_to_sign_in
         if audience is Audience.ANONYMOUS:
             return sent_to_sign_in
         if self.path.startswith("/accounts/sign-"):

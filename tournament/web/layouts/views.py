@@ -75,7 +75,7 @@ def add(request: SignedInRequest) -> HttpResponse:
     form = LayoutForm(request.POST, request.FILES, course=course_of(request))
     if form.is_valid() and _try_to_add(request, form):
         return redirect("layouts:list")
-    return render(request, "layouts/form.html", _preview_context(form), status=400)
+    return render(request, "layouts/form.html", _preview_context(form), status=422)
 
 
 def _add_batch(request: SignedInRequest, files: list[Member]) -> HttpResponse:

@@ -75,7 +75,7 @@ def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> Htt
     context["kept"] = _removed_dates_warning(series)
     context["has_results"] = series.nights.exclude(started_at=None).exists()
     response = render_tab(request, series, "settings", "series/settings.html", **context)
-    response.status_code = 400 if form.errors and not context["is_preview"] else 200
+    response.status_code = 422 if form.errors and not context["is_preview"] else 200
     return response
 
 

@@ -158,7 +158,7 @@ def test_conflicts_must_be_answered_first(grading, staff, bob, eve, answer, team
     override(grading, eve, 10)
     before = records()
     page = merge(staff, eve, bob)
-    assert (page.status_code, len(page.context["form"].errors), records()) == (400, 4, before)
+    assert (page.status_code, len(page.context["form"].errors), records()) == (422, 4, before)
     merge(staff, eve, bob, answer)
     assert eve.teams.get().name == eve.participations.get().team.name == team
     assert values(grading.grades.all()) == {"eve": value, "vic": 0}

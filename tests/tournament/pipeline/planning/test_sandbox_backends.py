@@ -137,7 +137,7 @@ def test_native_tournaments_are_not_offered_on_a_server_that_is_not_trusted(clie
     assert 'value="native"' not in page
     assert "Native" not in page
     refused = browser.post(CREATE, form_data(backend="native"))
-    assert refused.status_code == 400
+    assert refused.status_code == 422
     assert refused.context["form"].has_error("backend", "invalid_choice")
     assert not Tournament.objects.exists()
 

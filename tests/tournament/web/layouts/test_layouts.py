@@ -61,7 +61,7 @@ def test_an_error_shows_line_and_column_and_keeps_the_input(client_of, ada):
     wrong = YARD.replace("%1 .", "%1 x")
     response = client_of(ada).post(ADD, {"file": layout_file(wrong.encode())})
     html = response.content.decode()
-    assert response.status_code == 400
+    assert response.status_code == 422
     assert "Line 4, column 4" in html
     assert wrong in html
     assert 'value="Yard 2"' in html
@@ -94,7 +94,7 @@ def test_an_unfair_layout_is_added_with_a_warning(client_of, ada):
 def test_an_invalid_layout_is_rejected_with_a_message(client_of, ada, data, sentence):
     make_layout(text=YARD.replace("%  .  .  %", "%        %"))
     response = client_of(ada).post(ADD, {"name": "Yard", "text": YARD, **data})
-    assert response.status_code == 400
+    assert response.status_code == 422
     assert sentence in response.content.decode()
     assert CourseLayout.objects.count() == 1
 

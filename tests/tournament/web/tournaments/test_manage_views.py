@@ -124,7 +124,7 @@ def test_a_draft_can_be_edited_and_a_started_tournament_cannot(
 )
 def test_invalid_input_shows_errors_and_keeps_the_entered_values(client_of, ada, field, value):
     response = client_of(ada).post(reverse("tournaments:create"), form_data(**{field: value}))
-    assert response.status_code == 400
+    assert response.status_code == 422
     assert "errorlist" in response.content.decode()
     if field != "rules":
         assert "Summer league" in response.content.decode() or field == "name"
@@ -141,7 +141,7 @@ def test_at_least_two_teams_must_be_chosen(client_of, ada, bobs_team):
 def test_two_tournaments_cannot_have_names_that_look_alike(client_of, ada):
     make_tournament("summer LEAGUE")
     response = client_of(ada).post(reverse("tournaments:create"), form_data())
-    assert response.status_code == 400
+    assert response.status_code == 422
 
 
 def test_names_with_the_same_slug_get_unique_slugs(client_of, ada):

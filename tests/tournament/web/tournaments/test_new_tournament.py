@@ -75,7 +75,7 @@ def test_an_error_creates_nothing_and_is_linked(staff, preset, wrong, message):
     page = create(staff, preset, **wrong)
     problems = page.text.partition('id="problems"')[2].partition("</div>")[0]
     assert message in problems
-    assert page.status_code == 400
+    assert page.status_code == 422
     assert nothing_exists()
 
 

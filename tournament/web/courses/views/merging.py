@@ -73,7 +73,7 @@ def merge(request: SignedInRequest, pk: int, other: int) -> HttpResponse:
         "duplicate": account_name(duplicate),
         "can_swap": can_swap or (kept.user.is_placeholder and duplicate.user.is_placeholder),
     }
-    return render(request, "courses/merge.html", context, status=400 if form.errors else 200)
+    return render(request, "courses/merge.html", context, status=422 if form.errors else 200)
 
 
 @require_POST

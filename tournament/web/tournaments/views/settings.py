@@ -67,7 +67,7 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
         ],
     }
     is_refused = data is not None and not context["is_preview"]
-    return render(request, "tournaments/new.html", context, status=400 if is_refused else 200)
+    return render(request, "tournaments/new.html", context, status=422 if is_refused else 200)
 
 
 def form_context(request: HttpRequest, form: TournamentForm, summary: str) -> dict[str, Any]:
@@ -138,7 +138,7 @@ def _settings_tab(
     else:
         context["visibility"] = VisibilityForm(initial=visibility_settings(tournament))
     response = render_tab(request, tournament, "settings", "tournaments/settings.html", **context)
-    response.status_code = 400 if form and form.errors else 200
+    response.status_code = 422 if form and form.errors else 200
     return response
 
 
