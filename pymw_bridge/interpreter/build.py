@@ -17,7 +17,7 @@ from pymw_bridge.interpreter.build_folder import write_inputs
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.fastpaths import add_fast_paths
 from pymw_bridge.interpreter.images import Image, ImageStore
-from pymw_bridge.interpreter.labels import with_label
+from pymw_bridge.interpreter.labels import APPEND_FIX_MARK, with_label
 from pymw_bridge.interpreter.progress import Progress, reporting
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION, Recipe
 from pymw_bridge.interpreter.reproducible.snapshot import erase_build_traces
@@ -91,7 +91,7 @@ def _build(recipe: Recipe, packages: Path | None) -> bytes:
         image = LinkedImage((folder / "image.wasm").read_bytes())
     erase_build_traces(image)
     add_fast_paths(image)
-    return with_label(bytes(image), recipe.label)
+    return with_label(bytes(image) + APPEND_FIX_MARK, recipe.label)
 
 
 def _require_builder() -> None:

@@ -1,6 +1,7 @@
 """Labels: short descriptions embedded in runtime images, readable without running the image.
 
 A label is a WebAssembly custom section at the end of the file, so the image's SHA-256 covers it.
+The section before it marks the images that have `fastpaths/append_fix.wat`.
 """
 
 from __future__ import annotations
@@ -8,9 +9,10 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-__all__ = ["MAX_LABEL_LENGTH", "read_label", "with_label"]
+__all__ = ["APPEND_FIX_MARK", "MAX_LABEL_LENGTH", "has_append_fix", "read_label", "with_label"]
 
 MAX_LABEL_LENGTH = 100
+APPEND_FIX_MARK = b"\x00\x10\x0fpymw-append-fix"
 _NAME = b"pymw-label"
 _SECTION = re.compile(rb"\x00.\x0a" + _NAME + rb"([ -~]+)\Z", re.DOTALL)
 
@@ -30,8 +32,16 @@ def with_label(image: bytes, label: str) -> bytes:
 
 def read_label(path: Path) -> str:
     """Return the label of an image file, or "" if it has none. May raise `OSError`."""
+    found = _SECTION.search(_tail(path))
+    return found[1].decode("ascii") if found else ""
+
+
+def has_append_fix(path: Path) -> bool:
+    return APPEND_FIX_MARK in _tail(path)
+
+
+def _tail(path: Path) -> bytes:
     with path.open("rb") as file:
         file.seek(0, 2)
         file.seek(-min(file.tell(), 2 * MAX_LABEL_LENGTH), 2)
-        found = _SECTION.search(file.read())
-    return found[1].decode("ascii") if found else ""
+        return file.read()

@@ -26,6 +26,8 @@ class TrapInfo:
     - `left`, `spent`: the remaining and used parts of the call's instruction budget (fuel).
     - `refused`: a description of the forbidden request that the sandboxed code made, or "".
     - `failed`: a description of the error in a function that the sandbox runtime provides, or "".
+    - `lacks_append_fix`: True for an image of release 0.9.0 or earlier, whose CPython crashes when
+      it cannot allocate the result of `text += more`.
     """
 
     error: str
@@ -33,6 +35,7 @@ class TrapInfo:
     spent: int
     refused: str = ""
     failed: str = ""
+    lacks_append_fix: bool = False
 
 
 def classify_trap(trap: TrapInfo) -> InterpreterError:
@@ -48,21 +51,22 @@ def classify_trap(trap: TrapInfo) -> InterpreterError:
         return Trapped(f"It asked for what the sandbox does not have: {trap.refused}.")
     if trap.failed:
         return InterpreterError(f"a host function failed: {trap.failed}")
-    if _is_out_of_memory(trap.error):
+    if _is_out_of_memory(trap):
         return OutOfMemory("Its interpreter broke down.")
     return Trapped(_describe_trap(trap.error))
 
 
-def _is_out_of_memory(text: str) -> bool:
+def _is_out_of_memory(trap: TrapInfo) -> bool:
     """Return True if the trap's message and backtrace show that a memory allocation failed.
 
-    The componentize-py runtime crashes if it cannot allocate a request or a reply. CPython 3.14
-    crashes if it cannot allocate the result of `text += more`, because it then frees a string that
-    was never created.
+    The componentize-py runtime crashes if it cannot allocate a request or a reply. A crash in
+    `_Py_Dealloc` can follow from any corruption. It counts only in an image without the append fix,
+    whose own referee on volunteers' computers counts it too.
     """
-    functions = [line for line in text.splitlines() if "!" in line]
-    if text.rstrip().endswith("uninitialized element"):
-        return functions[:1] != [] and functions[0].endswith("!_Py_Dealloc")
+    functions = [line for line in trap.error.splitlines() if "!" in line]
+    if trap.error.rstrip().endswith("uninitialized element"):
+        is_in_dealloc = functions[:1] != [] and functions[0].endswith("!_Py_Dealloc")
+        return is_in_dealloc and trap.lacks_append_fix
     runtime = [line for line in functions if "componentize_py_runtime" in line]
     return any(name in line for name in _ALLOCATION_FUNCTIONS for line in runtime)
 

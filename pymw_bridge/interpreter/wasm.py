@@ -18,6 +18,7 @@ from pymw_bridge.interpreter.engine import STORE_LIMITS, make_engine
 from pymw_bridge.interpreter.errors import ImageError, InterpreterError
 from pymw_bridge.interpreter.host_functions import HostFunctions, Refused, Write
 from pymw_bridge.interpreter.images import Image
+from pymw_bridge.interpreter.labels import has_append_fix
 from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
 from pymw_bridge.interpreter.text_function import TextFunction
 from pymw_bridge.interpreter.traps import TrapInfo, classify_trap
@@ -81,6 +82,7 @@ class Guest:
             raise RuntimeError("a guest must be created on a guest thread, which has a large stack")
         engine, component = _loaded(image)
         self.fuel = 0
+        self._lacks_append_fix = not has_append_fix(image.path)
         self._budget = BIRTH_FUEL
         self._store: Store | None = Store(engine)
         self._store.set_limits(memory_size=memory, **STORE_LIMITS)
@@ -151,7 +153,11 @@ class Guest:
         if isinstance(failure, Refused):
             return self.judge(TrapInfo(str(error), left, spent, refused=str(failure)))
         failed = "" if failure is None else f"{failure!r:.300}"
-        return self.judge(TrapInfo(str(error), left, spent, failed=failed))
+        return self.judge(
+            TrapInfo(
+                str(error), left, spent, failed=failed, lacks_append_fix=self._lacks_append_fix
+            )
+        )
 
     def _left(self) -> int:
         return 0 if self._store is None else self._store.get_fuel()

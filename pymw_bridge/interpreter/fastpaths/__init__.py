@@ -1,6 +1,7 @@
 """Speeds up CPython in a built runtime image by patching its WebAssembly, without a C compiler.
 
-Start with `add_fast_paths` below. The replacement functions are in the `.wat` files.
+Start with `add_fast_paths` below. The replacement functions are in the `.wat` files, of which
+`append_fix.wat` corrects a crash instead.
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from pymw_bridge.interpreter.binary.encoding import Kind
-from pymw_bridge.interpreter.binary.instructions import Body
+from pymw_bridge.interpreter.binary.instructions import Body, Op, instruction, operand
 from pymw_bridge.interpreter.binary.linked_image import LIBPYTHON, LinkedImage, unsupported_build
 from pymw_bridge.interpreter.binary.module import Function
 from pymw_bridge.interpreter.fastpaths.constant_folding import fold_addresses
@@ -64,11 +65,23 @@ def add_fast_paths(image: LinkedImage) -> None:
     bodies = {index: Body.decode(one.body) for index, one in enumerate(functions, first)}
     fold_addresses(image, LIBPYTHON, [*bodies.values()])
     indices = module.function_indices() | added
+    _apply_append_fix(bodies, indices)
     for callees, callers in _INLINED:
         copied = {i: (signatures[i], bodies[i]) for i in _find(callees.split(), indices)}
         for i in _find(callers.split(), indices) or signatures:
             bodies[i] = inline_calls(bodies[i], signatures[i], copied)
     module.replace_functions([Function(signatures[i], bytes(body)) for i, body in bodies.items()])
+
+
+def _apply_append_fix(bodies: Mapping[int, Body], indices: Mapping[str, int]) -> None:
+    """Redirect only the bytecode loop's call, because other callers expect the null pointer."""
+    names = ("_PyEval_EvalFrameDefault", "PyUnicode_Append", "append_to_local")
+    loop, plain, fixed = _find(names, indices)
+    code = bodies[loop].instructions
+    calls = [at for at, one in enumerate(code) if one[0] == Op.CALL and operand(one) == plain]
+    if len(calls) != 1:
+        raise unsupported_build("its bytecode loop does not call PyUnicode_Append exactly once")
+    code[calls[0]] = instruction(Op.CALL, fixed)
 
 
 def _find(names: Sequence[str], indices: Mapping[str, int]) -> list[int]:

@@ -179,8 +179,7 @@ EXITS = {
         bad = attack.__code__.replace(co_code=bytes([83, 255]) * 4000, co_stacksize=1)
         exec(marshal.loads(marshal.dumps(bad.replace(co_argcount=0))))
         """,
-        # It follows a stale pointer, and freeing that can look like a failed allocation.
-        Stopped(OWN_INSTANCE, "", "crash|exit|move_time|memory"),
+        Stopped(OWN_INSTANCE, "", "crash|exit|move_time"),
         Stopped(OWN_PROCESS, "", "crash|exit|move_time"),
     ),
     "overwrites all built-ins": Attack(

@@ -16,7 +16,9 @@ from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.diagnosis.tracebacks import describe
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.runners.wasm import WasmTeam
+from pymw_bridge.interpreter.errors import OutOfMemory, Trapped
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
+from pymw_bridge.interpreter.traps import TrapInfo, classify_trap
 from tests.pacman_engine.teams.conftest import archive_of, initial, observation, setup
 from tests.timeouts import LONG_TIMEOUT
 
@@ -163,3 +165,15 @@ def test_a_class_that_hides_its_name_does_not_hide_a_lack_of_memory():
     description = describe(TypeError("unsupported operand type(s) for +=: '' and 'str'"), "/home")
     del nameless
     assert description["error"] == "MemoryError"
+
+
+def test_a_text_that_outgrows_the_memory_is_reported_with_its_line():
+    fault = fault_of(AT_ONCE["a text that doubles"])
+    assert_memory_fault(fault)
+    assert fault.traceback[-1]["code"] == "while True: text += text"
+
+
+@pytest.mark.parametrize(("is_old", "expected"), [(False, Trapped), (True, OutOfMemory)])
+def test_freeing_an_invalid_object_counts_as_lack_of_memory_only_in_old_images(is_old, expected):
+    text = "0: libpython3.14.so!_Py_Dealloc\nwasm trap: uninitialized element"
+    assert type(classify_trap(TrapInfo(text, 1, 1, lacks_append_fix=is_old))) is expected
