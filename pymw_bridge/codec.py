@@ -211,8 +211,8 @@ class ResultDocument:
     """A task's outcome in JSON form.
 
     If `ok` is true, `value` is the result. Otherwise `error` is a dict with the keys "type",
-    "message" and "traceback". `seconds` is the time that the worker spent on the task. No field can
-    be trusted, because the worker that wrote the document controls all of them.
+    "message" and "traceback", and optionally "code". `seconds` is the time that the worker spent on
+    the task. No field can be trusted, because the worker that wrote the document controls them all.
     """
 
     ok: bool

@@ -78,6 +78,8 @@ class TaskError(TaskException):
     """A task failed on its worker.
 
     - `exc_type`, `message`: the class name and the text of the exception on the worker.
+    - `code`: the exception class's attribute `task_error_code`, the name of an `OSError`'s number
+      such as "ENOSPC", or "". It is None if the worker reports no codes.
     - `traceback`: the formatted traceback of the task's own frames, or "" if there is none.
     - `stdout`, `stderr`: the last part of the task's output.
     - `task`: the failed task. This is None only until the master has recorded the failure.
@@ -88,6 +90,7 @@ class TaskError(TaskException):
         message: str,
         *,
         exc_type: str | None = None,
+        code: str | None = "",
         traceback: str = "",
         stdout: str = "",
         stderr: str = "",
@@ -96,6 +99,7 @@ class TaskError(TaskException):
         self.task = task
         self.exc_type = exc_type or type(self).__name__
         self.message = message
+        self.code = code
         self.traceback = traceback
         self.stdout = stdout
         self.stderr = stderr

@@ -232,6 +232,7 @@ class Task(Future[Any]):
         kind: type[TaskError] = TaskError,
         *,
         exc_type: str | None = None,
+        code: str | None = "",
         traceback: str = "",
     ) -> TaskError:
         """Build an exception of the class `kind` that includes this task's captured output."""
@@ -240,6 +241,7 @@ class Task(Future[Any]):
         return kind(
             message,
             exc_type=exc_type,
+            code=code,
             traceback=traceback,
             stdout=self.stdout,
             stderr=self.stderr,

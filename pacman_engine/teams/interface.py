@@ -18,6 +18,8 @@ class BackendUnavailable(Exception):
     and the fix.
     """
 
+    task_error_code = "backend-unavailable"
+
 
 class HostFault(Exception):
     """A failure of the machine and not of a team. The match has no result and must be re-run."""

@@ -27,6 +27,7 @@ from pymw_bridge.celery.messages import (
 )
 from pymw_bridge.celery.rpc import MasterUnavailable, RpcClient, ShuttingDown
 from pymw_bridge.celery.transport import Transport
+from pymw_bridge.child.error_info import error_code
 from pymw_bridge.errors import CodecError
 from pymw_bridge.master import Master
 from pymw_bridge.task import Task
@@ -133,7 +134,8 @@ class Executor:
             name = job.document.function
             task = self._start_task(master, attempt, job)
         except (CodecError, Gone, OSError) as error:
-            result = error_result(type(error).__name__, f"{error} (on {self.host})")
+            message = f"{error} (on {self.host})"
+            result = error_result(type(error).__name__, message, code=error_code(error))
         else:
             if not self._monitor(master, attempt, task):
                 return

@@ -10,6 +10,7 @@ from typing import Any
 
 from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.celery.messages import CHUNK_SIZE, decode_bytes, encode_bytes
+from pymw_bridge.child.error_info import error_code
 from pymw_bridge.codec import Limits, ResultDocument
 from pymw_bridge.errors import CodecError, TaskError
 from pymw_bridge.task import Task
@@ -77,14 +78,14 @@ def result_of(task: Task) -> ResultDocument:
         printed = document.stdout or document.stderr
         return document if printed else replace(document, stdout=task.stdout, stderr=task.stderr)
     if not isinstance(error, TaskError):
-        return error_result(type(error).__name__, str(error))
-    failed = error_result(error.exc_type, error.message, error.traceback)
+        return error_result(type(error).__name__, str(error), code=error_code(error))
+    failed = error_result(error.exc_type, error.message, error.traceback, error.code or "")
     return replace(failed, stdout=task.stdout, stderr=task.stderr)
 
 
-def error_result(kind: str, message: str, traceback: str = "") -> ResultDocument:
+def error_result(kind: str, message: str, traceback: str = "", code: str = "") -> ResultDocument:
     return ResultDocument(
-        ok=False, error={"type": kind, "message": message, "traceback": traceback}
+        ok=False, error={"type": kind, "message": message, "traceback": traceback, "code": code}
     )
 
 

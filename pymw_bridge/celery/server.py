@@ -29,6 +29,7 @@ from pymw_bridge.celery.messages import (
     decode_bytes,
     encode_bytes,
 )
+from pymw_bridge.child.error_info import error_code
 from pymw_bridge.errors import CodecError, TaskError, TaskTimeout, WorkerDied, WorkunitFailed
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.task import Task
@@ -249,9 +250,9 @@ class TaskServer:
                 job = self._build_job(task, pending.image)
             except Exception as error:  # For example, a data file has been deleted.
                 _log.warning("%s cannot be sent to a worker: %s", task, error)
+                name, code = type(error).__name__, error_code(error)
                 self._finish(
-                    task,
-                    TaskOutcome(kind=TaskError, message=str(error), exc_type=_type_name(error)),
+                    task, TaskOutcome(kind=TaskError, message=str(error), exc_type=name, code=code)
                 )
                 continue
             attempt = self._assign(task, message, *job)
@@ -357,7 +358,3 @@ def _ending(message: Message, parts: bytes, host: str) -> TaskOutcome:
         )
     own = _ERROR_TYPES.get(ending.exc_type)
     return ending if own is None else replace(ending, kind=own)
-
-
-def _type_name(error: Exception) -> str:
-    return type(error).__name__

@@ -42,7 +42,7 @@ def main() -> None:
                 break
             kind, pid = loads(request)
             if kind == "reap":
-                answer: int | str = _reap(pid)
+                answer: int | OSError = _reap(pid)
             else:
                 answer = _fork(master, descriptors, directory, preloaded)
             master.send(dumps(answer))
@@ -57,11 +57,11 @@ def _reap(pid: int) -> int:
 
 def _fork(
     master: socket.socket, descriptors: list[int], directory: str, preloaded: Preloaded
-) -> int | str:
+) -> int | OSError:
     try:
         pid = os.fork()
     except OSError as error:
-        return str(error)
+        return error
     if pid == 0:
         try:
             master.close()

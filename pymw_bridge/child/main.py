@@ -180,7 +180,7 @@ class _Worker:
             text = (
                 f"the pickled result is {len(value)} bytes; the limit is {self._max_result} bytes"
             )
-            return ("error", "ResultTooLarge", text, "")
+            return ("error", "ResultTooLarge", text, "", "")
         return ("ok", spill(value, f"{self._spill_prefix}{number}.result"))
 
 

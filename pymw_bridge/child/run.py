@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def perform(code: Code, body: bytes, report: Report) -> tuple[Any, ...]:
-    """Run a task and return `("ok", pickled value)` or `("error", type, message, traceback)`.
+    """Run a task and return `("ok", pickled value)` or `("error", type, message, traceback, code)`.
 
     - `code`: a `(kind, target)` pair that identifies the code to run, such as
       `("ref", "module:name")`.
@@ -37,7 +37,7 @@ def perform(code: Code, body: bytes, report: Report) -> tuple[Any, ...]:
 def perform_function(function: Callable[..., Any], body: bytes, report: Report) -> tuple[Any, ...]:
     """Call `function` with the pickled `(args, kwargs)` in `body`.
 
-    Return `("ok", pickled value)` or `("error", type, message, traceback)`.
+    Return `("ok", pickled value)` or `("error", type, message, traceback, code)`.
     """
     try:
         args, kwargs = loads(body)

@@ -19,7 +19,8 @@ if TYPE_CHECKING:
     # (task number, code, pickled (args, kwargs), data files as (path, name), directory to copy the
     # data files to)
     TaskMessage: TypeAlias = tuple[int, Code, "bytes | str", tuple[tuple[str, str], ...], str]
-    # (task number, ("ok", body) | ("error", type, message, traceback), stdout, stderr, seconds)
+    # (task number, ("ok", body) | ("error", type, message, traceback, code), stdout, stderr,
+    # seconds)
     Reply: TypeAlias = tuple[int, tuple[Any, ...], str, str, float]
 
 __all__ = [

@@ -70,7 +70,7 @@ class ForkServer:
         result = loads(reply)
         if isinstance(result, int):
             return result
-        raise OSError(f"a worker could not be forked: {result}")
+        raise OSError(f"a worker could not be forked: {result}") from result
 
     def _start(self) -> socket.socket:
         connection, server_end = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)

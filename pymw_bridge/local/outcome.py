@@ -6,8 +6,9 @@ import logging
 from dataclasses import dataclass
 from typing import Any
 
+from pymw_bridge.child.error_info import error_code
 from pymw_bridge.child.wire import loads, read_body
-from pymw_bridge.errors import TaskError, WorkerDied
+from pymw_bridge.errors import WorkerDied
 from pymw_bridge.task import Task
 
 _log = logging.getLogger(__name__)
@@ -22,7 +23,7 @@ class AttemptOutcome:
     """
 
     task: Task
-    reply: tuple[Any, ...] | None  # ("ok", body) | ("error", type, message, traceback)
+    reply: tuple[Any, ...] | None  # ("ok", body) | ("error", type, message, traceback, code)
     output: tuple[str, str]
     death_reason: str = ""
 
@@ -35,9 +36,9 @@ class AttemptOutcome:
         if self.reply is None:
             self.task.task_finished(self.task.failure(self.death_reason, WorkerDied))
         elif self.reply[0] == "error":
-            _, exc_type, message, traceback = self.reply
+            _, exc_type, message, traceback, code = self.reply
             self.task.task_finished(
-                self.task.failure(message, TaskError, exc_type=exc_type, traceback=traceback)
+                self.task.failure(message, exc_type=exc_type, traceback=traceback, code=code)
             )
         else:
             self._deliver_value(self.reply[1])
@@ -49,6 +50,6 @@ class AttemptOutcome:
             _log.warning("the result of %s cannot be read", self.task.name, exc_info=True)
             text = f"the master cannot unpickle the result: {error}"
             kind = type(error).__qualname__
-            self.task.task_finished(self.task.failure(text, exc_type=kind))
+            self.task.task_finished(self.task.failure(text, exc_type=kind, code=error_code(error)))
             return
         self.task.task_finished(None, value)

@@ -101,9 +101,11 @@ class Pool:
         for task in returned:
             task.give_back()
         for task, cause in failures:
-            task.task_finished(
-                InterfaceException(f"cannot start a worker with {self.settings.python}", str(cause))
+            failure = InterfaceException(
+                f"cannot start a worker with {self.settings.python}", str(cause)
             )
+            failure.__cause__ = cause
+            task.task_finished(failure)
 
     def kill(self, task: Task) -> bool:
         """Stop the task's attempt. Return False if the task is not in the pool.

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future
 from typing import Any
 
+from pymw_bridge.child.error_info import error_code
 from pymw_bridge.errors import TaskError
 from pymw_bridge.journal import Entry, Journal
 from pymw_bridge.master.journal_writer import JournalWriter
@@ -181,6 +182,6 @@ def _as_task_error(task: Task, error: BaseException) -> TaskError:
     if isinstance(error, TaskError):
         error.task = task
         return error
-    wrapped = task.failure(str(error), exc_type=type(error).__qualname__)
+    wrapped = task.failure(str(error), exc_type=type(error).__qualname__, code=error_code(error))
     wrapped.__cause__ = error
     return wrapped

@@ -95,7 +95,7 @@ def _run_task(task: dict[str, Any]) -> str:
 
 
 def _error(error: BaseException) -> dict[str, str]:
-    _, name, message, trace = describe(error, _PACKAGE_DIR)
+    _, name, message, trace, _ = describe(error, _PACKAGE_DIR)
     return {"type": name, "message": message, "traceback": trace}
 
 

@@ -58,6 +58,7 @@ class TaskOutcome:
     exc_type: str | None = None
     traceback: str = ""
     began: float = 0.0
+    code: str | None = ""
 
     def apply_to(
         self, task: Task, fail: Callable[[Task, TaskError], None] = Task.task_finished
@@ -71,7 +72,11 @@ class TaskOutcome:
             task.task_finished(None, self.value)
             return
         error = task.failure(
-            self.message, self.kind, exc_type=self.exc_type, traceback=self.traceback
+            self.message,
+            self.kind,
+            exc_type=self.exc_type,
+            code=self.code,
+            traceback=self.traceback,
         )
         fail(task, error)
 
@@ -114,13 +119,14 @@ def outcome_of_document(document: ResultDocument, began: float = 0.0) -> TaskOut
     """Convert a result document. `began` is the task's start time, or 0 if unknown."""
     if document.error is None:
         return TaskOutcome(document.stdout, document.stderr, document.value, began=began)
-    kind = document.error["type"]
+    kind, code = document.error["type"], document.error.get("code")
     return TaskOutcome(
         document.stdout,
         document.stderr,
         kind=_ERROR_TYPES.get(kind, TaskError),
         message=document.error["message"],
         exc_type=kind,
+        code=code if isinstance(code, str) else None,
         traceback=document.error["traceback"],
         began=began,
     )

@@ -76,7 +76,7 @@ def _run_task(document: WorkunitDocument, report) -> ResultDocument:
         value = call_with_progress(_function(document), document.args, document.kwargs, report)
         check_plain(value)
     except BaseException as error:
-        _, kind, message, trace = describe(error.with_traceback(_own_frames(error)))
+        _, kind, message, trace, _ = describe(error.with_traceback(_own_frames(error)))
         return ResultDocument(
             ok=False, error={"type": kind, "message": message, "traceback": trace}
         )

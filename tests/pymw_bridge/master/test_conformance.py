@@ -49,7 +49,7 @@ def test_a_script_that_does_not_exist_fails_its_task(master, everywhere):
     task = master.submit_task("there_is_no_such_script")
     with pytest.raises(TaskError) as caught:
         master.get_result(task)
-    assert caught.value.exc_type == "FileNotFoundError"
+    assert (caught.value.exc_type, caught.value.code) == ("FileNotFoundError", "ENOENT")
     with pytest.raises(TaskException):
         master.submit_task(2)
 

@@ -20,7 +20,7 @@ from django.utils import timezone
 from pacman_engine.comparison import Result
 from pacman_engine.fuel import METERED_BACKEND
 from pymw_bridge import Master, get_interface
-from tournament.core.background.transient_errors import transient_cause_in_text
+from tournament.core.background.transient_errors import transient_cause_of_task
 from tournament.core.files import store
 from tournament.domain.tournaments.transitions import move
 from tournament.pipeline.dispatch.job_tasks import PymwTask, job_timeout
@@ -106,7 +106,7 @@ class PracticeRunner:
         self._failures[key] += 1
         if self._failures[key] >= MAX_FAILURES:
             del self._failures[key]
-            why = transient_cause_in_text(str(error)) or "The server could not play a match."
+            why = transient_cause_of_task(error) or "The server could not play a match."
             _fail(Practice(pk=key), why)
 
     def _submit_matches(self, practice: Practice, free: int) -> int:

@@ -11,6 +11,9 @@ import re
 
 from django.db import InterfaceError, OperationalError
 
+from pymw_bridge.child.error_info import error_code
+from pymw_bridge.errors import TaskError
+
 _ERRNO_MESSAGES = {
     errno.ENOSPC: "The disk is full.",
     errno.EDQUOT: "The site has exceeded its disk quota.",
@@ -24,8 +27,7 @@ _ERRNO_MESSAGES = {
     errno.EAGAIN: "The server cannot start any more processes.",
     errno.ENOMEM: "The server is out of memory.",
 }
-
-
+_MESSAGES_BY_CODE = {errno.errorcode[number]: text for number, text in _ERRNO_MESSAGES.items()}
 _ERRNO_PATTERN = re.compile(r"\[Errno (\d+)\]")
 
 
@@ -52,11 +54,24 @@ def _describe(error: BaseException) -> str:
     return _ERRNO_MESSAGES.get(error.errno or 0, "") if isinstance(error, OSError) else ""
 
 
-def transient_cause_in_text(message: str) -> str:
-    """Return a description of the transient problem in an error message, or "" if there is none.
+def transient_cause_of_task(error: Exception) -> str:
+    """Describe the transient problem that made a PyMW task fail, or return ""."""
+    return _MESSAGES_BY_CODE.get(task_error_code(error), "")
 
-    Use this when another process failed, or could not start, and only the text of the error is
-    available.
+
+def task_error_code(error: Exception) -> str:
+    """Return the code of a PyMW task's error, as `TaskError.code` defines it.
+
+    Only a lab machine with release 0.9.0 or earlier sends no code. Its code is derived from the
+    names and messages that those releases use.
     """
-    number = _ERRNO_PATTERN.search(message)
-    return _ERRNO_MESSAGES.get(int(number[1]), "") if number else ""
+    from pacman_engine.teams.interface import BackendUnavailable
+
+    if not isinstance(error, TaskError):
+        return error_code(error)
+    if error.code is not None:
+        return error.code
+    if error.exc_type == "BackendUnavailable":
+        return BackendUnavailable.task_error_code
+    number = _ERRNO_PATTERN.search(error.message)
+    return errno.errorcode.get(int(number[1]), "") if number else ""

@@ -23,7 +23,12 @@ from django.db import (
     connection,
 )
 
-from tournament.core.background.transient_errors import transient_cause, transient_cause_in_text
+from pacman_engine.teams.interface import BackendUnavailable
+from tournament.core.background.transient_errors import (
+    task_error_code,
+    transient_cause,
+    transient_cause_of_task,
+)
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.tournaments import master_lease
@@ -253,10 +258,10 @@ class Dispatcher:
     def _handle_failure(self, job: InFlightJob, error: Exception) -> None:
         kind = getattr(error, "exc_type", None) or type(error).__name__
         message = getattr(error, "message", "") or str(error)
-        if str(kind).endswith("BackendUnavailable"):
+        if task_error_code(error) == BackendUnavailable.task_error_code:
             self._pause_tournament(job, message)
             return
-        cause = transient_cause_in_text(message)
+        cause = transient_cause_of_task(error)
         if cause:
             self._back_off(job, cause)
             return

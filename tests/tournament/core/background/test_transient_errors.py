@@ -9,11 +9,19 @@ import pytest
 from django.db import OperationalError
 from django.utils import timezone
 
+from pacman_engine.teams.interface import BackendUnavailable
+from pymw_bridge.boinc.tasks.outcome import outcome_of_document
+from pymw_bridge.codec import ResultDocument
+from pymw_bridge.errors import TaskError
 from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
 from tournament.core.background import work
 from tournament.core.background.backlog import Backlog, unfinished
-from tournament.core.background.transient_errors import transient_cause, transient_cause_in_text
+from tournament.core.background.transient_errors import (
+    task_error_code,
+    transient_cause,
+    transient_cause_of_task,
+)
 from tournament.core.background.work import WorkState
 
 pytestmark = pytest.mark.django_db
@@ -67,9 +75,20 @@ def test_setting_the_clock_back_extends_no_back_off_or_lease(fake_queue: Chores,
     assert work.sweep() == 2
 
 
-def test_a_transient_cause_is_recognised_anywhere_in_a_message():
+def test_a_worker_of_an_earlier_release_is_understood_without_a_code():
+    def reported(kind, message):
+        failure = {"type": kind, "message": message, "traceback": ""}
+        outcome = outcome_of_document(ResultDocument(ok=False, error=failure))
+        return TaskError(outcome.message, exc_type=outcome.exc_type, code=outcome.code)
+
     text = f"cannot start a worker with python: {OSError(errno.EMFILE, 'Too many open files')}"
-    assert transient_cause_in_text(text) == "Too many files are open."
+    assert transient_cause_of_task(reported("HostFault", text)) == "Too many files are open."
+    assert task_error_code(reported("BackendUnavailable", "")) == BackendUnavailable.task_error_code
+
+
+def test_the_wording_of_an_error_with_a_code_decides_nothing():
+    error = TaskError(f"a team printed {DISK_FULL}", exc_type="BackendUnavailable", code="")
+    assert task_error_code(error) == transient_cause_of_task(error) == ""
 
 
 def test_the_backlog_lists_waiting_and_failed_work(fake_queue: Chores):
@@ -92,9 +111,7 @@ def test_all_failed_work_can_be_retried_at_once(fake_queue: Chores):
 def test_an_exception_is_traced_to_its_transient_cause():
     wrapped = RuntimeError("the picture cannot be kept")
     wrapped.__cause__ = DISK_FULL
-    assert (
-        transient_cause(wrapped) == transient_cause_in_text(str(DISK_FULL)) == "The disk is full."
-    )
+    assert transient_cause(wrapped) == transient_cause_of_task(wrapped) == "The disk is full."
     assert "memory" in transient_cause(MemoryError())
     assert transient_cause(OperationalError("gone away")) == "Database error: gone away"
-    assert transient_cause(ValueError("our own")) == transient_cause_in_text("our own") == ""
+    assert transient_cause(ValueError("our own")) == transient_cause_of_task(ValueError()) == ""

@@ -94,3 +94,11 @@ def natives_without_bubblewrap(spec, *, progress=None):
     if spec["backend"] == "native":
         raise BackendUnavailable("This system lacks bubblewrap.")
     return play_job(spec, progress=progress)
+
+
+class SandboxMissing(BackendUnavailable):
+    pass
+
+
+def without_a_sandbox(spec, *, progress=None):
+    raise SandboxMissing("This system lacks a sandbox.")

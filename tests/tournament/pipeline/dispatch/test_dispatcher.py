@@ -321,6 +321,14 @@ def test_the_master_stops_if_it_has_no_backend_to_run_agents(light_isolation, mo
     assert [job.state for job in tournament.jobs.all()] == [JobState.WAITING]
 
 
+def test_an_unavailable_backend_is_recognised_whatever_its_exception_is_called(machine):
+    machine("without_a_sandbox")
+    tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
+    with pytest.raises(Exception, match="lacks a sandbox"):
+        run_master(workers=1)
+    assert list(tournament.jobs.values_list("state", "failures")) == [(JobState.WAITING, 0)]
+
+
 def test_a_second_master_is_rejected(dispatcher):
     with pytest.raises(Exception, match="Another master is running") as raised:
         run_master(workers=1)
