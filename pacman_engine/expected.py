@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "e7a406f81da2ba3caab5c4779826f362a37abeef878c66f3d5947bf423401796"
+IMAGE = "aa48982c629f573f275e9b8b53fe42d7f5ce60b7d749bfc5b40dd25b6c40e155"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "cf1b7d048e633ccd4db03db9f196161665c67b1965afa7549d02f11edf30cb59"
+DEMO_FINGERPRINT = "ffc9589189a7edc1ab2039fac0b7bfc8d98541a0f146d0a5e961acf5ce0cde41"
 """The fingerprint that `make demo` prints."""
