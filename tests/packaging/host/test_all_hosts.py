@@ -27,6 +27,7 @@ NAMES = [
     "recurses infinitely",
     "calls os._exit",
     "calls os.abort",
+    "runs invalid bytecode",
     "loops forever",
     "fills the memory and keeps playing",
 ]
