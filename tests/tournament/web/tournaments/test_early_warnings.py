@@ -67,7 +67,7 @@ def test_an_edit_cannot_remove_a_baseline_that_earns_marks(staff, graded, settin
     staff.post("/tournaments/new/", graded | {"name": "Cup"})
     for source in (Series.objects.get(), *Tournament.objects.all()):
         url, fields = f"{source.get_absolute_url()}edit/", FORM | REPEATS | {"name": source.name}
-        assert staff.post(url, fields | settings).status_code == 400
+        assert staff.post(url, fields | settings).status_code == 422
         assert staff.post(url, fields).status_code == 302
 
 
