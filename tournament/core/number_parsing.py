@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from decimal import Decimal
+from typing import NamedTuple
 
 _GROUPED = re.compile(
     r"(?P<whole>[1-9][0-9]{0,2}(?P<sign>[.,' ])[0-9]{3}(?:(?P=sign)[0-9]{3})*)"
@@ -17,7 +18,17 @@ _PLAIN = re.compile(r"[0-9]+[.,]?[0-9]*|[.,][0-9]+")
 _AMBIGUOUS = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")
 
 
+_PROPORTION = re.compile(
+    r"(?i)(?P<number>[^%/a-z]+)(?:[%\uff05]|(?:/|out of|of|von|sur)(?P<out_of>[^%/a-z]+))"
+)
+
+
 _MAX_LENGTH = 30
+
+
+class Score(NamedTuple):
+    number: Decimal
+    out_of: Decimal | None  # None for a number without a unit
 
 
 def parse_number(text: str) -> Decimal | None:
@@ -35,6 +46,15 @@ def parse_number(text: str) -> Decimal | None:
         whole = found["whole"].replace(found["sign"], "")
         return Decimal(f"{whole}.{found['fraction'] or ''}")
     return None
+
+
+def parse_score(text: str) -> Score | None:
+    """Return the score in text such as `17`, `85%` or `17/20`, or None if there is none."""
+    if not (found := _PROPORTION.fullmatch(text.strip())):
+        number = parse_number(text)
+        return None if number is None else Score(number, None)
+    number, out_of = parse_number(found["number"]), parse_number(found["out_of"] or "100")
+    return Score(number, out_of) if number is not None and out_of else None
 
 
 def as_thousands(text: str) -> Decimal | None:

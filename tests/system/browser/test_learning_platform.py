@@ -111,6 +111,7 @@ def release(page):
     file = {"name": "marks.csv", "mimeType": "text/csv", "buffer": f"Email,Marks\n{lines}".encode()}
     page.locator("[type=file]").set_input_files(file)
     follow(page, "Add column")
+    follow(page, f"Import {len(MARKS)} grades")
     page.goto("/instructor/gradebook/")
     follow(page, "Release Report", "link")
     screenshot(page, "lti-release")

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from django.utils.text import Truncator
 
 from tournament.core.errors import Refusal
-from tournament.core.number_parsing import as_thousands, format_number, parse_number
+from tournament.core.number_parsing import as_thousands, format_number, parse_score
 
 from .models import Override
 from .overrides import EXCUSED, ZERO
@@ -30,31 +30,39 @@ EXCUSE = Entry(Override.Kind.EXCUSE, ZERO)
 
 
 def is_entry(text: str) -> bool:
-    return text.lower() in _EXCUSES or parse_number(text) is not None
+    return text.lower() in _EXCUSES or parse_score(text) is not None
 
 
 def parse_entry(
-    text: str, maximum: Decimal, *, is_extra_credit: bool = False, rounds: bool = False
+    text: str,
+    maximum: Decimal,
+    *,
+    out_of: Decimal | None = None,
+    is_extra_credit: bool = False,
+    rounds: bool = False,
 ) -> Entry | None:
     """Return the marks or the excuse in a cell, or None if it is empty. Raises Refusal.
 
+    `85%` and `17/20` are proportions of `maximum`, and so is a plain number if `out_of` is given.
     `rounds` accepts more than two decimal places, which a spreadsheet's formulas produce.
     """
     if not (text := text.strip()):
         return None
     if text.lower() in _EXCUSES:
         return EXCUSE
-    value, most = parse_number(text), format_number(maximum)
-    if value is None:
+    if (score := parse_score(text)) is None:
         shown = Truncator(text).chars(30)
         raise Refusal(
-            f"“{shown}” is not a grade. Enter a number from 0 to {most}, or {EXCUSED} to excuse"
-            " the student."
+            f"“{shown}” is not a grade. Enter a number from 0 to {format_number(maximum)}, a"
+            f" percentage, or {EXCUSED} to excuse the student."
         )
-    if (large := as_thousands(text)) and large <= maximum:
-        raise Refusal(f"{text} is ambiguous. Enter {format_number(rounded(value))} or {large}.")
+    scale = score.out_of or out_of or maximum
+    if (large := as_thousands(text)) and large <= scale:
+        small = format_number(rounded(score.number))
+        raise Refusal(f"{text} is ambiguous. Enter {small} or {large}.")
+    value = score.number * maximum / scale
     if value > MAX_MARKS or (rounded(value) > maximum and not is_extra_credit):
-        raise Refusal(f"{text} is above the maximum of {most}.")
-    if value != rounded(value) and not rounds:
+        raise Refusal(f"{text} is above the maximum of {format_number(out_of or maximum)}.")
+    if value != rounded(value) and not (rounds or score.out_of):
         raise Refusal(f"{text} has more than two decimal places.")
     return Entry(Override.Kind.SET, rounded(value))

@@ -124,22 +124,23 @@ def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: U
     )
 
 
-def replace_many(grading: Grading, entries: Mapping[Enrolment, Entry], actor: User) -> None:
-    """Save checked entries as individual overrides. The caller must hold `lock_scheme`.
+def replace_many(
+    grading: Grading, entries: Mapping[Enrolment, tuple[Entry, str]], actor: User
+) -> None:
+    """Save checked entries and their comments as individual overrides.
 
-    Only the replacement of an override gets its own entry in the activity log.
+    The caller must hold `lock_scheme`. Only the replacement of an override gets its own entry in
+    the activity log.
     """
     existing, new = {one.person_id: one for one in grading.overrides.exclude(person=None)}, []
-    for person, entry in entries.items():
-        fields = {"maximum": grading.most, "actor": actor, **entry._asdict()}
+    for person, (entry, comment) in entries.items():
+        fields = {"maximum": grading.most, "actor": actor, "comment": comment, **entry._asdict()}
         if old := existing.get(person.pk):
-            comment = old.comment if old.kind == entry.kind else ""
-            override = Override(
-                pk=old.pk, grading=grading, person=person, comment=comment, **fields
-            )
+            override = Override(pk=old.pk, grading=grading, person=person, **fields)
             override.save()
             now, before = (describe(one, grading.most) for one in (override, old))
-            _record(grading, person, actor, f"{now} by an import (was: {before}).")
+            note = " The comment changed." if comment != old.comment else ""
+            _record(grading, person, actor, f"{now} by an import (was: {before}).{note}")
         else:
             new.append(Override(grading=grading, person=person, **fields))
     Override.objects.bulk_create(new, batch_size=200)

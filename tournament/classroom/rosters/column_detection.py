@@ -41,7 +41,7 @@ def guess_meanings(table: Table) -> list[Meaning]:
         return [Meaning.EMAIL]  # regardless of how many rows are subheadings
     if is_worksheet(table):
         return _worksheet_meanings(table, columns)
-    found = _guess_from_headings(table.header, columns)
+    found = guess_from_headings(table.header, columns)
     if is_participants_table(table):
         found[-1] = Meaning.GROUPS
     _guess_from_cells(table, columns, found)
@@ -157,7 +157,7 @@ def _worksheet_meanings(table: Table, columns: list[list[str]]) -> list[Meaning]
 
     Its identifier and status describe a submission, and its last columns may contain any text.
     """
-    found = [Meaning.NOTHING, *_guess_from_headings(table.header[1:], columns[1:])]
+    found = [Meaning.NOTHING, *guess_from_headings(table.header[1:], columns[1:])]
     found = [one if one in PERSONAL or one in _TEAMS else Meaning.NOTHING for one in found]
     if Meaning.EMAIL not in found:
         emails = (_mostly_match(_CELL_PATTERNS[Meaning.EMAIL], cells) for cells in columns)
@@ -168,7 +168,8 @@ def _worksheet_meanings(table: Table, columns: list[list[str]]) -> list[Meaning]
     return found
 
 
-def _guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
+def guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
+    """Return the meanings that the headings state. `columns` has samples of non-empty cells."""
     found = [Meaning.NOTHING] * len(columns)
     owners: dict[tuple[str, Meaning], str] = {}
 

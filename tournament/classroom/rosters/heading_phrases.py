@@ -1,6 +1,7 @@
 """Parsing of column headings that are phrases, such as "Member 2 email" or "Project group".
 
-Only rosters are parsed this way. In a gradebook, the same words may be the title of an assignment.
+A platform's gradebook is not parsed this way, because the same words may be the title of an
+assignment.
 """
 
 from __future__ import annotations

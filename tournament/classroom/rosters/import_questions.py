@@ -1,4 +1,4 @@
-"""Questions for the instructor about an ambiguous roster, and the instructor's answers."""
+"""Questions for the instructor about an ambiguous import, and the instructor's answers."""
 
 from __future__ import annotations
 
@@ -26,18 +26,25 @@ class Question:
 
 
 class Questions:
-    """Collects the questions that arise while a roster is parsed, and looks up their answers."""
+    """Collects the questions that arise while a table is parsed, and looks up their answers."""
 
     def __init__(self, answers: Mapping[str, object] | None = None) -> None:
         self._answers = answers or {}
         self.asked: list[Question] = []
 
     def ask(
-        self, name: str, subject: str, text: str, choices: dict[str, str], default: str = ""
+        self,
+        name: str,
+        subject: str,
+        text: str,
+        choices: dict[str, str],
+        default: str = "",
+        *,
+        is_doubtful: bool = True,
     ) -> str:
         """Record a question, and return the instructor's answer or else `default`."""
         answer = self.answer(name, choices, default)
-        self.asked.append(Question(name, subject, text, choices, answer))
+        self.asked.append(Question(name, subject, text, choices, answer, is_doubtful=is_doubtful))
         return answer
 
     def answer(self, name: str, choices: Mapping[str, str], default: str = "") -> str:

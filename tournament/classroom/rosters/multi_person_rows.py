@@ -118,8 +118,7 @@ def members_by_line(
     rows: dict[int, list[Person]] = {}
     doubtful: dict[int, list[Person]] = {}
     for line, row in table.rows:
-        cells = [_person(table.header, row, columns) for columns in groups]
-        people = [person for person in cells if person] or [{}]
+        people = _cells_by_person(table.header, row, groups) or [{}]
         rows[line] = [part for person in people for part in _split(person)]
         if any(_has_one_name(person) and len(_split(person)) > 1 for person in people):
             doubtful[line] = people
@@ -134,6 +133,17 @@ def members_by_line(
         line: Members(rows[line][:1] if answer == "first" else rows[line], answer == "teams")
         for line in several
     }
+
+
+def people_in(header: Sequence[str], row: Sequence[str], groups: Sequence[Columns]) -> list[Person]:
+    """Return everyone whom a row lists. `groups` are the table's `member_columns`."""
+    return [part for person in _cells_by_person(header, row, groups) for part in _split(person)]
+
+
+def _cells_by_person(
+    header: Sequence[str], row: Sequence[str], groups: Sequence[Columns]
+) -> list[Person]:
+    return [person for columns in groups if (person := _person(header, row, columns))]
 
 
 def _column_titles(table: Table, groups: Sequence[Columns]) -> list[str]:

@@ -20,7 +20,7 @@ from .headings import IDENTIFYING, Meaning, is_total, normalise
 from .import_questions import Questions
 from .multi_person_rows import Person, members_by_line, names_in, resolve_address_columns, values_in
 from .roles import Treatment, excluded_blocks, excluded_by_remark, treatments, value_of
-from .table_reader import Table
+from .table_reader import SPREADSHEET_ERROR, Table
 from .team_cells import DATE, TeamCell, team_cells, team_key
 from .workbook_sheets import chosen_sheets
 
@@ -28,8 +28,7 @@ IDENTIFIERS = {"email": "email address", "login": "login", "number": "student nu
 """Labels of the fields that identify a person, most reliable first. Names are never used."""
 MAX_FIELD_LENGTH = 150
 _ROUNDED = re.compile(r"\d([.,]\d+)?E\+?\d{1,2}", re.IGNORECASE)
-_EMPTY = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
-_ERROR = re.compile(r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|ERROR|BEZUG|WERT)!|#NAME\?|Err:\d{3}")
+EMPTY_MARKS = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 _FORMULA = re.compile(r"[=+@].+|-.*[(!|].*")
 _UNSPLIT_NAME_NOTE = (
     "the name could not be split into given name and family name, so it is stored as written"
@@ -177,7 +176,7 @@ def _without_empty_marks(table: Table, meanings: Sequence[Meaning]) -> Table:
     """
 
     def clean(meaning: Meaning, cell: str) -> str:
-        return "" if meaning != Meaning.TEAM and cell.lower() in _EMPTY else cell
+        return "" if meaning != Meaning.TEAM and cell.lower() in EMPTY_MARKS else cell
 
     rows = [(number, [*map(clean, meanings, row)]) for number, row in table.rows]
     return replace(table, rows=rows)
@@ -205,7 +204,7 @@ def _apply_roles(
 def _fill_line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
     cells = dict.fromkeys(Meaning, "")
     for meaning, text in person.items():
-        if _ERROR.fullmatch(text):
+        if SPREADSHEET_ERROR.fullmatch(text):
             line.notes.append(f"“{text}” is a spreadsheet error and is ignored")
         else:
             first = values_in(meaning, text)[0] if meaning in IDENTIFYING else text
@@ -234,7 +233,7 @@ def _fill_line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
     if not line.email and (address := extract_email(line.login)):
         line.email, line.has_login_as_email = address, True
     line.team, line.section = team.team, team.section
-    if _ERROR.fullmatch(line.team):
+    if SPREADSHEET_ERROR.fullmatch(line.team):
         line.notes.append(f"“{line.team}” is a spreadsheet error and is ignored")
         line.team = ""
     line.has_several_names = not line.first_name and len(names_in(person.get(Meaning.NAME, ""))) > 1

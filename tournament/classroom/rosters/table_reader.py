@@ -19,6 +19,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from email.utils import parseaddr
 from itertools import islice
+from typing import NamedTuple
 
 from . import xlsx_reader
 from .heading_phrases import TEAM_WORDS, parse_heading
@@ -60,6 +61,10 @@ _INVISIBLE_CHARACTERS = re.compile(
 )
 _GARBLED_LETTERS = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters decoded as cp1252
 EMAIL_ADDRESS = re.compile(r"(?<![\w.+'%-])[\w.+'%-]++@[\w-]++(?:\.[\w-]++)++")
+SPREADSHEET_ERROR = re.compile(
+    r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|CALC|ERROR|BEZUG|WERT|ZAHL)!|#NAME\?|#N/A|#NV|Err:\d{3}"
+    f"|{xlsx_reader.NOT_CALCULATED}"
+)
 _RECIPIENT = re.compile(
     r'[\s,;]*+(?:("[^"]*+"\s*+|[^<>@;\n]*+)<([^<>]++)>|([^\s<>,;"@]++@[^\s<>,;"]++))[\s,;]*+'
 )
@@ -90,12 +95,23 @@ class Table:
     sheets: list[tuple[int, str]] = field(default_factory=list)
 
 
+class Workbook(NamedTuple):
+    sheets: dict[str, Rows]  # the visible sheets that are not empty
+    unread: list[str]  # the visible sheets beyond the limit
+    hidden: list[str]
+    is_as_shown: bool  # percentages and errors have the text that a spreadsheet shows
+
+
+def is_workbook(data: bytes) -> bool:
+    return data.startswith(_WORKBOOK_SIGNATURES)
+
+
 def read_file(data: bytes, encoding: str = "") -> Table:
     """Parse an uploaded text file or workbook into a table, or raise Unreadable.
 
     `encoding` is used only for text that is not Unicode, and is guessed if empty.
     """
-    if data.startswith(_WORKBOOK_SIGNATURES) and len(data) <= MAX_BYTES:
+    if is_workbook(data):
         return _workbook_table(data)
     rows, notes = read_rows(data, encoding)
     table = _table(rows)
@@ -117,7 +133,7 @@ def read_rows(data: bytes, encoding: str = "") -> tuple[Rows, list[str]]:
     """
     if len(data) > MAX_BYTES:
         raise Unreadable(TOO_LARGE)
-    if data.startswith(_WORKBOOK_SIGNATURES):
+    if is_workbook(data):
         sheets, name, count = _parse_workbook(data)
         return sheets[name], _unread_sheets([name], count)
     with suppress(UnicodeDecodeError):
@@ -216,12 +232,17 @@ def _unread_sheets(read: list[str], count: int) -> list[str]:
 
 
 def _parse_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
-    """Parse a workbook in a subprocess.
+    """Return the sheets by name, the first that looks like a roster, and the number of sheets."""
+    book = read_workbook(data)
+    name = max(book.sheets, key=lambda name: _table_score(book.sheets[name])[0] > 1)
+    return book.sheets, name, len(book.sheets) + len(book.unread)
 
-    Returns the non-empty sheets by name, the name of the first sheet that looks like a roster, and
-    the number of sheets.
-    """
-    command = [sys.executable, "-P", xlsx_reader.__file__]
+
+def read_workbook(data: bytes, *, as_shown: bool = False) -> Workbook:
+    """Parse a workbook in a subprocess, or raise Unreadable."""
+    if len(data) > MAX_BYTES:
+        raise Unreadable(TOO_LARGE)
+    command = [sys.executable, "-P", xlsx_reader.__file__, *[xlsx_reader.AS_SHOWN] * as_shown]
     try:
         done = subprocess.run(command, input=data, capture_output=True, timeout=60, check=True)  # noqa: S603
     except subprocess.TimeoutExpired as error:
@@ -238,8 +259,7 @@ def _parse_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
         for name, rows in found["sheets"].items()
         if rows
     } or {"": []}
-    name = max(sheets, key=lambda name: _table_score(sheets[name])[0] > 1)
-    return sheets, name, len(sheets) + found["unread"]
+    return Workbook(sheets, found["unread"], found["hidden"], found["is_as_shown"])
 
 
 def parse_recipients(text: str) -> Rows:
@@ -392,7 +412,7 @@ def _table(rows: Rows) -> Table:
     ]
     table = Table(
         [names[column] for column in kept],
-        [(line, [_lines_in(cells, column) for column in kept]) for line, cells in body],
+        [(line, [cell_lines(cells, column) for column in kept]) for line, cells in body],
         [f"Ignored columns with private data: {', '.join(names[c] for c in private)}."]
         if private
         else [],
@@ -411,7 +431,8 @@ def _table(rows: Rows) -> Table:
     return table
 
 
-def _lines_in(cells: list[str], column: int) -> str:
+def cell_lines(cells: list[str], column: int) -> str:
+    """Return the `cell_text` with its line breaks, which may separate the members of a team."""
     text = cells[column][: xlsx_reader.MAX_CELL_LENGTH] if column < len(cells) else ""
     return "\n".join(filter(None, (cell_text([line], 0) for line in text.split("\n"))))
 

@@ -28,20 +28,24 @@ class ColumnForm(forms.Form):
     file = forms.FileField(
         label="Grades from a file",
         required=False,
-        help_text="CSV or Excel, with each student's email address, login or student number.",
+        help_text="CSV or Excel, with a row for each student or team. You see a preview before"
+        " anything is saved.",
         widget=forms.FileInput(attrs={"accept": ".csv,.tsv,.txt,.xlsx,.xls,.ods"}),
     )
     cells = forms.CharField(
         label="Or paste cells",
         required=False,
         strip=False,
-        help_text="Used if you choose no file. EX excuses a student. Empty cells are skipped.",
+        help_text="Used if you choose no file. Write 17, 85% or 17/20, or EX to excuse a student.",
         widget=forms.Textarea(attrs={"rows": 5, "placeholder": _EXAMPLE, "spellcheck": "false"}),
     )
-    # Answers to the questions that an import can raise.
-    marks_column = forms.IntegerField(required=False)
-    skips_unknown = forms.BooleanField(required=False)
+    # The page always asks for a preview. A script's request does not.
+    preview = forms.BooleanField(required=False)
     confirmed = forms.CharField(required=False)
+    skips_unknown = forms.BooleanField(required=False)
+    # The parts of an uploaded file that `cells` lacks, so that later previews name them too. The
+    # first line is a hash of the cells, which the user may replace with another sheet's.
+    unread = forms.CharField(widget=forms.HiddenInput, required=False)
 
     def __init__(
         self,
@@ -55,27 +59,29 @@ class ColumnForm(forms.Form):
             initial["seen"] = services.version_of(column)
         super().__init__(data, files, initial=initial)
         self.sheet: sheet.Sheet | None = None
+        self.answers: dict[str, str] = {}
         if column:
             self.fields["maximum"].help_text = "Marks already given are not scaled."
 
     def clean(self) -> None:
         file, text = self.cleaned_data.get("file"), self.cleaned_data.get("cells", "")
+        if not (file and text.strip()):  # Otherwise the answers are about the previous table.
+            self.answers = {key: self.data[key] for key in self.data}
+            self.answers["skips_unknown"] = "on" if self.cleaned_data["skips_unknown"] else ""
         try:
             if file:
-                # The answers were about the previous table.
-                self.cleaned_data |= {"marks_column": None, "skips_unknown": False, "confirmed": ""}
-                self.sheet = sheet.read_file(file.read(MAX_BYTES + 1))
+                name = self.cleaned_data.get("name", "")
+                self.sheet = sheet.read_file(file.read(MAX_BYTES + 1), name)
                 # A browser forgets the file if the form comes back, so its cells take its place.
                 self.replace("cells", self.sheet.as_text())
+                self.replace("unread", "\n".join([self.sheet.digest, *self.sheet.unread]))
             elif text.strip():
                 self.sheet = sheet.read_text(text)
+                digest, *unread = self.cleaned_data.get("unread", "").splitlines() or [""]
+                self.sheet.unread.extend(unread if digest == self.sheet.digest else [])
         except Refusal as refusal:
             self.add_error("file" if file else "cells", str(refusal))
 
     def replace(self, name: str, value: str) -> None:
         """Show `value` in a field instead of what was submitted."""
         self.data = {**{key: self.data[key] for key in self.data}, name: value}
-
-    def answers(self) -> dict[str, Any]:
-        names = ("marks_column", "skips_unknown", "confirmed")
-        return {name: self.cleaned_data[name] for name in names}

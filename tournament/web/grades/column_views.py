@@ -21,6 +21,7 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 
 from .column_forms import ColumnForm
+from .column_preview import preview_of
 
 
 @never_cache
@@ -41,24 +42,28 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
 def _column_page(request: SignedInRequest, column: Grading | None) -> HttpResponse:
     form = ColumnForm(request.POST or None, request.FILES or None, column)
     context: dict[str, Any] = {"form": form, "column": column}
+    status = 422 if form.is_bound else 200
     if form.is_valid():
         try:
-            saved, plan = atomically(lambda: _save(request, form, column))
+            saved, imported = atomically(lambda: _save(request, form, column))
         except services.Unresolved as unresolved:
-            context["plan"] = unresolved.plan
+            plan, data = unresolved.plan, form.cleaned_data
+            context |= {"plan": plan, "preview": preview_of(plan, data["confirmed"])}
+            status = 200 if data["preview"] and not plan.problems else 422
         except Refusal as refusal:
             context["problem"] = str(refusal)
             if column and isinstance(refusal, EditConflict):
                 form.replace("seen", services.version_of(column))
         else:
-            messages.success(request, _outcome(saved, plan, is_new=column is None))
+            messages.success(request, _outcome(saved, imported, is_new=column is None))
             return redirect("grades:gradebook")
-    return render(request, "grades/column.html", context, status=422 if form.is_bound else 200)
+    return render(request, "grades/column.html", context, status=status)
 
 
 def _save(
     request: SignedInRequest, form: ColumnForm, column: Grading | None
 ) -> tuple[Grading, Plan | None]:
+    """Must run in one transaction, so that an unconfirmed import also undoes the column."""
     data = form.cleaned_data
     fields = {"name": data["name"], "maximum": data["maximum"], "actor": request.user}
     if column:
@@ -67,16 +72,20 @@ def _save(
         column = services.create(course=course_of(request), **fields)
     if form.sheet is None:
         return column, None
-    answers = form.answers()
     return column, services.import_grades(
-        column=column, sheet=form.sheet, actor=request.user, **answers
+        column=column,
+        sheet=form.sheet,
+        actor=request.user,
+        answers=form.answers,
+        confirmed=data["confirmed"],
+        previews=data["preview"],
     )
 
 
 def _outcome(column: Grading, plan: Plan | None, *, is_new: bool) -> str:
     sentences = [f"{'Added' if is_new else 'Saved'} “{column}”."]
     if plan:
-        sentences += [f"Imported {counted(len(plan.entries), 'grade')}.", *plan.notes]
+        sentences += [f"Imported {counted(len(plan.changes), 'grade')}.", plan.source, *plan.notes]
         if plan.unknown:
             sentences.append(f"Skipped {counted(len(plan.unknown), 'row')} without a student.")
     if is_new and not column.weight:

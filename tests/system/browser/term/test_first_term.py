@@ -134,6 +134,7 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     ada.main.get_by_label("Maximum marks").fill("20")
     ada.attach(REPORT)
     ada.submit("Add column")
+    ada.submit("Import 5 grades")
     ada.look("gradebook")
     ada.open(page.locator("#columns").get_by_role("link", name="Release"))
     ada.submit("Release grades")

@@ -73,6 +73,13 @@ def test_a_typed_grade_is_saved_logged_and_removed(staff, cup, report, eve, cour
     assert type_into(staff, report, eve, "") == (200, "", "\N{EN DASH}", "30.00")
 
 
+def test_a_percentage_or_fraction_is_a_share_of_the_maximum(staff, report, eve):
+    typed = {"85%": "17.00", "62,5 %": "12.50", "17/20": "17.00", "2 / 3": "13.33", "0/5": "0.00"}
+    assert {text: type_into(staff, report, eve, text)[2] for text in typed} == typed
+    for text in ("101%", "21/20", "1/0", "%", "1/2/3", "-5%"):
+        assert type_into(staff, report, eve, text)[0] == 422
+
+
 def test_a_released_cell_shows_what_the_student_sees_and_what_comes_next(staff, cup, ada, eve):
     release(cup, ada)
     assert type_into(staff, cup, eve, "70")[2:] == ("60.00 → 70.00", "60.00 → 70.00")

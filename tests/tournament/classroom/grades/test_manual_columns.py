@@ -50,7 +50,7 @@ def marks():
 
 
 def test_a_clean_file_becomes_a_column_that_is_released_and_exported(staff, ada, bob, client_of):
-    submit(staff, file=f"\ufeffEmail;Note\r\n{BOB};17,5\r\n{EVE};20\r\n".encode())
+    submit(staff, file=f"\ufeffEmail;Report\r\n{BOB};17,5\r\n{EVE};20\r\n".encode())
     column = Grading.objects.get()
     assert (column.most, column.weight, marks()) == (20, 1, {"bob": 17.5, "eve": 20})
     assert client_of(bob).get("/my-team/grades/").context["report"].items == []
@@ -88,15 +88,15 @@ def test_a_new_student_does_not_hold_up_the_export_of_the_total(report, ada, cou
 def test_tables_are_read_as_people_write_them(staff, course, text):
     column = Grading(pk=1, course=course, name="Report", manual_maximum=Decimal(20))
     for table in (sheet.read_text(text), sheet.read_text(sheet.read_text(text).as_text())):
-        plan = plan_import(column, table)
+        plan = plan_import(column, table, {"marks_column": "1"} if "Wer?" in text else {})
         assert (plan.problems, plan.unknown) == ([], [])
-        assert [str(one) for one in plan.entries.values()] == ["12.5", "Excused"]
+        assert [str(one.new) for one in plan.awards.values()] == ["12.5", "Excused"]
 
 
 def test_a_workbook_is_imported_and_every_guess_is_reported(staff):
     rows = [{"Name": "Eve Early", "Sum": 40 / 3}]
     with tables.write_rows("marks", lambda: rows, "xlsx") as workbook:
-        page = submit(staff, file=workbook.read())
+        page = submit(staff, file=workbook.read(), marks_column=1)
     assert marks() == {"eve": 13.33}
     for note in ("come from “Sum”", "by name alone: Eve Early", "Rounded 1 grade"):
         assert note in page.text
@@ -131,9 +131,10 @@ def test_names_that_two_students_share_and_conflicting_identifiers_are_refused(s
 
 def test_the_column_and_the_skipping_of_rows_are_chosen_without_a_second_upload(staff):
     page = submit(staff, file=f"Email,A,B\n\n{BOB},1,2\nzoe@uni.example,3,4".encode())
-    assert "Several columns have numbers: “A”, “B”." in page.text
+    assert [list(one.choices) for one in page.context["plan"].questions] == [["1", "2"]]
     answers = {"cells": page.context["form"]["cells"].value(), "marks_column": 2}
-    assert submit(staff, **answers).context["plan"].unknown == ["Line 4: zoe@uni.example"]
+    (unknown,) = submit(staff, **answers).context["plan"].unknown
+    assert unknown.startswith("Line 4: zoe@uni.example")
     assert "Skipped 1 row" in submit(staff, **answers, skips_unknown="on").text
     assert marks() == {"bob": 2}
 

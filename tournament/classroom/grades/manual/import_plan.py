@@ -1,136 +1,252 @@
-"""Checking a sheet of marks against a manual column, without saving anything."""
+"""Working out who gets which mark from a sheet, and what is left out, without saving anything."""
 
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+from decimal import Decimal
+from functools import cached_property
 from typing import NamedTuple
 
-from django.utils.text import Truncator
+from django.utils.text import Truncator, capfirst
 
 from tournament.classroom.grades import overrides
-from tournament.classroom.grades.entries import EXCUSE, Entry, parse_entry
-from tournament.classroom.grades.models import Grading, Override
+from tournament.classroom.grades.entries import EXCUSE, Entry, is_entry, parse_entry
+from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
+from tournament.classroom.rosters.headings import PERSONAL
+from tournament.classroom.rosters.import_questions import Question, Questions
+from tournament.classroom.rosters.row_parser import EMPTY_MARKS
+from tournament.classroom.rosters.table_reader import SPREADSHEET_ERROR
 from tournament.core.errors import Refusal
-from tournament.core.number_parsing import parse_number
+from tournament.core.number_parsing import format_number, parse_score
 from tournament.core.plurals import counted, listed
 from tournament.domain.courses.models import Enrolment
 
-from .layout import Layout, cell, layout_of
+from . import scale
+from .columns import MARKS_QUESTION, Columns, choose_columns, marks_candidates
+from .layout import TEAMS, Layout, layout_of
+from .recipients import Recipient, RowReader
 from .sheet import Sheet
-from .students import Ambiguous, StudentFinder
+from .students import StudentFinder
 
 _BLANKS = ("", "-", "\N{EN DASH}")
 
 
-class Replacement(NamedTuple):
-    person: Enrolment
-    old: Entry
+class Award(NamedTuple):
+    """The grade that one student has after the import."""
+
+    line: int
+    recipient: Recipient
+    text: str  # as in the table
     new: Entry
+    comment: str
+    old: Entry | None = None
+    old_comment: str = ""
+
+    @property
+    def is_change(self) -> bool:
+        return (self.new, self.comment) != (self.old, self.old_comment)
+
+    @property
+    def replaces(self) -> bool:
+        return self.old is not None and self.is_change
 
 
 @dataclass
 class Plan:
     """A row with an empty cell does not change the student's grade."""
 
-    entries: dict[Enrolment, Entry] = field(default_factory=dict)  # the new and changed grades
-    replacements: list[Replacement] = field(default_factory=list)
+    column: Grading
+    questions: list[Question] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
-    unknown: list[str] = field(default_factory=list)  # the rows that match no student
-    choices: dict[int, str] = field(default_factory=dict)  # if several columns could have marks
+    source: str = ""  # names the column with the marks and their scale
+    awards: dict[Enrolment, Award] = field(default_factory=dict)
+    unknown: list[str] = field(default_factory=list)  # people and teams that are not in the course
+    unused_columns: list[str] = field(default_factory=list)
+    other_omissions: list[str] = field(default_factory=list)
+    doubts: list[str] = field(default_factory=list)  # guesses that the instructor must see
     notes: list[str] = field(default_factory=list)
 
     @property
+    def is_complete(self) -> bool:
+        return not self.problems and all(one.answer for one in self.questions)
+
+    @cached_property
+    def changes(self) -> dict[Enrolment, Award]:
+        return {person: one for person, one in self.awards.items() if one.is_change}
+
+    @property
+    def left_out(self) -> list[str]:
+        return [*self.other_omissions, *self.unused_columns, *self.unknown]
+
+    @cached_property
     def digest(self) -> str:
-        """A hash of the replacements, with which the user confirms exactly these."""
-        changes = [(one.person.pk, str(one.old), str(one.new)) for one in self.replacements]
-        return hashlib.sha256(repr(changes).encode()).hexdigest()
+        """A hash with which the instructor confirms exactly this plan."""
+        awards = [
+            (person.pk, str(one.new), one.comment, str(one.old), one.old_comment)
+            for person, one in self.awards.items()
+        ]
+        column = self.column.name, format_number(self.column.most)
+        return hashlib.sha256(repr((column, awards, self.unknown)).encode()).hexdigest()
+
+    def needs_review(self, answers: Mapping[str, object]) -> bool:
+        """Return True if saving would guess, replace or omit anything beyond these `answers`."""
+        is_answered = {one.name: one.answer == answers.get(one.name) for one in self.questions}
+        return bool(
+            self.doubts
+            or self.other_omissions
+            or (self.unknown and not answers.get("skips_unknown"))
+            or (self.unused_columns and not is_answered.get(MARKS_QUESTION))
+            or any(one.is_doubtful and not is_answered[one.name] for one in self.questions)
+            or any(one.replaces for one in self.awards.values())
+        )
 
 
-def plan_import(grading: Grading, sheet: Sheet, column: int | None = None) -> Plan:
-    """Check every row. `column` is the index of the column with the marks, if the user chose it."""
-    finder = StudentFinder(grading.course_id)
-    layout, plan = layout_of(sheet, finder), Plan(notes=list(sheet.notes))
-    plan.problems = _layout_problems(layout)
-    if plan.problems or (column := _marks_column(plan, layout, grading.name, column)) is None:
+def plan_import(
+    grading: Grading, sheet: Sheet, answers: Mapping[str, object] | None = None
+) -> Plan:
+    """Check every row. `answers` has the instructor's answers, by the name of the question."""
+    finder, questions = StudentFinder(grading.course_id), Questions(answers)
+    layout = layout_of(sheet, finder, grading.name)
+    plan = Plan(grading, questions.asked, other_omissions=list(sheet.unread))
+    candidates = marks_candidates(layout)
+    plan.problems = _layout_problems(layout, candidates)
+    if plan.problems or not (columns := choose_columns(layout, candidates, questions)):
         return plan
-    _read_rows(plan, layout, column, finder, grading)
-    if not (plan.entries or plan.problems):
-        plan.problems.append(f"No student of this course has marks in {layout.title(column)}.")
-    if layout.header and not layout.titled(grading.name):
-        plan.notes.insert(0, f"The marks come from {layout.title(column)}.")
-    current = overrides.apply(overrides.of_scheme(grading), {}, grading.most)
-    for person, new in list(plan.entries.items()):
-        if mark := current.get(person.pk):
-            old = EXCUSE if mark.is_excused else Entry(Override.Kind.SET, mark.value)
-            if old == new:
-                del plan.entries[person]
-            else:
-                plan.replacements.append(Replacement(person, old, new))
+    scale.apply_row_maxima(layout, columns)
+    if not (out_of := scale.out_of(layout, columns, grading.most, questions)):
+        return plan
+    _describe_columns(plan, layout, columns, out_of)
+    _read_rows(plan, layout, columns, finder, out_of)
+    if not (plan.awards or plan.problems):
+        plan.problems.append(
+            f"No student of this course has marks in {layout.title(columns.marks)}."
+        )
+    _compare_with_stored(plan, finder)
+    _note_matches_and_rounding(plan, out_of)
     return plan
 
 
-def _layout_problems(layout: Layout) -> list[str]:
-    if not (layout.identifiers or layout.names):
+def _layout_problems(layout: Layout, candidates: list[int]) -> list[str]:
+    if not layout.columns(*PERSONAL, *TEAMS):
         return [
-            "No column names the students of this course. Add one with their email addresses,"
-            " logins or student numbers."
+            "No column names the students or teams of this course. Add one with email addresses,"
+            " logins, student numbers or team names."
         ]
-    width = len(layout.header)
+    if not (candidates or layout.overlong):
+        return ["No column has marks. Put each student's marks in a cell of their own."]
     return [
         f"Line {line} has more cells than the header. If a comma separates the cells, write 12.5"
         " instead of 12,5."
-        for line, cells in layout.body
-        if width > 1 and any(cells[width:])
+        for line in layout.overlong
     ]
 
 
-def _marks_column(plan: Plan, layout: Layout, name: str, chosen: int | None) -> int | None:
-    candidates = layout.titled(name) or layout.marks
-    if len(candidates) == 1:
-        return candidates[0]
-    plan.choices = {at: layout.title(at) for at in candidates}
-    if chosen in candidates:
-        return chosen
-    if not candidates:
-        plan.problems.append(
-            "No column has marks. Put each student's marks in a cell of their own."
-        )
-        return None
-    advice = "" if layout.header else " If a comma separates the cells, write 12.5 instead of 12,5."
-    titles = listed(list(plan.choices.values()))
-    plan.problems.append(f"Several columns have numbers: {titles}. Choose one.{advice}")
-    return None
+def _describe_columns(plan: Plan, layout: Layout, columns: Columns, out_of: Decimal) -> None:
+    most = format_number(plan.column.most)
+    scales = {
+        score.out_of or out_of
+        for text in layout.cells(columns.marks)
+        if (score := parse_score(text))
+    }
+    unit = f"out of {most}"
+    if scales - {plan.column.most}:
+        found = listed([*map(format_number, sorted(scales))], 5)
+        unit = f"converted from marks out of {found} to marks {unit}"
+    plan.source = f"The marks come from {layout.title(columns.marks)}, and are {unit}."
+    plan.unused_columns = [
+        f"The column {layout.title(at)}." if layout.header[at] else f"{capfirst(layout.title(at))}."
+        for at in columns.unused
+    ]
+    plan.doubts += filter(None, [layout.doubt])
+    for line, cells in layout.above:
+        text = f"Line {line} is above the header: {_shorten(', '.join(filter(None, cells)))}"
+        (plan.other_omissions if any(map(is_entry, cells)) else plan.notes).append(text)
 
 
 def _read_rows(
-    plan: Plan, layout: Layout, column: int, finder: StudentFinder, grading: Grading
+    plan: Plan, layout: Layout, columns: Columns, finder: StudentFinder, out_of: Decimal
 ) -> None:
-    lines: dict[Enrolment, int] = {}
-    named, rounded = [], 0
+    reader = RowReader(layout, finder)
     for line, cells in layout.body:
-        if (text := cell(cells, column)) in _BLANKS:
+        text = cells[columns.marks]
+        comment = "" if columns.comments is None else " ".join(cells[columns.comments].split())
+        if comment in _BLANKS or SPREADSHEET_ERROR.fullmatch(comment):
+            if comment not in _BLANKS:
+                plan.other_omissions.append(f"Line {line}: the comment “{comment}”.")
+            comment = ""
+        if text in _BLANKS and not comment:
             continue
-        keys = {at: (one, cells[at]) for at, one in layout.identifiers.items() if cell(cells, at)}
-        name = " ".join(cell(cells, at) for at in layout.names).strip()
+        if text in _BLANKS or text.lower() in EMPTY_MARKS or SPREADSHEET_ERROR.fullmatch(text):
+            what = "a comment but no mark" if text in _BLANKS else f"“{text}” instead of a mark"
+            plan.other_omissions.append(f"Line {line}: {_shorten(reader.label(cells))} has {what}.")
+            continue
         try:
-            # An unknown identifier beside a known name may well be another person's.
-            person = finder.by_identifiers(keys) if keys else finder.by_name(name)
-            if person is None:
-                label = ", ".join(filter(None, [name, *(key for _, key in keys.values())]))
-                plan.unknown.append(f"Line {line}: {Truncator(label).chars(80) or 'no name'}")
-                continue
-            if (first := lines.setdefault(person, line)) != line:
-                raise Refusal(f"{person} is also on line {first}.")
-            entry = parse_entry(text, grading.most, rounds=True)
-        except (Ambiguous, Refusal) as error:
-            plan.problems.append(f"Line {line}: {error}")
-            continue
-        if entry:
-            plan.entries[person] = entry
-            rounded += entry != EXCUSE and entry.value != parse_number(text)
-            named += [] if keys else [str(person)]
-    if named:
+            recipients, unknown = reader.read(cells)
+            plan.unknown += [f"Line {line}: {_shorten(who)} {why}." for who, why in unknown]
+            if recipients:
+                entry = parse_entry(text, plan.column.most, out_of=out_of, rounds=True)
+                _check_comment(plan, line, comment)
+                for one in recipients:
+                    _add(plan, Award(line, one, text, entry or EXCUSE, comment))
+        except Refusal as refusal:
+            plan.problems.append(f"Line {line}: {refusal}")
+    plan.doubts += sorted(reader.doubts)
+
+
+def _check_comment(plan: Plan, line: int, comment: str) -> None:
+    if len(comment) > MAX_COMMENT:
+        raise Refusal(
+            f"The comment has more than {MAX_COMMENT} characters. Shorten it, or import none."
+        )
+    if comment.isdecimal() and not plan.doubts:
+        plan.doubts.append(
+            f"Line {line} has the comment “{comment}”. If a comma separates the cells, write 12.5"
+            " instead of 12,5."
+        )
+
+
+def _add(plan: Plan, award: Award) -> None:
+    """Partners may list each other, so a student can be on several rows that agree."""
+    person = award.recipient.person
+    first = plan.awards.setdefault(person, award)
+    if first.new != award.new or len({first.comment, award.comment} - {""}) > 1:
+        raise Refusal(f"{person} is also on line {first.line}.")
+    if award.comment and not first.comment:
+        plan.awards[person] = award
+
+
+def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:
+    """A correction without a comment keeps the comment of the grade that it corrects."""
+    grading = plan.column
+    current = overrides.apply(overrides.of_scheme(grading), {}, grading.most)
+    rows = grading.overrides.exclude(person=None).values_list("person", "kind", "comment")
+    stored = {person: (kind, comment) for person, kind, comment in rows}
+    for person, award in plan.awards.items():
+        if mark := current.get(person.pk):
+            kind, old_comment = stored.get(person.pk, ("", ""))
+            old = EXCUSE if mark.is_excused else Entry(Override.Kind.SET, mark.value)
+            is_kept = kind == award.new.kind or old == award.new
+            comment = award.comment or (old_comment if is_kept else "")
+            plan.awards[person] = award._replace(old=old, old_comment=old_comment, comment=comment)
+    students = finder.current_students()
+    if missing := [str(one) for one in students if not (one in plan.awards or one.pk in current)]:
+        plan.notes.append(f"Still without a grade: {listed(missing)}.")
+
+
+def _note_matches_and_rounding(plan: Plan, out_of: Decimal) -> None:
+    if named := [str(person) for person, one in plan.awards.items() if one.recipient.is_by_name]:
         plan.notes.append(f"Matched by name alone: {listed(named, 5)}.")
+    rounded = sum(
+        score.number * plan.column.most != one.new.value * (score.out_of or out_of)
+        for one in plan.awards.values()
+        if (score := parse_score(one.text))
+    )
     if rounded:
         plan.notes.append(f"Rounded {counted(rounded, 'grade')} to two decimal places.")
+
+
+def _shorten(text: str) -> str:
+    text = " ".join(text.split())
+    return Truncator(text).chars(80) if len(text) > 80 else text

@@ -6,6 +6,7 @@ Every function raises Refusal if the course is archived.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Mapping
 from decimal import Decimal
 
 from django.db import transaction
@@ -32,8 +33,8 @@ MAX_NAME = 60
 class Unresolved(Refusal):
     """Raised when an import needs a correction, a choice or a confirmation. `plan` says which."""
 
-    def __init__(self, message: str, plan: Plan) -> None:
-        super().__init__(message)
+    def __init__(self, plan: Plan) -> None:
+        super().__init__(" ".join(plan.problems[:10]) or "The import has not been confirmed.")
         self.plan = plan
 
 
@@ -94,26 +95,24 @@ def import_grades(
     column: Grading,
     sheet: Sheet,
     actor: User,
-    marks_column: int | None = None,
-    skips_unknown: bool = False,
+    answers: Mapping[str, str] | None = None,
     confirmed: str = "",
+    previews: bool = False,
 ) -> Plan:
     """Save all of a sheet's grades, or raise Unresolved and save none.
 
-    Replacing existing grades needs `confirmed`, the `digest` of the plan that showed them.
+    `confirmed` is the `digest` of the plan that the instructor has seen. Only a plan that needs no
+    review is saved without it, and only if the caller has not asked for a preview.
     """
     column = _lock(column)
-    plan = plan_import(column, sheet, marks_column)
-    if plan.problems:
-        raise Unresolved(" ".join(plan.problems[:10]), plan)
-    if plan.unknown and not skips_unknown:
-        raise Unresolved(f"These rows match no student: {listed(plan.unknown)}.", plan)
-    if plan.replacements and confirmed != plan.digest:
-        replaced = counted(len(plan.replacements), "existing grade")
-        raise Unresolved(f"The import would replace {replaced}.", plan)
-    override_services.replace_many(column, plan.entries, actor)
-    if plan.entries:
-        sentence = f"Imported {counted(len(plan.entries), 'grade')} into “{column}”."
+    plan = plan_import(column, sheet, answers)
+    is_exempt = not (previews or plan.needs_review(answers or {}))
+    if not (plan.is_complete and (is_exempt or confirmed == plan.digest)):
+        raise Unresolved(plan)
+    entries = {person: (one.new, one.comment) for person, one in plan.changes.items()}
+    override_services.replace_many(column, entries, actor)
+    if entries:
+        sentence = f"Imported {counted(len(entries), 'grade')} into “{column}”."
         column.course.events.create(actor=actor, sentence=sentence)
     return plan
 

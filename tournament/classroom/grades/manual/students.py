@@ -1,53 +1,73 @@
-"""Finding the student whom a row of imported marks is about."""
+"""Looking up a course's students and teams by what a table of marks says about them."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping
+from functools import cached_property
 
 from tournament.classroom.grades.platform_export.matching import NOBODY, find_person
-from tournament.classroom.rosters.headings import Meaning, normalised_words
+from tournament.classroom.rosters.headings import IDENTIFYING, Meaning, normalised_words
+from tournament.classroom.rosters.multi_person_rows import Person, names_in
 from tournament.classroom.rosters.person_index import PersonIndex
+from tournament.classroom.rosters.row_parser import extract_email
+from tournament.classroom.rosters.team_cells import team_key
+from tournament.classroom.rosters.team_grouping import with_suffix
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.enrolled_people import merges
+from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import CourseRole, Enrolment
 
-
-class Ambiguous(Exception):
-    """Raised when a row could be about several students. The message names them."""
+_NAME_PARTS = (Meaning.NAME, Meaning.FIRST, Meaning.LAST)
 
 
 class StudentFinder:
+    """A search raises Refusal if the text could mean several students or teams."""
+
     def __init__(self, course_id: int) -> None:
+        self._course_id = course_id
         students = Enrolment.objects.filter(course=course_id, role=CourseRole.STUDENT)
         self._index = PersonIndex(students.select_related("user"), list(merges(course_id)))
         self._names: defaultdict[tuple[str, ...], list[Enrolment]] = defaultdict(list)
         for one in self._index.people:
             self._names[_name_key(str(one))].append(one)
 
-    def by_identifiers(self, cells: Mapping[int, tuple[Meaning, str]]) -> Enrolment | None:
-        """Return the student with these email addresses, logins or numbers, given by column."""
-        found = set()
-        for meaning, text in cells.values():
-            either = (Meaning.LOGIN, Meaning.NUMBER) if meaning == Meaning.IDENTIFIER else [meaning]
-            person, note = find_person(self._index, dict.fromkeys(either, text))
-            if person:
-                found.add(person)
-            elif note != NOBODY:
-                raise Ambiguous(note)
-        if len(found) > 1:
-            names = " or ".join(sorted(map(str, found)))
-            raise Ambiguous(f"This row matches more than one person. It could be {names}.")
-        return found.pop() if found else None
+    def current_students(self) -> list[Enrolment]:
+        return [one for one in self._index.people if not one.has_left]
 
-    def by_name(self, name: str) -> Enrolment | None:
-        """Return the student with this full name, in any order of its words."""
-        found = self._named(name)
-        if len(found) > 1:
-            raise Ambiguous(
-                f"{len(found)} students are called {found[0]}. Use an email address, login or"
-                " student number."
-            )
-        return found[0] if found else None
+    def find(self, person: Person) -> list[tuple[str, Enrolment | None, bool]]:
+        """Return (text in the table, student, matched by name alone) for everyone in these cells.
+
+        There are several if the cell for the name lists a team's members.
+        """
+        keys = {meaning: person[meaning] for meaning in IDENTIFYING if meaning in person}
+        name = " ".join(person[part] for part in _NAME_PARTS if part in person)
+        is_list = person.get(Meaning.NAME) == name and not self.is_name(name)
+        names = (names_in(name) if is_list else []) or [name]
+        if not keys:
+            return [(one, self._by_name(one), True) for one in names]
+        # An unknown identifier beside a known name may well be another person's.
+        student = self._by_identifiers(keys)
+        found = [(", ".join(filter(None, [name, *keys.values()])), student, False)]
+        others = [one for one in names if student not in self._named(one)]
+        if student and len(others) < len(names):
+            return found + [(one, self._by_name(one), True) for one in others]
+        if student and (named := self._named(name)):
+            raise _several([student, *named])
+        return found
+
+    def team(self, name: str, section: str = "") -> Team | None:
+        """Return the team that a roster with this team and class section would mean."""
+        for text in [with_suffix(name, section), name] if section else [name]:
+            for key in enumerate([same_name_key(text), same_name_key(text), team_key(text)]):
+                if len(found := self._teams.get(key, [])) > 1:
+                    raise Refusal(f"“{name}” could be {' or '.join(map(str, found))}.")
+                if found:
+                    return found[0]
+        return None
+
+    def members(self, team: Team) -> list[Enrolment]:
+        return self._members.get(team.pk, [])
 
     def is_identifier(self, text: str) -> bool:
         return find_person(self._index, {Meaning.LOGIN: text, Meaning.NUMBER: text})[1] != NOBODY
@@ -55,8 +75,58 @@ class StudentFinder:
     def is_name(self, text: str) -> bool:
         return bool(self._named(text))
 
+    def is_team(self, text: str) -> bool:
+        return (1, same_name_key(text)) in self._teams or (2, team_key(text)) in self._teams
+
+    @cached_property
+    def _teams(self) -> dict[tuple[int, str], list[Team]]:
+        """The teams by their name (0), their former name (1) and their name's `team_key` (2)."""
+        found = defaultdict(list)
+        for team in Team.objects.filter(course=self._course_id, is_baseline=False):
+            for key in enumerate([team.name_key, team.former_key, team_key(team.name)]):
+                found[key] += [team] if key[1] else []
+        return dict(found)
+
+    @cached_property
+    def _members(self) -> dict[int, list[Enrolment]]:
+        teams = dict(Membership.objects.filter(course=self._course_id).values_list("user", "team"))
+        found = defaultdict(list)
+        for one in self.current_students():
+            if one.user_id in teams:
+                found[teams[one.user_id]].append(one)
+        return dict(found)
+
+    def _by_identifiers(self, keys: Person) -> Enrolment | None:
+        found = set()
+        for meaning, text in keys.items():
+            either = (Meaning.LOGIN, Meaning.NUMBER) if meaning == Meaning.IDENTIFIER else [meaning]
+            key = extract_email(text) if "<" in text or ":" in text else text
+            person, note = find_person(self._index, dict.fromkeys(either, key))
+            if person:
+                found.add(person)
+            elif note != NOBODY:
+                raise Refusal(note)
+        if len(found) > 1:
+            raise _several(list(found))
+        return found.pop() if found else None
+
+    def _by_name(self, name: str) -> Enrolment | None:
+        """Return the student with this full name, in any order of its words."""
+        found = self._named(name)
+        if len(found) > 1:
+            raise Refusal(
+                f"{len(found)} students are called {found[0]}. Use an email address, login or"
+                " student number."
+            )
+        return found[0] if found else None
+
     def _named(self, name: str) -> list[Enrolment]:
         return self._names.get(key, []) if (key := _name_key(name)) else []
+
+
+def _several(people: list[Enrolment]) -> Refusal:
+    names = " or ".join(sorted(map(str, people)))
+    return Refusal(f"This row matches more than one person. It could be {names}.")
 
 
 def _name_key(name: str) -> tuple[str, ...]:
