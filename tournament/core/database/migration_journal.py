@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -46,6 +47,17 @@ def unfinished_migrations(connection: Any) -> set[str]:
     applied = MigrationRecorder(connection).applied_migrations()
     started = {name for app, name in applied if app == MARKER_APP}
     return started - {f"{app}.{name}" for app, name in applied}
+
+
+def created_tables(connection: Any) -> set[str]:
+    """Return the tables that the unfinished migrations have created, or may have."""
+    unfinished = unfinished_migrations(connection)
+    if not unfinished or TABLE not in connection.introspection.table_names():
+        return set()
+    with connection.cursor() as cursor:
+        cursor.execute(f"SELECT migration, step FROM {TABLE}")
+        steps = [step for migration, step in cursor.fetchall() if migration in unfinished]
+    return {found[1] for step in steps if (found := re.match(r"CREATE TABLE `(\w+)`", step))}
 
 
 def remove_if_unused(connection: Any) -> None:

@@ -22,7 +22,9 @@ from django.core.management import call_command
 from django.db import DatabaseError, OperationalError, connection
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
+from django.db.migrations.recorder import MigrationRecorder
 
+from tournament.core.database import migration_journal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import MasterSeat, Tournament
@@ -34,6 +36,7 @@ from tournament.processes.migrate import create_tables
 
 MAIN_TABLES = frozenset(model._meta.db_table for model in (User, Team, Tournament))
 """A site without rows in these tables counts as empty."""
+_MIGRATIONS = "django_migrations"
 _SSO_APPS = {"account": "allauth.account", "socialaccount": "allauth.socialaccount"}
 _SSO_MIDDLEWARE = "allauth.account.middleware.AccountMiddleware"
 _SQLITE_SUFFIXES = ("-wal", "-shm", "-journal", "")
@@ -51,10 +54,9 @@ def state() -> State:
         names = tables.names()
         if MARKER in names:
             return State.HALF_RESTORED
-        if names and "django_migrations" not in names:  # another program's database
+        if names and _MIGRATIONS not in names:  # another program's database
             return State.IN_USE
-        used = MAIN_TABLES.intersection(names)
-        has_rows = any(tables.run(f"SELECT 1 FROM {tables.quoted(one)} LIMIT 1") for one in used)
+        has_rows = any(map(_has_rows, [*MAIN_TABLES.intersection(names), *_later_tables()]))
     except DatabaseError as error:
         if is_damage(error):
             return State.DAMAGED
@@ -97,10 +99,15 @@ def migrations_for(manifest: Manifest) -> Iterator[None]:
 def rebuild(manifest: Manifest, folder: Path) -> list[str]:
     """Mark the database as incomplete, and replace its tables with those unpacked in `folder`.
 
-    Return warnings about tables that this version cannot create.
+    Return warnings about tables that this version cannot create, in the backup or in the old data.
     """
     tables.run(f"CREATE TABLE IF NOT EXISTS {MARKER} (id INTEGER PRIMARY KEY)")
-    _drop_tables()
+    later = _later_tables()
+    warnings = [
+        f"Removed the table {name} of a later version. Its rows are in the site's previous data."
+        for name in filter(_has_rows, later)
+    ]
+    _drop_tables([*later, *filter(_belongs_to_site, tables.names())])
     create_schema(manifest)
     existing = set(tables.names())
     with connection.constraint_checks_disabled():
@@ -115,7 +122,7 @@ def rebuild(manifest: Manifest, folder: Path) -> list[str]:
         if table.name in remaining:
             tables.raise_counter(table)
     MasterSeat.objects.update(owner="", lease_until=None, workers=0)
-    return [
+    return warnings + [
         f"The table {table.name} is not part of the site, so it was not restored. Its rows are in "
         f"{table.member} in the backup."
         for table in manifest.tables
@@ -146,9 +153,28 @@ def _belongs_to_site(table: str) -> bool:
     return table.partition("_")[0] in labels
 
 
-def _drop_tables() -> None:
+def _later_tables() -> list[str]:
+    """Return the tables of the apps that this version lacks, but that have migrated the database.
+
+    Any other table with an unknown prefix is the operator's.
+    """
+    recorded = MigrationRecorder(connection).applied_migrations()
+    labels = {app for app, _ in recorded}
+    labels.update(
+        one.partition(".")[0] for one in migration_journal.unfinished_migrations(connection)
+    )
+    prefixes = tuple(f"{label}_" for label in labels)
+    return [one for one in tables.names() if one.startswith(prefixes) and not _belongs_to_site(one)]
+
+
+def _has_rows(table: str) -> bool:
+    return bool(tables.run(f"SELECT 1 FROM {tables.quoted(table)} LIMIT 1"))
+
+
+def _drop_tables(names: list[str]) -> None:
+    """The record of migrations goes last, so that a repeated restore still finds every table."""
     with connection.constraint_checks_disabled():
-        for name in filter(_belongs_to_site, tables.names()):
+        for name in sorted(names, key=lambda name: name == _MIGRATIONS):
             tables.run(f"DROP TABLE {tables.quoted(name)}")
 
 

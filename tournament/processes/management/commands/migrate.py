@@ -10,10 +10,12 @@ from django.core.management.base import CommandError
 from django.core.management.commands import migrate
 from django.db import DatabaseError, connections
 
-from tournament.core.database import migration_journal
+from tournament.core.database import leftover_tables, migration_journal
 from tournament.processes.deferred_stop import DeferredStop
 
 _LOCK = "CONCAT('migrate-', SHA2(DATABASE(), 224))"
+# The options with which the command does not create every missing table.
+_PARTIAL_RUNS = ("app_label", "fake", "fake_initial", "plan", "check_unapplied", "prune")
 _UNEXPECTED_SCHEMA = (
     "The migration {migration} does not fit the database's tables ({reason}). An earlier version "
     "of the site may have been stopped during this migration. If the site has data, run `manage.py "
@@ -36,7 +38,15 @@ class Command(migrate.Command):
                 return
             with self._lock(), self._explained_errors(), ExitStack() as self._journal:
                 migration_journal.remove_if_unused(self._connection)
+                if not any(options[name] for name in _PARTIAL_RUNS):
+                    self._remove_leftovers()
                 super().handle(*args, **options)
+
+    def _remove_leftovers(self) -> None:
+        for table in leftover_tables.find(self._connection):
+            copy = leftover_tables.remove(self._connection, table)
+            rows = f"Its rows are now in {copy}, which you can drop." if copy else "It was empty."
+            self.stderr.write(f"Removed the table {table}, which a later version had left. {rows}")
 
     def migration_progress_callback(
         self, action: str, migration: Any = None, fake: bool = False
