@@ -21,6 +21,7 @@ IMAGES = {
     "192e047": "de2e5281c6c0dc566b85b1a449f5e0232c3ea43742b361ca18bf79941ce98fcc",
     "2e996a7": "12cc1521a83311862d07606756d32a06e5c39968f91912f4ecf7e5eeb5fe5821",
     "25f102c3": "c30ac11f9e97c72e1cb795529f5e634d8ec1f31bf4959ffee9619f0e41fb8e51",
+    "9d66fd3e": "e7a406f81da2ba3caab5c4779826f362a37abeef878c66f3d5947bf423401796",
 }
 OLDEST, *_, LATEST = IMAGES
 WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
@@ -89,7 +90,9 @@ def test_every_archive_is_tested() -> None:
     assert {path.name.removesuffix(".tar.xz") for path in FOLDER.glob("*.tar.xz")} == set(IMAGES)
 
 
-@pytest.mark.parametrize("release", [one for one in IMAGES if one == LATEST or has_image(one)])
+@pytest.mark.parametrize(
+    "release", [one for one in IMAGES if one in WITH_BACKUP_AND_RUN or has_image(one)]
+)
 def test_work_that_a_release_left_unfinished_is_completed(release: str) -> None:
     """Tournaments are resumed only if the release's runtime image is in `IMAGES_DIR`.
 

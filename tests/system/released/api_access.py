@@ -23,21 +23,23 @@ from pacman_engine import cli
 from tests.system.released.comparison import HOST, applies_today, difference
 
 
-def api_responses(expected: dict[str, Any]) -> Iterator[str]:
+def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
     """Repeat the recorded requests, and yield a message for each response that differs."""
-    for request in filter(applies_today, expected.get("api", [])):
+    for request in filter(applies_today, expected.get(key, [])):
         response = _send(request, expected["tokens"])
         if (response.status_code, request["status"]) == (409, 200):
             _recalculate_grades()
             response = _send(request, expected["tokens"])
         found = {"status": response.status_code, "body": json.loads(response.getvalue())}
         where = f"{request['address']} with the token {request['token'] or 'missing'}"
-        yield from difference(where, found, {key: request[key] for key in found})
+        yield from difference(where, found, {name: request[name] for name in found})
 
 
 def _send(request: dict[str, Any], tokens: dict[str, str]) -> Any:
     token = {"Authorization": f"Bearer {tokens[request['token']]}"} if request["token"] else {}
     client = Client(headers=HOST | token | request.get("headers", {}))
+    if "json" in request:
+        return client.post(request["address"], request["json"], content_type="application/json")
     if "upload" not in request:
         return client.get(request["address"])
     file = SimpleUploadedFile("myTeam.py", request["upload"].encode())

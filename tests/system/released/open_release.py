@@ -16,6 +16,10 @@ project, and `expected.json` with these keys:
     login             a layout and the output of commands that use the saved login in `login/`
     backup            offset at which the runtime image was cut out of `backup-without-image`
     run               results of the interrupted `manage.py run` in `run/`, once it has been resumed
+    regrading         API requests that release grades again, which must change none
+    nightly           the last good one of the nightly backups in `backups/`
+    lti               the learning platform's state, its users' accounts, and a registration link
+    lti_gradebook     the platform's grades once the queued transfers are done
 
 Older releases lack `private`, `held` and the keys from `after` on. The exit code is 0 if nothing
 differs.
@@ -34,7 +38,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
@@ -57,6 +61,7 @@ from tests.system.released.comparison import (
     stored_rows,
 )
 from tests.system.released.dump import load_dump
+from tests.system.released.nightly import nightly_backups
 from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
 from tournament.core.frame_stack import call_in_one_block
@@ -67,9 +72,9 @@ PASSWORD = "correct horse battery"
 def main() -> int:
     parser = argparse.ArgumentParser()
     parser.add_argument("archive")
-    parser.add_argument("--quick", action="store_true", help="skip the pages and the other files")
-    parser.add_argument("--from-backup", action="store_true", help="restore the site; also quick")
-    parser.add_argument("--work", action="store_true", help="run queued checks and emails")
+    parser.add_argument("--quick", action="store_true", help="skip pages, other files and LTI")
+    parser.add_argument("--from-backup", action="store_true", help="restore it; skip the pages")
+    parser.add_argument("--work", action="store_true", help="run the queued work")
     parser.add_argument("--play", action="store_true", help="also finish tournaments (old image)")
     options = parser.parse_args()
     is_quick = options.quick or options.from_backup
@@ -82,10 +87,14 @@ def main() -> int:
         uses_sqlite = not os.environ.get("DATABASE_URL")
         if uses_sqlite:  # the saved login and the other files do not depend on the database
             differences += saved_login(folder, expected)
-        if options.play:
-            differences += resume_everything(expected)
-        elif options.work:
-            differences += resume_work(expected)
+        if "nightly" in expected and not is_quick:
+            differences += nightly_backups(folder, expected["nightly"])
+        resume = resume_everything if options.play else resume_work if options.work else None
+        if "lti" in expected and not options.quick:
+            differences += connected_site(expected, resume)
+        elif resume:
+            differences += resume(expected)
+        differences += api_responses(expected, "regrading")
         if uses_sqlite and not is_quick:
             differences += files(folder)
     print(*differences or ["All of it is there."], sep="\n")
@@ -155,6 +164,19 @@ def site(folder: Path, expected: dict[str, Any], *, with_pages: bool) -> Iterato
     for held in filter(applies_today, expected.get("held", [])):
         yield from credential(held)
     yield from api_responses(expected)
+
+
+def connected_site(
+    expected: dict[str, Any], resume: Callable[[dict[str, Any]], Iterator[str]] | None
+) -> Iterator[str]:
+    """Serve the site's learning platform while its work is resumed and its users sign in."""
+    from tests.system.released.learning_platform import launches, running_platform, sent_grades
+
+    with running_platform(expected["lti"]["platform"]) as moodle:
+        if resume:
+            yield from resume(expected)
+            yield from sent_grades(moodle, expected)
+        yield from launches(moodle, expected["lti"])
 
 
 def pages(expected: dict[str, Any]) -> Iterator[str]:

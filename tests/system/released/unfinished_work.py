@@ -16,6 +16,8 @@ WITHOUT_OLD_IMAGE = {
     "agents.Agent",
     "agents.Check",
     "courses.InvitationMail",
+    "lti.SentGrade",
+    "lti.Transfer",
     "notices.NoticeMail",
 }
 """Models whose queued work a worker can finish without the release's runtime image."""
@@ -23,8 +25,8 @@ MANAGE = [sys.executable, "-u", "manage.py"]
 
 
 def resume_work(expected: dict[str, Any]) -> Iterator[str]:
-    """Run the queued upload checks and emails, and yield a message for each difference from
-    `expected`.
+    """Run the queued upload checks, emails and transfers of grades, and yield a message for each
+    difference from `expected`.
     """
     goals = [goal for goal in expected.get("after", []) if goal["model"] in WITHOUT_OLD_IMAGE]
     yield from _run_worker(goals, expected.get("mails", []))
