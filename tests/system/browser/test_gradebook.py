@@ -58,3 +58,24 @@ def test_grades_are_typed_into_the_gradebook(page: Page, open_page: OpenPage) ->
     expect(second).not_to_have_text("Excused")
     expect(first).to_have_text("17.50")
     expect(page.locator("#columns")).to_contain_text("2 not released")
+
+
+def test_marks_are_imported_through_their_preview(page: Page) -> None:
+    page.get_by_role("link", name="Report", exact=True).first.click()
+    page.get_by_role("link", name="Edit or import").click()
+    table = "Login,Late days,Essay /40,Comment\nbob,1,34,Clear and short\nzoe,0,12,\neve,0,#REF!,\n"
+    file = {"name": "marks.csv", "mimeType": "text/csv", "buffer": table.encode()}
+    page.locator("[type=file]").set_input_files(file)
+    page.get_by_role("button", name="Save column").click()
+    page.get_by_label("“Essay /40”").check()
+    page.keyboard.press("Enter")
+
+    expect(page.get_by_role("row").filter(has_text="Clear and short")).to_contain_text("17")
+    expect(page.get_by_role("list", name="Left out")).to_contain_text("zoe")
+    assert axe_violations(page) == []
+    for width in (360, 1280):
+        page.set_viewport_size({"width": width, "height": 800})
+        assert page.evaluate("document.documentElement.scrollWidth") <= width
+        screenshot(page, f"import-preview-{width}")
+    page.get_by_role("button", name="Import 1 grade").click()
+    expect(page.locator("tbody td:has(a[href*=students])", has_text="17.00")).to_be_visible()

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from tournament.classroom.grades.manual.import_plan import Award, Plan
-from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted
 
 _MAX_PROBLEMS = 20
@@ -43,7 +42,7 @@ def preview_of(plan: Plan, confirmed: str) -> Preview:
     }
     summary = ", ".join(f"{count} {kind}" for kind, count in counts.items() if count)
     has_comments = any(one.comment or one.old_comment for one in awards)
-    headings = f"Student|Line:num|In the table|Grade of {format_number(plan.column.most)}:num"
+    headings = "Student|Grade:num|In the table|Line:num"
     return Preview(
         problems,
         is_outdated=bool(confirmed) and plan.is_complete,

@@ -116,7 +116,7 @@ def test_the_gradebooks_own_download_is_read_without_its_notes(plan, course, ada
 @pytest.mark.parametrize(
     ("table", "scale", "result"),
     [
-        (f"Email,Report\n{AL},0.85\n{BO},1", "1", "17"),
+        (f"Email,Report\n{AL},0.85\n{BO},1\nTotal,1.85", "1", "17"),
         (f"Email,Report (10)\n{AL},8.5", "10", "17"),
         (f"Email,Report\n{AL},8.5\n{BO},7/10", "10", "17"),
         (f"Report out of 10\n{AL},8.5", "10", "17"),
@@ -199,6 +199,10 @@ def test_small_numbers_are_read_as_student_numbers_only_after_a_review(plan):
     assert (marks(found), found.needs_review({})) == ({"Al": "3", "Bo": "2"}, True)
 
 
+def test_marks_beside_unknown_names_are_not_read_as_student_numbers(plan):
+    assert plan("Zoe Other,1,3\nYan Else,2,2").problems
+
+
 def test_a_number_does_not_overrule_another_students_name(plan):
     assert plan("Student number,Name,Report\n1,Bo Marsh,5").problems
 
@@ -223,6 +227,11 @@ def test_a_number_does_not_overrule_another_students_name(plan):
 def test_every_member_of_a_team_or_pair_gets_its_mark(plan, table):
     found = plan(table)
     assert (marks(found), found.left_out) == ({"Al": "17", "Bo": "17", "Cy": "12"}, [])
+
+
+def test_a_mark_on_only_one_members_line_needs_a_review(plan):
+    found = plan(f"Team,Email,Report\nOwls,{AL},17\n,{BO},")
+    assert (marks(found), found.needs_review({})) == ({"Al": "17"}, True)
 
 
 def test_a_row_about_a_student_is_not_given_to_the_team(plan):

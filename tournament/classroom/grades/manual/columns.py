@@ -81,7 +81,7 @@ def _maximum_column(layout: Layout, marks: int, others: list[int]) -> int | None
 def _comment_column(
     layout: Layout, marks: int, others: list[int], questions: Questions
 ) -> int | None:
-    """Students read comments, so a heading such as "Notes" does not suffice without an answer."""
+    """Students read comments, so "Notes" and "Remarks" are imported only on request."""
     subjects = {at: headings.comment_subject(layout.header[at]) for at in others}
     platform = layout.platform_of(marks)
     default = platform.feedback(marks) if platform else None

@@ -16,7 +16,7 @@ _MARKS = word_set(
 _MAXIMUM = word_set(
     "max maximum maximal maximale possible available outof erreichbare Höchstpunktzahl"
 )
-_COMMENTS = word_set("comment comments remark remarks Kommentar Kommentare Bemerkung Anmerkung")
+_COMMENTS = word_set("comment comments Kommentar Kommentare")
 _FILLERS = word_set("on for to the learner student students")
 _NUMBER = r"\d+(?:[.,]\d+)?"
 _STATED = (

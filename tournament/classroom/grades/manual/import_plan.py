@@ -123,6 +123,7 @@ def plan_import(
         plan.problems.append(
             f"No student of this course has marks in {layout.title(columns.marks)}."
         )
+    _note_empty_cells(plan, layout, columns.marks)
     _compare_with_stored(plan, finder)
     _note_matches_and_rounding(plan, out_of)
     return plan
@@ -215,6 +216,20 @@ def _add(plan: Plan, award: Award) -> None:
         raise Refusal(f"{person} is also on line {first.line}.")
     if award.comment and not first.comment:
         plan.awards[person] = award
+
+
+def _note_empty_cells(plan: Plan, layout: Layout, column: int) -> None:
+    if not (lines := [str(line) for line, cells in layout.body if cells[column] in _BLANKS]):
+        return
+    plan.notes.append(f"Lines without a mark change nothing: {listed(lines)}.")
+    for at in layout.columns(*TEAMS) if layout.columns(*PERSONAL) else ():
+        teams = [cells[at] for _, cells in layout.body if cells[column] not in _BLANKS]
+        others = {cells[at] for _, cells in layout.body if cells[column] in _BLANKS}
+        if all(teams) and len(set(teams)) == len(teams) and others & {"", *teams}:
+            plan.doubts.append(
+                "Each team has a mark on one line only, which counts for that line's student. To"
+                " give it to all members, remove the columns that name students."
+            )
 
 
 def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:

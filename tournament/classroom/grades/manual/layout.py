@@ -212,11 +212,11 @@ def _meanings_of_cells(
 
 
 def _use_small_numbers(layout: Layout, samples: list[list[str]], finder: StudentFinder) -> None:
-    for at in _unexplained_columns(layout):
-        if any(map(finder.is_identifier, samples[at])):
-            layout.meanings[at] = Meaning.NUMBER
-            layout.doubt = f"The numbers in {layout.title(at)} are read as student numbers."
-            return
+    """Only the first column qualifies, because marks follow the student whom they are about."""
+    at = next((at for at, cells in enumerate(samples) if cells), -1)
+    if at in _unexplained_columns(layout) and any(map(finder.is_identifier, samples[at])):
+        layout.meanings[at] = Meaning.NUMBER
+        layout.doubt = f"The numbers in {layout.title(at)} are read as student numbers."
 
 
 def _unexplained_columns(layout: Layout) -> list[int]:

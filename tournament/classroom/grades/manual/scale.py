@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from decimal import Decimal
 
+from tournament.classroom.rosters.headings import is_total
 from tournament.classroom.rosters.import_questions import Questions
 from tournament.core.number_parsing import format_number, parse_number, parse_score
 
@@ -22,7 +23,8 @@ def out_of(
 
     `maximum` is that of the gradebook's column. It applies if nothing suggests another scale.
     """
-    scores = [one for text in layout.cells(columns.marks) if (one := parse_score(text))]
+    rows = [cells for _, cells in layout.body if not is_total(next(filter(None, cells)))]
+    scores = [one for cells in rows if (one := parse_score(cells[columns.marks]))]
     if not (plain := [one.number for one in scores if one.out_of is None]):
         return maximum
     stated, top = _stated(layout, columns), max(plain)

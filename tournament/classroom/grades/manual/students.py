@@ -81,7 +81,7 @@ class StudentFinder:
     @cached_property
     def _teams(self) -> dict[tuple[int, str], list[Team]]:
         """The teams by their name (0), their former name (1) and their name's `team_key` (2)."""
-        found = defaultdict(list)
+        found: defaultdict[tuple[int, str], list[Team]] = defaultdict(list)
         for team in Team.objects.filter(course=self._course_id, is_baseline=False):
             for key in enumerate([team.name_key, team.former_key, team_key(team.name)]):
                 found[key] += [team] if key[1] else []
