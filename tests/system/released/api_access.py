@@ -31,8 +31,15 @@ def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
             _recalculate_grades()
             response = _send(request, expected["tokens"])
         found = {"status": response.status_code, "body": json.loads(response.getvalue())}
+        _ignore_new_recalculations(found["body"], request["body"])
         where = f"{request['address']} with the token {request['token'] or 'missing'}"
         yield from difference(where, found, {name: request[name] for name in found})
+
+
+def _ignore_new_recalculations(new: Any, old: Any) -> None:
+    """An upgrade or another database may queue more recalculations. The queued ones must stay."""
+    if isinstance(new, dict) and "calculating" in new and "calculating" in old:
+        new["calculating"] = [pk for pk in new["calculating"] if pk in old["calculating"]]
 
 
 def _send(request: dict[str, Any], tokens: dict[str, str]) -> Any:
