@@ -13,7 +13,7 @@ from django.utils import timezone
 
 from benchmarks.load import tournament_history
 from tests.tournament.simulated_term import make_baselines
-from tournament.classroom.grades import calculated
+from tournament.classroom.grades import calculated, team_members
 from tournament.classroom.grades.calculation import graded_tournaments
 from tournament.classroom.grades.models import Grade, Grading, Override
 from tournament.domain.accounts.models import User
@@ -114,4 +114,7 @@ def _grade(scheme: Grading, *, is_published: bool) -> None:
     people = Enrolment.objects.filter(role=CourseRole.STUDENT)[scheme.pk :][:OVERRIDES_PER_SCHEME]
     change = {"kind": Override.Kind.ADJUST, "value": Decimal(2), "comment": "Regraded"}
     Override.objects.bulk_create(Override(grading=scheme, person=one, **change) for one in people)
-    Override.objects.create(grading=scheme, team=Team.objects.all()[scheme.pk], **change)
+    team = Team.objects.all()[scheme.pk]
+    shared = Override.objects.create(grading=scheme, team=team, **change)
+    for person in team_members.recipients(scheme, team, None):
+        shared.members.create(grading=scheme, person=person)

@@ -36,7 +36,7 @@ from .models import CalculatedGrade, Grade, Grading, Recalculation
 from .team_marks import rounded
 
 KIND = "grades"
-CALCULATION_VERSION = 3
+CALCULATION_VERSION = 2
 """Increase this when a release changes grades or explanations, so that they are recalculated."""
 RETRY_AFTER = timedelta(minutes=10)
 """Time after which a calculation that has failed is queued again."""
@@ -238,7 +238,6 @@ def _digest(grading: Grading) -> str:
     inputs = (
         CALCULATION_VERSION,
         grading.digest_values,
-        is_provisional(grading),
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
         events.exclude(action__in=(Action.GRADES, Action.PRUNED)).count(),
@@ -248,5 +247,8 @@ def _digest(grading: Grading) -> str:
         list(people.values_list("pk", "user", "role", "has_left")),
         list(Team.objects.filter(course=course).order_by("pk").values_list("pk", "name")),
         sorted(days_late(sources).items()) if grading.late_penalty else [],
+        # These two are left out unless they apply, so that release 0.9.0's digests still match.
+        *["provisional"] * is_provisional(grading),
+        *["qualification"] * bool(graded and graded.has_qualification),
     )
     return hashlib.sha256(repr(inputs).encode()).hexdigest()

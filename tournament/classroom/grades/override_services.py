@@ -164,11 +164,7 @@ def replace_many(
             new.append(Override(grading=grading, person=person, **fields))
     Override.objects.bulk_create(new, batch_size=200)
     if entries:
-        mark_as_changed(grading)
-
-
-def mark_as_changed(grading: Grading) -> None:
-    unreleased.update_status(grading)
+        unreleased.update_status(grading)
 
 
 def is_comment_required(grading: Grading, kind: str) -> bool:

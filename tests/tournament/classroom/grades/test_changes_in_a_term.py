@@ -351,6 +351,7 @@ def migrate(course, change=lambda: None):
         list(lock(course).tournaments.select_for_update().order_by("pk"))
         Grade.objects.update(outline="", base_outline="", is_provisional=False)
         OverrideMember.objects.all().delete()
+        Grading.objects.update(has_unpublished_changes=False)
         change()
         before = list(Grade.objects.order_by("pk").values_list("value", "reason"))
         MIGRATION.describe_grades(apps, None)
@@ -400,7 +401,18 @@ def test_the_upgrade_leaves_a_released_mark_with_a_student_who_has_moved(
 ):
     move(vic, bobs_team)
     migrate(course)
+    assert not selectors.todo_items(course)
     assert not preview(staff, marked).differs
+
+
+def test_the_upgrade_keeps_changed_results_on_the_to_do_list(cup, staff, course, rivals):
+    publish(staff, cup)
+    migrate(course)
+    assert not selectors.todo_items(course)
+    disqualify(cup, rivals[1])
+    calculated.refresh(cup)
+    migrate(course)
+    assert selectors.todo_items(course)
 
 
 @pytest.mark.parametrize("has_played", [False, True])
@@ -414,6 +426,7 @@ def test_after_the_upgrade_staff_decide_about_a_mark_that_followed_a_student(
     override(staff, marked, rivals[0], 19)  # a correction does not count as the first mark
     wrong = marked.grades.filter(person__user=vic)
     migrate(course, lambda: wrong.update(value=19, team=rivals[0]))
+    assert selectors.todo_items(course)
     (row,) = preview(staff, marked).kept
     assert rivals[0].name in row.cause
     assert publish(staff, marked)["vic"] == 19

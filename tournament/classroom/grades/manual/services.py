@@ -11,7 +11,7 @@ from decimal import Decimal
 
 from django.db import transaction
 
-from tournament.classroom.grades import calculated, override_services
+from tournament.classroom.grades import calculated, override_services, unreleased
 from tournament.classroom.grades.entries import MAX_MARKS
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grading
@@ -78,9 +78,9 @@ def update(*, column: Grading, name: str, maximum: Decimal, actor: User, seen: s
                 f"The new maximum is below the marks of {listed(names, 5)}. Lower those first."
             )
         column.overrides.update(maximum=maximum)
-        override_services.mark_as_changed(column)
     column.name, column.manual_maximum = name, maximum
     column.save(update_fields=["name", "manual_maximum"])
+    unreleased.update_status(column)
     sentence = (
         f"Changed the column “{old_name}” (maximum {format_number(old_maximum)}) to “{name}”"
         f" (maximum {format_number(maximum)})."

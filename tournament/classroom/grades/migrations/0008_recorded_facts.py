@@ -48,6 +48,25 @@ def describe_grades(apps: Any, schema_editor: Any) -> None:
             one.is_provisional = has_result and was_provisional(one, grading, runs)
         grading.grades.bulk_update(grades, ["outline", "base_outline", "is_provisional"], 100)
         grading.calculated.bulk_update(calculated, ["outline"], 100)
+        released = {
+            one.person_id: one.reason if one.base_reason is None else one.base_reason
+            for one in grades
+            if KEPT not in one.reason
+        }
+        kept = {one.person_id for one in grades} - released.keys()
+        if any(
+            released.get(one.person_id) != one.reason
+            for one in calculated
+            if one.person_id not in kept
+        ):
+            mark_as_unreleased(grading)
+
+
+def mark_as_unreleased(grading: Any) -> None:
+    """Earlier releases looked for some changes in the activity log, instead of setting this."""
+    if grading.published_at:
+        grading.has_unpublished_changes = True
+        grading.save(update_fields=["has_unpublished_changes"])
 
 
 def given_at(apps: Any, override: Any) -> datetime:
@@ -127,11 +146,17 @@ def record_members(apps: Any, schema_editor: Any) -> None:
     for grading in gradings.distinct():
         if grading.course_id not in histories:
             histories[grading.course_id] = History(apps, grading.course_id)
+        members = members_of(apps, grading, histories[grading.course_id])
         rows = (
-            member(grading=grading, override_id=override, person_id=person)
-            for person, override in members_of(apps, grading, histories[grading.course_id]).items()
+            member(grading=grading, override_id=pk, person_id=who) for who, pk in members.items()
         )
         member.objects.bulk_create(rows, 200)
+        teams = dict(grading.overrides.values_list("pk", "team"))
+        released = (
+            grading.grades.filter(entry=None).exclude(team=None).values_list("person", "team")
+        )
+        if any(teams.get(members.get(person)) != team for person, team in released):
+            mark_as_unreleased(grading)
 
 
 class Migration(migrations.Migration):
