@@ -59,6 +59,8 @@ check() {
     step "import rules" $bin/lint-imports
     step "Django's checks" $bin/python manage.py check
     step "check for missing migrations" $bin/python manage.py makemigrations --check --dry-run
+    # Every test process would wait for this database, so it is created while mypy is running.
+    step "create the tests' database" $bin/python -m tests.migrated_db
     step "mypy" finished "$in_memory/mypy.log"
     # An extra worker uses the time in which the others wait for a subprocess or a server.
     (workers=$((cores + 1)) && python_tests "quick tests" "not slow" --durations=5 --durations-min=5)

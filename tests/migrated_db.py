@@ -64,3 +64,7 @@ def _migrate(checkout: Path, file: Path) -> None:
     with tempfile.TemporaryDirectory(dir=file.parent) as var:
         subprocess.run(command, env=plain | {"VAR_DIR": var}, check=True)
         Path(var, "site.sqlite3").rename(file)
+
+
+if __name__ == "__main__":
+    _content()

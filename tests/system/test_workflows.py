@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -39,6 +40,14 @@ def test_every_push_and_pull_request_runs_the_ci_script() -> None:
     workflow = load("ci.yml")
     assert workflow["on"] == {"push": "", "pull_request": ""}
     assert {"run": ".ci/run"} in workflow["jobs"]["test"]["steps"]
+
+
+def test_ci_leaves_out_only_existing_tests_and_none_that_protect_students() -> None:
+    lines = (ROOT / "tests" / "nightly_only.txt").read_text("utf-8").splitlines()
+    for line in (one for one in lines if not one.startswith("#")):
+        path, name = line.split("::")
+        assert f"def {name}(" in (ROOT / path).read_text("utf-8")
+        assert not re.search("/classroom/|(?<!up)grad|priva|permission|visib|hidden", line)
 
 
 def test_the_nightly_workflow_requires_every_test_to_run() -> None:

@@ -77,7 +77,7 @@ def fill_remaining_tables(course, job, user):
         StarterCode.objects.create(course=course, key="key", fingerprints=[], teams=6)
         MergedAccount.objects.create(person=person)
         event = CourseEvent.objects.create(course=course, actor=user, agent=job.first.agent)
-        shared = scheme.overrides.create(team=team, kind="set", value=1)
+        shared = scheme.overrides.get(team=team)
         shared.members.create(grading=scheme, person=person)
         OverrideEvent.objects.create(event=event, grading=scheme, person=person, team=team)
         message = StaffMessage.objects.create(course=course, form_key=uuid4())

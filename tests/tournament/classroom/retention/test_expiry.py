@@ -7,6 +7,7 @@ import pytest
 from django.core.exceptions import ImproperlyConfigured
 from django.utils import timezone
 
+from tests.tournament.classroom.grades.publishing import release
 from tests.tournament.simulated_term import DAY, play_jobs, tick
 from tournament.classroom import retention
 from tournament.classroom.disputes.services import apply_ruling, open_dispute
@@ -137,10 +138,10 @@ def test_a_questioned_pairing_keeps_its_files(run, action, clock):
     assert not job.matches.filter(replay_sha256="").exists()
 
 
-def test_a_graded_series_expires_after_its_grades_are_published(run, course, clock):
+def test_a_graded_series_expires_after_its_grades_are_published(run, course, clock, ada):
     scheme = Grading.objects.create(course=course, series=run.series, name="Best", for_playing=5)
     assert not prune()
-    Grading.objects.update(published_at=timezone.now())
+    release(scheme, ada)
     clock.shift(29 * DAY)
     assert not prune()
     clock.shift(2 * DAY)
