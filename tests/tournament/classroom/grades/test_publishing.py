@@ -207,6 +207,7 @@ def test_grades_of_a_series_follow_the_visibility_of_its_runs(clock, rivals, sta
     graded = list(Tournament.objects.filter(state="finished"))
     clock.shift(7 * DAY)
     play_to_completion()
+    calculated.refresh(grading)
     assert todo_items(course)
     Tournament.objects.exclude(pk__in=[run.pk for run in graded]).update(shown_until=HIDDEN)
     assert own_grades(bob.pk, course)
