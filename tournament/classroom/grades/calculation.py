@@ -107,12 +107,12 @@ def calculate_grades(grading: Grading) -> list[Grade]:
         reason, outline = explanation.followed_by(note) if provisional else explanation
         return Grade(person=students[user], reason=reason, outline=outline, **common, **fields)
 
+    absent = reason_for_zero(grading)
     grades = [
         grade(user, one.explanation, entry=one.entry, value=one.value, sanctions=one.sanctions)
         for user, one in found.items()
-        if user in students and (grading.absent_get_zero or not one.is_withdrawn)
+        if user in students and (absent or not one.is_withdrawn)
     ]
-    absent = _reason_for_zero(grading)
     return grades + [
         grade(user, Explanation.line(absent), value=Decimal("0.00"))
         for user, one in students.items()
@@ -120,7 +120,7 @@ def calculate_grades(grading: Grading) -> list[Grade]:
     ]
 
 
-def _reason_for_zero(grading: Grading) -> str:
+def reason_for_zero(grading: Grading) -> str:
     """Return the explanation for students who did not take part, or "" if they get no grade."""
     if grading.absent_get_zero:
         return ABSENT if grading.tournament else ABSENT_FROM_SERIES

@@ -66,11 +66,13 @@ def warning(course: int, grades: Iterable[Grade]) -> str:
         for one in grades
         if one.person_id in found and (one.value or one.is_excused)
     ]
-    return f"Disqualified students do not get 0: {listed(cases)}." if cases else ""
+    return f"These students were disqualified, but do not get 0: {listed(cases)}." if cases else ""
 
 
 def surviving_overrides(entry: Entry) -> str:
     """Return a sentence about the overrides that still give a disqualified team marks, or ""."""
+    if not entry.tournament.entries.filter(pk=entry.pk, state=EntryState.DISQUALIFIED).exists():
+        return ""
     run = entry.tournament
     graded = Q(grading__tournament=run) | Q(grading__series=run.series_id or 0)
     users = entry.participants.values("user")

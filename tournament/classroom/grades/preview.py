@@ -102,8 +102,10 @@ class Change:
             return "Override changed"
         if old.entry and old.entry.state == EntryState.WITHDRAWN:
             return "Team withdrawn"
-        if new and (old.is_provisional or _lacks_runs(old)):
-            return "Released before the last run"
+        if new and old.is_provisional:
+            return "Provisional grade follows the results"
+        if new and _lacks_runs(old):
+            return "Kept from a release before the last run"
         if not new or _team_of(old) != _team_of(new):
             return "No longer graded with this team" if _team_of(old) else "No result"
         return "Maximum changed" if old.most != new.most else "Results or marks changed"

@@ -279,6 +279,28 @@ def test_a_typed_grade_survives_a_disqualification_only_with_warnings(
     assert all("eve" in " ".join(one) and "bob" not in " ".join(one) for one in places)
 
 
+@pytest.mark.parametrize("state", ["disqualified", "withdrawn"])
+def test_the_api_names_the_overrides_that_survive_a_disqualification(
+    cup, staff, rivals, ada, state
+):
+    override(staff, cup, rivals[1], 55)
+    url = f"/tournaments/{cup.tournament.slug}/removals"
+    warnings = post(api_client(ada), url, team=rivals[1].slug, state=state).json()["warnings"]
+    assert (rivals[1].name in " ".join(warnings)) == (state == "disqualified")
+
+
+def test_everyone_who_is_not_in_a_final_of_the_top_teams_gets_0(cup, staff, rivals, vic):
+    final = started_tournament(
+        [], name="Final", system="knockout", top=2, seeded_from=cup.tournament.slug
+    )
+    play_to_completion(play_quickly)
+    column = Grading.objects.create(tournament=final, name="Final", for_playing=10)
+    entry = final.entries.get(team=rivals[1])
+    controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
+    play_to_completion(play_quickly)
+    assert publish(staff, column) == {"bob": 10, "eve": 0, "vic": 0}
+
+
 def test_a_disqualified_student_is_marked_until_the_team_is_reinstated(cup, staff, rivals, course):
     def marks():
         calculated.refresh(cup)

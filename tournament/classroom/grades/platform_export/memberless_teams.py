@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from tournament.classroom.grades import overrides
-from tournament.classroom.grades.calculation import graded_tournaments
+from tournament.classroom.grades.calculation import graded_tournaments, reason_for_zero
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.team_marks import rounded, team_marks
 from tournament.domain.tournaments.lateness import days_late
@@ -30,7 +30,7 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
     for one in team_marks(grading, sources, late):
         if one.entry.pk in memberless:
             team = one.entry.team_id
-            is_graded = grading.absent_get_zero or not one.is_withdrawn
+            is_graded = reason_for_zero(grading) or not one.is_withdrawn
             base = overrides.Mark(one.value, team, one.explanation) if is_graded else None
             if mark := overrides.apply_to_student(changes, _NOBODY, team, base, most):
                 found[team] = Grade(value=mark.value, most=most, reason=mark.explanation.text)

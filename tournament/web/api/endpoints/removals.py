@@ -7,6 +7,7 @@ from typing import Any, Literal
 from django.http import Http404, HttpRequest
 from ninja import Field, Router, Schema, Status
 
+from tournament.classroom.grades.disqualifications import surviving_overrides
 from tournament.classroom.series import removals
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
@@ -34,6 +35,7 @@ class Removal(Schema):
     state: str
     reason: str
     all_runs: bool = Field(validation_alias="is_out_of_series")
+    warnings: list[str] = Field(description="Overrides that still give a disqualified team marks.")
 
 
 class NewRemoval(StrictBody):
@@ -61,7 +63,9 @@ def remove_team(request: SignedInRequest, slug: str, body: NewRemoval) -> Status
         )
     except IllegalTransition as error:
         raise Refusal(str(error)) from error
-    return Status(201, _entry(request, slug, body.team))
+    removed = _entry(request, slug, body.team)
+    vars(removed)["warnings"] = list(filter(None, [surviving_overrides(removed)]))
+    return Status(201, removed)
 
 
 @router.delete(_PATH + "/{slug:team}", auth=_INSTRUCTORS, response={204: None})

@@ -91,7 +91,7 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 
     def act() -> None:
         remove(entry=entry, state=state, reason=form.cleaned_data["reason"], actor=_actor(request))
-        if state == EntryState.DISQUALIFIED and (warning := surviving_overrides(entry)):
+        if warning := surviving_overrides(entry):
             messages.warning(request, warning)
 
     return _run_action(
