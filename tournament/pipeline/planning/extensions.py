@@ -84,7 +84,7 @@ def extend(
         if previous and previous < until and has_ended and not extension.is_penalised:
             extension.excused_until, extension.excused_hours = previous, extension.hours
         extension.set_deadlines(until, extension.accommodated_until)
-        extension.hours = hours
+        extension.hours, extension.is_on_time = hours, False
         extension.reason, extension.outcome, extension.is_penalised = reason, "", is_penalised
         extension.counts_for_all = counts_for_all or team.is_baseline
         extension.save()
@@ -203,7 +203,7 @@ def settle(extension: Extension) -> Outcome | None:
                 row,
                 agent,
                 image,
-                on_time=current.reason == uploads_during_start.REASON,
+                on_time=current.is_on_time,
                 counts_for_all=current.counts_for_all,
             )
         except Refusal as refusal:

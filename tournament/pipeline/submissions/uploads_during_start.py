@@ -33,7 +33,6 @@ from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
 from tournament.results.notices.services import Notification, notify_teams, notify_users
 
-# Stored in `Extension.reason` and compared later, so a new wording needs a data migration.
 REASON = "Submitted on time; the server was still receiving it at the start."
 
 
@@ -125,9 +124,10 @@ def _handle_missed_start(
 
 def _grant_extension(tournament: Tournament, team: Team, settled: Extension | None) -> None:
     until = deadlines.team_deadline(tournament, settled.until if settled else None)
-    fields = {"until": until, "reason": settled.reason if settled else REASON, "outcome": ""}
+    fields = {"until": until, "outcome": ""}
     # A new row counts for all teams, because the submission was on time.
-    tournament.extensions.update_or_create(team=team, defaults=fields)
+    new = fields | {"reason": REASON, "is_on_time": True}
+    tournament.extensions.update_or_create(team=team, defaults=fields, create_defaults=new)
     message = (
         mention(team) + " submitted on time, but the tournament had already started. The submission"
         " will be entered automatically if it passes its check."

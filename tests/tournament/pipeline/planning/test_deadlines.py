@@ -5,8 +5,10 @@ that arrives on time always takes part.
 """
 
 from datetime import timedelta
+from importlib import import_module
 
 import pytest
+from django.apps import apps
 from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_teams
@@ -99,9 +101,12 @@ def test_an_upload_that_is_still_being_read_at_the_start_plays(
     assert version_in(cup, owls) == 1
     assert notifications_of(ada)
     assert notifications_of(ada) == notifications_of(bob)
-    # Existing databases contain this text, and the code recognises it.
-    reason = "Submitted on time; the server was still receiving it at the start."
-    assert cup.extensions.get().reason == reason
+    assert cup.extensions.get().is_on_time
+    with controls.locked_tournament(cup):
+        cup.extensions.update(is_on_time=False)  # as earlier releases stored it
+        migration = import_module("tournament.domain.tournaments.migrations.0024_on_time_uploads")
+        migration.mark_on_time(apps, None)
+        cup.extensions.update(reason="Any other wording")
     play_to_completion()
     assert version_in(cup, owls) == 2
     assert [entry.byes for entry in cup.entries.all()] == [[], []]

@@ -32,6 +32,8 @@ class Extension(models.Model):
     until = models.DateTimeField()
     hours = models.PositiveSmallIntegerField(null=True)
     reason = models.CharField(max_length=MAX_REASON)
+    # Set if the site itself added the row, for an upload that was still arriving at the start.
+    is_on_time = models.BooleanField(default=False, db_default=False)
     # If set, a grading scheme's late penalty applies to the extra time that the team uses.
     is_penalised = models.BooleanField(default=False, db_default=False)
     # The end of an earlier extension without a penalty, which this one has replaced.
@@ -73,7 +75,7 @@ class Extension(models.Model):
         self.granted_until = one_off if accommodated else None
         if one_off is None:
             self.reason, self.is_penalised, self.counts_for_all = "", False, False
-            self.hours = None
+            self.hours, self.is_on_time = None, False
 
 
 class PlannedExtension(models.Model):
