@@ -11,9 +11,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
-from django.db.models import Q
+from django.db.models import OuterRef, Q, Subquery
 
 from tournament.core.plurals import listed
+from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Entry, Participant
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
@@ -39,17 +40,18 @@ ByStudent = Mapping[int, Sequence[Disqualification]]
 
 
 def of_course(course: int) -> ByStudent:
-    found = Participant.objects.filter(
-        entry__state=EntryState.DISQUALIFIED,
-        entry__tournament__course=course,
-        user__enrolments__course=course,
-    ).exclude(entry__tournament__state=TournamentState.CANCELLED)
+    # Subqueries, because with joins SQLite reads every participant of the course.
+    entries = Entry.objects.filter(state=EntryState.DISQUALIFIED, tournament__course=course)
+    counted = entries.exclude(tournament__state=TournamentState.CANCELLED).order_by()
+    enrolment = Enrolment.objects.filter(course=course, user=OuterRef("user")).order_by()
+    found = Participant.objects.filter(entry__in=counted.values("pk")).annotate(
+        person=Subquery(enrolment.values("pk"))
+    )
     fields = (f"entry__tournament__{name}" for name in ("pk", "name", "series", "night"))
     by_person = defaultdict(list)
-    for person, *row in found.order_by("entry__tournament").values_list(
-        "user__enrolments", *fields
-    ):
-        by_person[person].append(Disqualification(*row))
+    for person, *row in found.order_by("entry__tournament_id").values_list("person", *fields):
+        if person:
+            by_person[person].append(Disqualification(*row))
     return dict(by_person)
 
 
