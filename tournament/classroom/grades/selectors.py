@@ -155,7 +155,7 @@ def hidden_runs_note(grading: Grading) -> str:
 
 
 def grade_warnings(course: int, grades: list[Grade]) -> list[str]:
-    """Return what staff must know before they release, export or send these grades."""
+    """Return the warnings for staff who release, export or send these grades."""
     found = [disqualifications.warning(course, grades)]
     if any(one.is_provisional for one in grades):
         found.append(PROVISIONAL_WARNING)

@@ -18,7 +18,7 @@ WEEK = timedelta(weeks=1)
 
 @dataclass
 class ScheduleChange:
-    """What happens to the runs whose dates have left the schedule.
+    """The outcome for the runs whose dates have left the schedule.
 
     - `moved` maps the dates of runs to their new dates.
     - `repeats` are new dates that would repeat a run that is over, and must be skipped.

@@ -141,7 +141,7 @@ class TournamentForm(ReleaseFields):
 
     @property
     def seeding_notes(self) -> list[str]:
-        """What staff should know about the seeds, if the entered knockout started now."""
+        """Warnings about the seeds, as they would be if the entered knockout started now."""
         if self.value("system") != System.KNOCKOUT:
             return []
         ready = Agent.objects.filter(state=AgentState.READY).values("team")
