@@ -11,10 +11,10 @@ from benchmarks._api_calls import Call, small_board
 from pacman_engine.agent_api.capture_agent import Agent, RandomAgent
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.agent_api.reflex_agents import DefensiveReflexAgent, OffensiveReflexAgent
-from pacman_engine.referee import Contestant, MatchSpec, play_match
-from pacman_engine.replay import resimulate
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.replay import resimulate
+from pacman_engine.match.shared_rng_game import SharedRngGame
 from pacman_engine.rules import MODERN
-from pacman_engine.shared_rng_game import SharedRngGame
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import find_team
 

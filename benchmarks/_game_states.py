@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 
 from pacman_engine.layout import Layout
-from pacman_engine.mazes import generate_maze
+from pacman_engine.layouts.mazes import generate_maze
 from pacman_engine.rules import MODERN, legal_actions, successor
 from pacman_engine.state import State
 

@@ -11,8 +11,8 @@ from time import perf_counter
 from typing import Any
 
 from pacman_engine.layout import load_layout
+from pacman_engine.match.replay import Replay
 from pacman_engine.render import render_gif, sprites, walls
-from pacman_engine.replay import Replay
 from pacman_engine.rules import MODERN, legal_actions, successor
 from pacman_engine.state import State
 from tests.pacman_engine.random_games import recorded

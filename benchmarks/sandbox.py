@@ -21,8 +21,8 @@ from pacman_engine.agent_api import place
 from pacman_engine.agent_api.neighbours import neighbour_table
 from pacman_engine.distances import distances_of
 from pacman_engine.layout import Layout, load_layout
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.observation import Observation, observe
-from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN
 from pacman_engine.runtime import Image, current_image
 from pacman_engine.state import State

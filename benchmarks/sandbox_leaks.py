@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from pacman_engine.layout import load_layout
-from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive

@@ -19,8 +19,8 @@ from playwright.sync_api import Page, sync_playwright
 
 from benchmarks.gif import random_walk_match
 from pacman_engine.cli.view import create_server
-from pacman_engine.playback import as_json, build_playback
-from pacman_engine.playback.html_export import viewer_page as page_of
+from pacman_engine.match.playback import as_json, build_playback
+from pacman_engine.match.playback.html_export import viewer_page as page_of
 
 MAX_LOAD_MS, MAX_JUMP_MS, MIN_FPS, MAX_KILOBYTES = 300, 50, 55, 25
 """The targets. The frame rate is measured on a display with 60 frames per second."""

@@ -276,7 +276,7 @@ def load_layout(name: str) -> Layout:
     Raises `LayoutError`, listing the available layouts, if the name is unknown.
     """
     if name.startswith(RANDOM_PREFIX):
-        from pacman_engine.mazes import generate_maze  # lazy: see _builtin_folder
+        from pacman_engine.layouts.mazes import generate_maze  # lazy: see _builtin_folder
 
         return Layout.parse(generate_maze(_maze_seed(name)), name)
     if name not in layout_names():

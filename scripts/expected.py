@@ -1,6 +1,6 @@
 """Script that records the runtime image's SHA-256 and the demo's fingerprint: `make expected`.
 
-It rewrites `pacman_engine/expected.py` and the README.
+It rewrites `pacman_engine/runtime/expected.py` and the README.
 """
 
 from __future__ import annotations
@@ -12,8 +12,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from pacman_engine import expected
-from pacman_engine.runtime import current_image, images_folder
+from pacman_engine.runtime import current_image, expected, images_folder
 
 ROOT = Path(__file__).resolve().parents[1]
 

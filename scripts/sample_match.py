@@ -10,8 +10,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from pacman_engine.match.replay import parse_replay
 from pacman_engine.render import render_gif, render_still
-from pacman_engine.replay import parse_replay
 
 OUTPUT = Path(__file__).parents[1] / "static" / "img"
 PLAY = (

@@ -17,9 +17,9 @@ from benchmarks.soak.random_players import RandomPlayers
 from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.layout import Cell, Layout, layout_names, load_layout
-from pacman_engine.mazes import generate_maze
+from pacman_engine.layouts.mazes import generate_maze
+from pacman_engine.match.replay import End, build_replay, verify
 from pacman_engine.observation import match_noise, observe
-from pacman_engine.replay import End, build_replay, verify
 from pacman_engine.rules import CLASSIC, MODERN, legal_actions, successor
 from pacman_engine.state import AGENTS, State
 

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from benchmarks._volunteer_jobs import play_in_host, play_in_python, write_job
 from pacman_engine.agents import team_names
-from pacman_engine.job_documents import MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.layout import layout_names
 from pacman_engine.runtime import current_image
 from tests.packaging.host import browser_host, native_host

@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 from benchmarks.soak.__main__ import show_progress
 from pacman_engine.layout import load_layout
-from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.runners.wasm import WasmOpener

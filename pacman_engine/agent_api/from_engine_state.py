@@ -3,7 +3,7 @@
 - `observed_state` builds the limited view that an agent gets when it has to choose a move.
 - `full_state` builds a state in which nothing is hidden, for the agent's `registerInitialState` and
   `final` methods. Games that are compared with the Berkeley engine use it for moves too (see
-  `pacman_engine.shared_rng_game`).
+  `pacman_engine.match.shared_rng_game`).
 
 The returned states share no mutable data with the engine.
 """

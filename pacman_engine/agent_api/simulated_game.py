@@ -133,7 +133,7 @@ class CaptureRules(SnakeCaseAliases):
 
 def randomLayout(seed: int | None = None) -> str:
     """Return the layout text of a generated maze. The same seed always gives the same maze."""
-    from pacman_engine.mazes import generate_maze  # Slow to import and rarely needed.
+    from pacman_engine.layouts.mazes import generate_maze  # Slow to import and rarely needed.
 
     return generate_maze(seed or 0)
 

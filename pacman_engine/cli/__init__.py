@@ -18,7 +18,7 @@ from pacman_engine.cli.parser import build_parser
 from pacman_engine.cli.site_parser import parse_arguments
 from pacman_engine.client.errors import ClientError
 from pacman_engine.layout import LayoutError
-from pacman_engine.replay import ReplayError
+from pacman_engine.match.replay import ReplayError
 from pacman_engine.rules import UnknownRules
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 from pacman_engine.teams.upload.archive import ArchiveError

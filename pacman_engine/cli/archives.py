@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pacman_engine.agents import team_names
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.earlier_teams import earlier_teams
+from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.upload.archive import (
     ArchiveError,
     TeamArchive,

@@ -8,10 +8,10 @@ In wide cells a symbol precedes the index: G for a ghost, s for a scared ghost, 
 
 from __future__ import annotations
 
-from pacman_engine.faults import Side
 from pacman_engine.layout import Cell
-from pacman_engine.replay import Winner
+from pacman_engine.match.replay import Winner
 from pacman_engine.state import AgentState, State
+from pacman_engine.teams.faults import Side
 
 EXTRA_LINES = 3  # the header above the board, and one line per team below it
 _WALL, _DOT, _CAPSULE = "#", ".", "o"

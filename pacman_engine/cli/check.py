@@ -13,7 +13,7 @@ from pacman_engine.cli.play import find_layout
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault, print_output
 from pacman_engine.cli.trial import play_trial
-from pacman_engine.escape import escape_controls
+from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.upload.archive import find_team
 
 _TITLES = {

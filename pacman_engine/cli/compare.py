@@ -25,11 +25,11 @@ from pacman_engine.cli.play import check_seed, find_layout
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.client.course_settings import CourseSettings
-from pacman_engine.comparison import OPPONENTS, TYPICAL_MATCHES, Comparison, Plan
-from pacman_engine.escape import escape_controls
-from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout, layout_names
+from pacman_engine.match.text import escape_controls
+from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.trials.comparison import OPPONENTS, TYPICAL_MATCHES, Comparison, Plan
 
 _VERSIONS = 2
 _MAX_SEED_LENGTH = 40

@@ -23,14 +23,13 @@ from pacman_engine.client.course_settings import (
 )
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import current_login
-from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout
 from pacman_engine.rules import RULES_VERSION
+from pacman_engine.runtime.versions import METERED_BACKEND, is_supported
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.versions import is_supported
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image

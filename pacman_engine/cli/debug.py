@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
+from pacman_engine.check.timeout_search import TeamTimeouts
 from pacman_engine.cli.course_defaults import image_for_teams, load_course
 from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
@@ -19,24 +20,22 @@ from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of, w
 from pacman_engine.cli.report import print_fault, print_output, print_summary
 from pacman_engine.cli.site_images import site_image
 from pacman_engine.client.errors import ClientError
-from pacman_engine.escape import escape_controls
-from pacman_engine.faults import FaultKind, Side
-from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.match_log import log_for_display
-from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
-from pacman_engine.recorded_opponent import (
+from pacman_engine.match.log import log_for_display
+from pacman_engine.match.recorded_opponent import (
     ErrorStatus,
     RecordedMatch,
     describe_repetition,
     error_status,
     find_divergence,
 )
-from pacman_engine.referee import MatchRecord, play_match
-from pacman_engine.replay import faults_of, resimulate
+from pacman_engine.match.referee import MatchRecord, play_match
+from pacman_engine.match.replay import faults_of, resimulate
+from pacman_engine.match.text import escape_controls
+from pacman_engine.runtime.pinned import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
+from pacman_engine.runtime.versions import METERED_BACKEND, is_supported, version_of
 from pacman_engine.teams.backends import opener
+from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, find_team
-from pacman_engine.timeout_search import TeamTimeouts
-from pacman_engine.versions import is_supported, version_of
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image

@@ -7,8 +7,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from pacman_engine.cli.program_name import command
-from pacman_engine.faults import FaultKind
-from pacman_engine.trial_text import format_count, traceback_entries
+from pacman_engine.match.fault_text import traceback_entries
+from pacman_engine.match.text import format_count
+from pacman_engine.teams.faults import FaultKind
 
 _EXCEPTIONS = (FaultKind.CREATE_TEAM, FaultKind.START, FaultKind.CRASH, FaultKind.FINAL)
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.replay import MAX_BYTES, Replay, ReplayError, parse_replay
+from pacman_engine.match.replay import MAX_BYTES, Replay, ReplayError, parse_replay
 
 
 def check_writable(*names: str | None) -> None:

@@ -6,8 +6,8 @@ import sys
 from typing import TYPE_CHECKING
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.pinned_runtime import RuntimeMissing, named_image
+from pacman_engine.runtime.pinned import RuntimeMissing, named_image
+from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.backends import require_backend
 
 if TYPE_CHECKING:

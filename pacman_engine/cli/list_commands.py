@@ -8,9 +8,9 @@ from pathlib import Path
 from pacman_engine.agents import BAD_TEAMS, team_names
 from pacman_engine.cli.course_defaults import load_course
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
-from pacman_engine.layout_file import read_layout_file
-from pacman_engine.layout_flaws import find_flaws
-from pacman_engine.trial_text import format_count
+from pacman_engine.layouts.files import read_layout_file
+from pacman_engine.layouts.flaws import find_flaws
+from pacman_engine.match.text import format_count
 
 LIST = "list"
 

@@ -8,11 +8,11 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pacman_engine.cli.files import write_json
-from pacman_engine.faults import Side
-from pacman_engine.job_documents import MATCH_SCHEMAS, RESULT_FORMAT
-from pacman_engine.match_log import LogDoc, stored_log
-from pacman_engine.replay import Replay
-from pacman_engine.schema import Shape, schema_errors
+from pacman_engine.job.documents import MATCH_SCHEMAS, RESULT_FORMAT
+from pacman_engine.match.log import LogDoc, stored_log
+from pacman_engine.match.replay import Replay
+from pacman_engine.match.schema import Shape, schema_errors
+from pacman_engine.teams.faults import Side
 
 LOGS_FORMAT = "pacman-logs/1"
 _MAX_BYTES = 8_000_000

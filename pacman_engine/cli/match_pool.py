@@ -10,13 +10,13 @@ from concurrent.futures.process import BrokenProcessPool
 from itertools import islice
 from typing import Any, NamedTuple
 
-from pacman_engine.comparison import Result
-from pacman_engine.faults import Side
-from pacman_engine.parent_watch import follow_parent
-from pacman_engine.practice import play_without_updates
+from pacman_engine.check.parent_watch import follow_parent
 from pacman_engine.runtime import Image
+from pacman_engine.teams.faults import Side
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.trials.comparison import Result
+from pacman_engine.trials.practice import play_without_updates
 from pymw_bridge.interpreter.cpus import usable_cpus
 
 _QUEUED_PER_PROCESS = (

@@ -13,7 +13,7 @@ from pacman_engine.cli.files import read_replay, write_json
 from pacman_engine.cli.logs_file import Logs, read_logs
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.site_match import SiteMatch, fetch_match, parse_reference
-from pacman_engine.replay import Replay, Winner
+from pacman_engine.match.replay import Replay, Winner
 
 _RESULT_KEYS = ("red", "blue", "layout_name", "seed", "score", "end", "faults", "digest")
 

@@ -25,9 +25,9 @@ from pacman_engine.cli.shared_options import (
     port_number,
 )
 from pacman_engine.cli.site_parser import add_site_commands
-from pacman_engine.comparison import MAX_PAIRS, OPPONENTS
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.teams.backends import BACKENDS
+from pacman_engine.trials.comparison import MAX_PAIRS, OPPONENTS
 
 _TEAM = "a folder, a .zip file, a .py file or the name of a built-in team"
 _REPLAY = (

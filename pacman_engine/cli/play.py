@@ -34,15 +34,20 @@ from pacman_engine.cli.report import (
 )
 from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.cli.terminal_viewer import Screen
-from pacman_engine.evidence import MAX_OPTIONS_LENGTH, Evidence, are_valid_options, build_evidence
-from pacman_engine.faults import Side
-from pacman_engine.fuel import FuelDoc
 from pacman_engine.layout import RANDOM_PREFIX, Layout, LayoutError, load_layout
-from pacman_engine.pinned_runtime import runtime_of
-from pacman_engine.referee import Contestant, MatchRecord, play_match
-from pacman_engine.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
-from pacman_engine.standalone_match import spec_of
+from pacman_engine.match.evidence import (
+    MAX_OPTIONS_LENGTH,
+    Evidence,
+    are_valid_options,
+    build_evidence,
+)
+from pacman_engine.match.fuel import FuelDoc
+from pacman_engine.match.referee import Contestant, MatchRecord, play_match
+from pacman_engine.match.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
+from pacman_engine.runtime.pinned import runtime_of
 from pacman_engine.teams.backends import opener
+from pacman_engine.teams.faults import Side
+from pacman_engine.trials.standalone_match import spec_of
 
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings
@@ -147,8 +152,8 @@ def find_layout(text: str, course: CourseSettings | None = None) -> Layout:
     path = Path(text)
     if not path.is_file():
         return course_layout(text, course) or _built_in_layout(text, course)
-    from pacman_engine.layout_file import read_layout_file
-    from pacman_engine.layout_flaws import find_flaws
+    from pacman_engine.layouts.files import read_layout_file
+    from pacman_engine.layouts.flaws import find_flaws
 
     layout = read_layout_file(path, path.stem[:MAX_NAME_LENGTH])
     for flaw in find_flaws(layout):
@@ -194,7 +199,7 @@ def _play(
             watch=screen.show if screen else None,
         )
         if image and any(log["fault"] for log in record.logs.values()):
-            from pacman_engine.timeout_search import TeamTimeouts, is_timeout
+            from pacman_engine.check.timeout_search import TeamTimeouts, is_timeout
 
             for side, team, given in zip(Side, teams, passed, strict=True):
                 if is_timeout(record.logs[side]):

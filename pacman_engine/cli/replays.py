@@ -5,12 +5,12 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from pacman_engine import original_recordings as recordings
+from pacman_engine.cli import original_recordings as recordings
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable
 from pacman_engine.cli.match_source import load_match
 from pacman_engine.cli.progress import Progress
-from pacman_engine.trial_text import format_count
+from pacman_engine.match.text import format_count
 
 _MAX_LISTED_MISMATCHES = 10
 

@@ -6,12 +6,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from pacman_engine.cli.failure_text import failure_lines
-from pacman_engine.escape import escape_controls
-from pacman_engine.faults import FaultKind
-from pacman_engine.fuel import fuel_to_seconds
-from pacman_engine.replay import Replay, Winner
+from pacman_engine.match.fuel import fuel_to_seconds
+from pacman_engine.match.replay import Replay, Winner
+from pacman_engine.match.text import escape_controls, format_count
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
-from pacman_engine.trial_text import format_count
+from pacman_engine.teams.faults import FaultKind
 
 _MAX_OUTPUT_LENGTH = 2_000
 _FAULT_DESCRIPTIONS = {

@@ -11,7 +11,7 @@ from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.image_option import ensure_compiled
 from pacman_engine.cli.program_name import command
 from pacman_engine.runtime import Image, ImageError, current_image, recipe, store
-from pacman_engine.versions import version_of
+from pacman_engine.runtime.versions import version_of
 from pymw_bridge.interpreter import wasm
 
 

@@ -8,7 +8,7 @@ from itertools import pairwise
 from typing import Any
 
 from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
-from pacman_engine.replay import MAX_LENGTH
+from pacman_engine.match.replay import MAX_LENGTH
 from pacman_engine.teams.backends import BACKENDS, DEFAULT, OPT_IN_VARIABLE
 
 MIN_FPS, MAX_FPS = 0.1, 1000.0

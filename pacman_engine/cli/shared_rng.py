@@ -18,9 +18,9 @@ from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.keep_files import LocalTeam
 from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.layout import Layout
-from pacman_engine.replay import Replay
+from pacman_engine.match.replay import Replay
+from pacman_engine.match.shared_rng_game import SharedRngGame
 from pacman_engine.rules import Rules
-from pacman_engine.shared_rng_game import SharedRngGame
 from pacman_engine.teams.runners.process_state import ProcessState
 from pacman_engine.teams.runners.rpc_server import load_module
 from pacman_engine.teams.runners.written_files_guest import changed_files, digest

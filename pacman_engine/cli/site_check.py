@@ -9,7 +9,7 @@ from pacman_engine.cli.failure_text import command_line, failure_lines, summaris
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.site_command import say
 from pacman_engine.cli.site_text import describe_level, format_time
-from pacman_engine.escape import escape_controls
+from pacman_engine.match.text import escape_controls
 
 _MAX_OUTPUT_LENGTH = 2_000
 _UNFINISHED = ("waiting", "running")

@@ -19,7 +19,7 @@ from pacman_engine.client.courses import Course, find_course
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import Login, require_login
 from pacman_engine.client.site_info import describe_site, discover_site, upgrade_advice
-from pacman_engine.escape import escape_controls
+from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.upload.archive import ArchiveError
 
 BAD_INPUT, INTERRUPTED = 2, 130

@@ -8,7 +8,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from pacman_engine.client.responses import incompatible
-from pacman_engine.trial_text import format_count
+from pacman_engine.match.text import format_count
 
 EXPIRY_WARNING = timedelta(days=14)
 _STATUSES = {"checking": "being checked", "check_failed": "check failed (server error)"}

@@ -24,8 +24,7 @@ from pacman_engine.cli.site_text import expiry_warning, format_time
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.packing import Package, pack
 from pacman_engine.client.submitting import MAX_TRIAL_SECONDS, Submitter
-from pacman_engine.escape import escape_controls
-from pacman_engine.trial_text import format_count
+from pacman_engine.match.text import escape_controls, format_count
 
 UNKNOWN = 3
 MAX_NOTE = 100

@@ -5,7 +5,7 @@ from __future__ import annotations
 import unicodedata
 from collections.abc import Collection, Sequence
 
-from pacman_engine.escape import escape_controls
+from pacman_engine.match.text import escape_controls
 
 
 def format_table(rows: Sequence[Sequence[object]], left: Collection[int]) -> list[str]:

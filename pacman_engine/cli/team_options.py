@@ -6,7 +6,7 @@ import argparse
 from pathlib import Path
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.replay import MAX_NAME_LENGTH
+from pacman_engine.match.replay import MAX_NAME_LENGTH
 
 
 def parse_team_options(text: str) -> dict[str, str | int]:

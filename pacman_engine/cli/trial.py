@@ -12,13 +12,13 @@ from pacman_engine.cli.course_defaults import condition_arguments
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault
-from pacman_engine.escape import escape_controls
 from pacman_engine.layout import Layout
+from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial_matches import distinct_forfeits, play
-from pacman_engine.trial_plan import Level, most_warned_match, new_trial, next_match, with_result
-from pacman_engine.trial_text import match_title, rerun_arguments
+from pacman_engine.trials.matches import distinct_forfeits, play
+from pacman_engine.trials.plan import Level, most_warned_match, new_trial, next_match, with_result
+from pacman_engine.trials.text import match_title, rerun_arguments
 
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings

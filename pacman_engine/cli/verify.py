@@ -11,13 +11,18 @@ from pacman_engine.cli.image_option import ensure_compiled, given_image
 from pacman_engine.cli.match_source import LoadedMatch, load_match
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.site_images import site_image
-from pacman_engine.pinned_runtime import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
-from pacman_engine.replay import Replay, Winner, unsupported_rules_error
-from pacman_engine.replay import verify as verify_replay
-from pacman_engine.rerun import first_difference, fuel_note, rerun_match, unsupported_version_error
+from pacman_engine.match.replay import Replay, Winner, unsupported_rules_error
+from pacman_engine.match.replay import verify as verify_replay
+from pacman_engine.match.rerun import (
+    first_difference,
+    fuel_note,
+    rerun_match,
+    unsupported_version_error,
+)
+from pacman_engine.match.text import format_count
+from pacman_engine.runtime.pinned import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial_text import format_count
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image

@@ -9,16 +9,16 @@ import re
 import sys
 from pathlib import Path
 
-from pacman_engine import expected, numpy_image
+from pacman_engine import numpy_image
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.match_source import load_match
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.site_info import describe_with_upgrade
 from pacman_engine.client.site_match import parse_reference
 from pacman_engine.client.site_urls import parse_url, strip_pasted
-from pacman_engine.escape import escape_controls
-from pacman_engine.pinned_runtime import is_sha256
-from pacman_engine.runtime import ImageError, recipe
+from pacman_engine.match.text import escape_controls
+from pacman_engine.runtime import ImageError, expected, recipe
+from pacman_engine.runtime.pinned import is_sha256
 from pymw_bridge.interpreter.build import rebuild
 
 _SHA256 = re.compile("[0-9a-f]{12,64}")

@@ -13,10 +13,10 @@ from typing import Any
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.logs_file import Logs
 from pacman_engine.cli.match_source import LoadedMatch, load_match, with_json_errors
-from pacman_engine.match_log import log_for_display
-from pacman_engine.playback import DebugLog, Playback, build_debug_log, build_playback
-from pacman_engine.playback.html_export import side_by_side_page, viewer_page
-from pacman_engine.replay import Replay
+from pacman_engine.match.log import log_for_display
+from pacman_engine.match.playback import DebugLog, Playback, build_debug_log, build_playback
+from pacman_engine.match.playback.html_export import side_by_side_page, viewer_page
+from pacman_engine.match.replay import Replay
 
 _LOOPBACK = "127.0.0.1"
 

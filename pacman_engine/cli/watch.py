@@ -9,7 +9,7 @@ from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.match_source import load_match
 from pacman_engine.cli.report import print_forfeits, print_summary
 from pacman_engine.cli.terminal_viewer import Screen
-from pacman_engine.replay import (
+from pacman_engine.match.replay import (
     Replay,
     initial_state,
     play_through,

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Any
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import config_folder
 from pacman_engine.client.private_file import write_private
-from pacman_engine.escape import escape_controls
 from pacman_engine.layout import Layout
-from pacman_engine.replay import MAX_LENGTH, MAX_NAME_LENGTH
-from pacman_engine.schema import Count, Hex, Text, schema_errors
+from pacman_engine.match.replay import MAX_LENGTH, MAX_NAME_LENGTH
+from pacman_engine.match.schema import Count, Hex, Text, schema_errors
+from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.limits import TimeLimits
 
 if TYPE_CHECKING:

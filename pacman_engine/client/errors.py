@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from pacman_engine.escape import escape_controls
+from pacman_engine.match.text import escape_controls
 
 
 class ClientError(Exception):

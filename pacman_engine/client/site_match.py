@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import current_login
 from pacman_engine.client.site_urls import is_same_site, parse_url, strip_pasted
-from pacman_engine.faults import Side
-from pacman_engine.job_documents import MATCH_SCHEMAS, RESULT_FORMAT
-from pacman_engine.match_log import LogDoc
-from pacman_engine.replay import MAX_BYTES, Replay, ReplayError, parse_replay
-from pacman_engine.schema import Shape, schema_errors
+from pacman_engine.job.documents import MATCH_SCHEMAS, RESULT_FORMAT
+from pacman_engine.match.log import LogDoc
+from pacman_engine.match.replay import MAX_BYTES, Replay, ReplayError, parse_replay
+from pacman_engine.match.schema import Shape, schema_errors
+from pacman_engine.teams.faults import Side
 
 if TYPE_CHECKING:
     from pacman_engine.client.connection import Connection

@@ -10,16 +10,6 @@ from typing import Any
 
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 
-LAZY_IMPORTS = (
-    "pacman_engine.runtime",
-    "pacman_engine.teams.diagnosis.hints",
-    "pacman_engine.teams.diagnosis.python2",
-    "pacman_engine.teams.runners.wasm",
-)
-"""Modules that are imported lazily when a job is played, and must therefore be added to the
-WebAssembly image explicitly.
-"""
-
 
 def rejection_reason(args: list[Any], kwargs: dict[str, Any]) -> str:
     """Return the reason to reject a job with these arguments, or an empty string to accept it.

@@ -14,16 +14,21 @@ from dataclasses import dataclass
 from typing import Any
 
 from pacman_engine.check import check_in_turn
-from pacman_engine.comparison import Comparison, Plan, Result
-from pacman_engine.faults import Side
 from pacman_engine.layout import Layout
-from pacman_engine.practice import play_without_updates, practise, practise_against_recording
-from pacman_engine.replay import unsupported_rules_error, verify
-from pacman_engine.rerun import first_difference, fuel_note, rerun_match, unsupported_version_error
+from pacman_engine.match.replay import unsupported_rules_error, verify
+from pacman_engine.match.rerun import (
+    first_difference,
+    fuel_note,
+    rerun_match,
+    unsupported_version_error,
+)
 from pacman_engine.runtime import find_image
 from pacman_engine.state import AGENTS
+from pacman_engine.teams.faults import Side
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_upload
 from pacman_engine.teams.upload.canonical_zip import parse_archive
+from pacman_engine.trials.comparison import Comparison, Plan, Result
+from pacman_engine.trials.practice import play_without_updates, practise, practise_against_recording
 
 Document = dict[str, Any]
 _PAIRS_PER_REQUEST = 10  # the page requests the next batch with fresh memory

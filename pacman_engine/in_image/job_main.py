@@ -15,8 +15,9 @@ from typing import Any
 
 import wit_world  # type: ignore[import-not-found]
 
-from pacman_engine.in_image import LAZY_IMPORTS, browser_api, is_host_error, rejection_reason
+from pacman_engine.in_image import browser_api, is_host_error, rejection_reason
 from pacman_engine.job import play_job
+from pacman_engine.runtime.lazy_imports import LAZY_IMPORTS
 from pacman_engine.teams.runners import wasm_guest
 from pymw_bridge.boinc.task_documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.codec import Limits, ResultDocument

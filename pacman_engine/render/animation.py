@@ -7,8 +7,9 @@ from io import BytesIO
 from itertools import islice
 from typing import Any
 
-from pacman_engine.playback.document import Playback, build_playback
-from pacman_engine.playback.frames import Frame, frames
+from pacman_engine.match.playback.document import Playback, build_playback
+from pacman_engine.match.playback.frames import Frame, frames
+from pacman_engine.match.replay import MAX_LENGTH, ReplayError
 from pacman_engine.render.banner import banner, banner_text
 from pacman_engine.render.canvas import Patch, crop_to_change, join
 from pacman_engine.render.cells import Change, changes
@@ -17,7 +18,6 @@ from pacman_engine.render.gif import GifWriter, image_data
 from pacman_engine.render.header import Header
 from pacman_engine.render.palette import Ink, colour_table
 from pacman_engine.render.sprites import draw_cell
-from pacman_engine.replay import MAX_LENGTH, ReplayError
 
 CLOCK_STEP = 10
 """The move counter is redrawn after this many moves, and whenever the score changes."""

@@ -7,12 +7,12 @@ from typing import Any, NamedTuple
 
 from PIL import Image, ImageDraw
 
-from pacman_engine.faults import Side
-from pacman_engine.playback.result_text import TeamText
+from pacman_engine.match.playback.result_text import TeamText
 from pacman_engine.render.canvas import Patch
 from pacman_engine.render.header import GAP, MARGIN, MARK_SIZE, display_name, mark_mask, side_ink
 from pacman_engine.render.palette import Ink, ramp
 from pacman_engine.render.text_drawing import text_mask, text_width, truncate_to_width
+from pacman_engine.teams.faults import Side
 
 HEADLINE_SIZE, REASON_SIZE, PADDING = 20, 13, 18
 BANNER_HEIGHT = 76

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from pacman_engine.layout import Cell, bit_numbers
-from pacman_engine.playback.frames import Frame
+from pacman_engine.match.playback.frames import Frame
 from pacman_engine.render.sprites import Appearance, Figure, Form, Item
 from pacman_engine.state import AgentState, State, is_red_agent
 

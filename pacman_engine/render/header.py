@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from PIL import Image, ImageDraw
 
-from pacman_engine.faults import Side
 from pacman_engine.render.canvas import Patch
 from pacman_engine.render.palette import Ink, ramp
 from pacman_engine.render.text_drawing import printable, text_mask, text_width, truncate_to_width
+from pacman_engine.teams.faults import Side
 
 HEADER_HEIGHT = 48
 MARGIN = 8

@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Protocol, TypedDict
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.layout import Layout
 from pacman_engine.observation import Observation
 from pacman_engine.rules import Rules
 from pacman_engine.state import State
+from pacman_engine.teams.faults import FaultKind
 
 
 class BackendUnavailable(Exception):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 
 from pacman_engine.layout import Layout
-from pacman_engine.replay import End, Replay, build_replay
+from pacman_engine.match.replay import End, Replay, build_replay
 from pacman_engine.rules import Rules, legal_actions, successor
 from pacman_engine.state import State
 

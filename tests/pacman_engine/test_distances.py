@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from pacman_engine.distances import UNREACHABLE, MazeDistances
 from pacman_engine.layout import Cell, Layout
-from pacman_engine.mazes import generate_maze
+from pacman_engine.layouts.mazes import generate_maze
 from tests.pacman_engine.random_games import corridor
 
 

@@ -14,7 +14,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pacman_engine.layout import Cell, Layout
-from pacman_engine.mazes import generate_maze
+from pacman_engine.layouts.mazes import generate_maze
 from pacman_engine.observation import observe
 from pacman_engine.rules import MODERN, legal_actions, successor
 from pacman_engine.state import State

@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 
-from pacman_engine.ladder import label
+from pacman_engine.trials.ladder import label
 from tests.live_site import ROOT
 from tests.migrated_db import copy_migrated_db
 from tests.subprocesses import Program, await_gone, busy_core, descendants

@@ -15,9 +15,9 @@ from typing import Any
 from django.conf import settings
 
 from pacman_engine import ENGINE_VERSION
-from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.pinned_runtime import image_for
 from pacman_engine.rules import RULES_VERSION
+from pacman_engine.runtime.pinned import image_for
+from pacman_engine.runtime.versions import METERED_BACKEND
 from pymw_bridge import Master, TaskError, TaskState, WorkunitFailed
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.task import Task

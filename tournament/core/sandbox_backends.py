@@ -6,11 +6,11 @@ from dataclasses import dataclass
 
 from django.conf import settings
 
+from pacman_engine.runtime.versions import VERSIONS
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.diagnosis.native_only import may_use
 from pacman_engine.teams.interface import BackendUnavailable
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.versions import VERSIONS
 from pymw_bridge.interpreter.errors import InterpreterError
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.wasmtime_versions import RELEASE, SUPPORTED_UNTIL

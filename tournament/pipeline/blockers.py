@@ -8,10 +8,10 @@ from typing import Any
 from django.db import transaction
 
 from pacman_engine import ENGINE_VERSION
-from pacman_engine.job_documents import SPEC_FORMAT
-from pacman_engine.pinned_runtime import ImageMissing, RuntimeMissing, image_for
+from pacman_engine.job.documents import SPEC_FORMAT
 from pacman_engine.rules import RULES_VERSION
-from pacman_engine.versions import is_supported
+from pacman_engine.runtime.pinned import ImageMissing, RuntimeMissing, image_for
+from pacman_engine.runtime.versions import is_supported
 from tournament.core.files.runtime_images import MISSING_IMAGE_ADVICE
 from tournament.core.sandbox_backends import disallowed_reason
 from tournament.domain.tournaments.actions import Action

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from pacman_engine.job import job_spec
-from pacman_engine.job_random import JobRandom
+from pacman_engine.job.random_choices import JobRandom
 from pacman_engine.layout import Layout, LayoutError
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.formats import System

@@ -19,15 +19,20 @@ from typing import cast
 from django.db import transaction
 from django.db.models import QuerySet
 
-from pacman_engine.background_call import BackgroundCall
-from pacman_engine.faults import FaultKind, Side
-from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.match_log import LogDoc
-from pacman_engine.pinned_runtime import RuntimeMissing, image_for
-from pacman_engine.replay import parse_replay
+from pacman_engine.check.background_call import BackgroundCall
+from pacman_engine.check.timeout_search import (
+    MAX_CPU_SECONDS,
+    SEARCHED_KINDS,
+    TeamTimeouts,
+    is_timeout,
+)
+from pacman_engine.match.log import LogDoc
+from pacman_engine.match.replay import parse_replay
+from pacman_engine.runtime.pinned import RuntimeMissing, image_for
+from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.diagnosis.timeout_location import Location
+from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.upload.archive import read_archive
-from pacman_engine.timeout_search import MAX_CPU_SECONDS, SEARCHED_KINDS, TeamTimeouts, is_timeout
 from pymw_bridge.interpreter.timers import wall_timer
 from tournament.core.background import work
 from tournament.core.files import store

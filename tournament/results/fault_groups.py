@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple, TypeVar
 
-from pacman_engine.faults import FaultKind
+from pacman_engine.teams.faults import FaultKind
 from tournament.core.sanitize import plain_text
 from tournament.domain.tournaments.models import Fault
 from tournament.domain.tournaments.models.matches import MAX_PLACE

@@ -10,9 +10,9 @@ from typing import Any, NamedTuple
 
 from django.urls import reverse
 
-from pacman_engine.faults import Side
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.timeout_location import with_location
+from pacman_engine.teams.faults import Side
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent

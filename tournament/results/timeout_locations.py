@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from pacman_engine.match_log import LogDoc
+from pacman_engine.match.log import LogDoc
 from pacman_engine.teams.diagnosis.timeout_location import Location, with_location
 from tournament.domain.tournaments.models import Entry, Fault
 

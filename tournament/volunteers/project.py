@@ -7,7 +7,7 @@ from pathlib import Path
 from django.conf import settings
 from django.db.models import Exists, Q
 
-from pacman_engine.versions import VERSIONS
+from pacman_engine.runtime.versions import VERSIONS
 from pymw_bridge.boinc.rows import AppFile, InputFile
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.transfer.compression import compress

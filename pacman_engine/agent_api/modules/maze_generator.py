@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import random
 
-from pacman_engine import mazes
 from pacman_engine.agent_api.aliases import add_snake_names
+from pacman_engine.layouts import mazes
 
 
 def generateMaze(seed: int | None = None) -> str:

@@ -6,7 +6,6 @@ import re
 import sys
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
-from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.error_hints import BREAKPOINT, DAMAGED_PICKLE, error_hint
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode, format_hint
 from pacman_engine.teams.diagnosis.illegal_action import action_hint
@@ -16,6 +15,7 @@ from pacman_engine.teams.diagnosis.other_frameworks import other_framework_hint
 from pacman_engine.teams.diagnosis.pasted_text import pasted_hint
 from pacman_engine.teams.diagnosis.python2 import python2_hint
 from pacman_engine.teams.diagnosis.removed_apis import removed_hint
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.state import DIRECTIONS
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 
 _LEGAL = (

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.import_graph import (
     OTHER_FRAMEWORKS,

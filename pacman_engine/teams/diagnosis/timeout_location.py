@@ -15,8 +15,8 @@ from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from typing import Any, NamedTuple, NotRequired, TypedDict
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import Frame
 from pacman_engine.teams.upload.strip_literals import source_text
 from pymw_bridge.interpreter.constants import ENVIRONMENT

@@ -17,7 +17,7 @@ from math import ceil
 from pathlib import Path
 from typing import Any
 
-from pacman_engine.faults import FaultKind
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
 from pacman_engine.teams.runners.rpc_client import RpcTeam, call_fault, timeout_fault
 from pacman_engine.teams.upload.archive import TeamArchive

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass
 
-from pacman_engine.debug_draw import normalise_drawing
+from pacman_engine.teams.debug_draw import normalise_drawing
 from pacman_engine.teams.interface import CallOutput, Output
 from pymw_bridge.interpreter.output_buffer import OutputBuffer, Outputs
 

@@ -10,9 +10,9 @@ from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from typing import Any
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.observation import Observation
 from pacman_engine.state import State
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import Frame, MissingModule, Output, TeamFault, TeamSetup
 from pacman_engine.teams.runners.output import OutputByCall
 from pacman_engine.teams.runners.wire import observation_message, state_message

@@ -11,11 +11,11 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
-from pacman_engine.faults import FaultKind
+from pacman_engine.runtime.versions import VERSIONS, version_of
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
 from pacman_engine.teams.runners.rpc_client import KIND_OF_CALL, RpcTeam, call_fault, timeout_fault
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pacman_engine.versions import VERSIONS, version_of
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 from pymw_bridge.interpreter.errors import (
     ImageError,

@@ -10,11 +10,11 @@ import json
 from importlib import import_module
 from typing import Any, Protocol
 
+from pacman_engine import PROTOCOL
 from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.diagnosis.tracebacks import OUT_OF_MEMORY
 from pacman_engine.teams.runners import warmup
 from pacman_engine.teams.runners.rpc_server import RESERVE, TeamServer
-from pacman_engine.teams.runners.wire import PROTOCOL
 
 HOME = "/home"
 _OUT_OF_MEMORY = json.dumps({"fault": OUT_OF_MEMORY})

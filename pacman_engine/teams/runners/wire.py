@@ -14,12 +14,6 @@ from pacman_engine.observation import Observation
 from pacman_engine.rules import Rules
 from pacman_engine.state import DIRECTIONS, AgentState, State
 
-PROTOCOL = 3
-"""Version of the protocol between referee and sandbox. Increase it whenever a message changes.
-
-Each runtime image supports exactly one version.
-"""
-
 Message = str
 _LastMove = tuple[Cell | None, tuple[Cell, ...], Cell | None, int, int | None, bool]
 _NUMBER = {direction: number for number, direction in enumerate(DIRECTIONS)}

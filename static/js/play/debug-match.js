@@ -1,5 +1,5 @@
 // Debugs a recorded match: shows it with its error, and plays the open draft against the opponent's recorded
-// moves (see pacman_engine/recorded_opponent.py).
+// moves (see pacman_engine/match/recorded_opponent.py).
 import { element } from "../viewer/elements.js";
 import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";

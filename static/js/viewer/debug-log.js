@@ -1,5 +1,5 @@
 // Reads one team's debug log for a match, which contains its agents' output, drawings, observations and
-// timings (see pacman_engine/playback/debug_log.py).
+// timings (see pacman_engine/match/playback/debug_log.py).
 import { requireFormat, expandRuns } from "./playback.js";
 import { colourOf } from "./palette.js";
 

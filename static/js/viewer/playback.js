@@ -1,4 +1,4 @@
-// Reads a playback document (see pacman_engine/playback), which describes every frame of a match.
+// Reads a playback document (see pacman_engine/match/playback), which describes every frame of a match.
 //
 // Frame n is the position after n moves. A cell is encoded as the number x * height + y, where y points up.
 import { isRed } from "./palette.js";

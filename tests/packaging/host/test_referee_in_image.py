@@ -16,7 +16,7 @@ from tests.packaging.host import native_host
 from tests.packaging.host.browser_host import IN_BROWSERS, Host
 from tests.pacman_engine.in_image import sandbox_runtime
 from tests.pacman_engine.in_image.test_browser_api import zipped
-from tests.pacman_engine.test_job import LAYOUTS
+from tests.pacman_engine.job.test_job import LAYOUTS
 
 PRINTING_TEAM = b"""\
 import sys, time

@@ -21,7 +21,7 @@ from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.agent_api.game_state import GameState, noisyDistance
 from pacman_engine.agent_api.grid import Grid
 from pacman_engine.agent_api.modules import util
-from pacman_engine.mazes import generate_maze
+from pacman_engine.layouts.mazes import generate_maze
 from pacman_engine.observation import observe
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
@@ -220,7 +220,7 @@ def test_importing_the_api_does_not_use_the_global_rng() -> None:
         "from pacman_engine.agent_api import importing; importing.install()\n"
         "import capture, captureAgents, baselineTeam, mazeGenerator, game, layout, textDisplay\n"
         "import captureGraphicsDisplay, keyboardAgents, distanceCalculator\n"
-        "import pacman_engine.shared_rng_game\n"
+        "import pacman_engine.match.shared_rng_game\n"
         "assert random.getstate() == before"
     )
     subprocess.run([sys.executable, "-c", code], check=True)

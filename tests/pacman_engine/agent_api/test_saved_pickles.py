@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.pacman_engine.cli_runner import run
+from tests.pacman_engine.cli.cli_runner import run
 
 PICKLE = Path(__file__).parents[2] / "data" / "pickles" / "2e996a7.pickle"
 TEAM = """

@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 
 from pacman_engine.agent_api import importing
-from pacman_engine.faults import FaultKind, Side
 from pacman_engine.layout import Layout
-from pacman_engine.replay import End, actions_md5, verify
+from pacman_engine.match.replay import End, actions_md5, verify
+from pacman_engine.match.shared_rng_game import SharedRngGame
 from pacman_engine.rules import CLASSIC, MODERN, Rules
-from pacman_engine.shared_rng_game import SharedRngGame
+from pacman_engine.teams.faults import FaultKind, Side
 from tests.pacman_engine.agent_api.boards import records, small_board
 
 

@@ -14,15 +14,15 @@ from pacman_engine.agent_api import agent_adapter, importing
 from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.cli import main
 from pacman_engine.cli.report import print_fault
-from pacman_engine.faults import FaultKind, Side
 from pacman_engine.layout import load_layout
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.observation import match_noise, observe
-from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN, successor
 from pacman_engine.state import State
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.fault_messages import readable_stderr
 from pacman_engine.teams.diagnosis.hints import hint_for
+from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.helper_teams import IdleTeam
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.archive import TeamArchive

@@ -13,8 +13,8 @@ from itertools import pairwise
 import pytest
 
 from pacman_engine.layout import load_layout
+from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.observation import NOISE_VALUES, match_noise
-from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.rules import MODERN
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, find_team

@@ -16,8 +16,8 @@ import pytest
 from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.cli import shared_rng
 from pacman_engine.layout import load_layout
-from pacman_engine.referee import Contestant, MatchSpec, play_match
-from pacman_engine.replay import actions_md5, play_through, verify
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.replay import actions_md5, play_through, verify
 from pacman_engine.rules import CLASSIC, MODERN, Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive, find_team

@@ -8,7 +8,7 @@ from statistics import mean
 import pytest
 
 from pacman_engine.layout import load_layout
-from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from pacman_engine.client.token_format import PATTERN
-from tests.pacman_engine.cli_runner import run
+from tests.pacman_engine.cli.cli_runner import run
 from tests.pacman_engine.client.servers import serve
 
 

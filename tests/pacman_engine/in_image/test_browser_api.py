@@ -9,13 +9,13 @@ import zipfile
 
 import pytest
 
-from pacman_engine import practice
 from pacman_engine.check import check_agent
-from pacman_engine.digests import evidence_digest
 from pacman_engine.in_image import browser_api
 from pacman_engine.layout import load_layout
+from pacman_engine.match.digests import evidence_digest
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.trials import practice
 
 BOARD = load_layout("glowworm")
 MATCH = {"board": BOARD.name, "layout": BOARD.text, "seed": "7", "side": "blue", "opponent": "x"}

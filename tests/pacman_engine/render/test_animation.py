@@ -9,14 +9,14 @@ import pytest
 from PIL import Image
 
 from benchmarks._original_engine import calibration
-from pacman_engine.faults import Fault, FaultKind, Side
 from pacman_engine.layout import Layout, load_layout
-from pacman_engine.mazes import generate_maze
+from pacman_engine.layouts.mazes import generate_maze
+from pacman_engine.match.replay import End, ReplayError, build_replay, play_through
 from pacman_engine.render import render_frame, render_gif, render_still
 from pacman_engine.render.frame import FrameRenderer
-from pacman_engine.replay import End, ReplayError, build_replay, play_through
 from pacman_engine.rules import CLASSIC, MODERN
 from pacman_engine.state import State
+from pacman_engine.teams.faults import Fault, FaultKind, Side
 from tests.pacman_engine.random_games import recorded
 
 # The colours are hard-coded so that the tests do not depend on the renderer's palette.

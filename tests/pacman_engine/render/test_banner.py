@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.faults import Fault, FaultKind, Side
-from pacman_engine.playback.result_text import describe_ending
+from pacman_engine.match.playback.result_text import describe_ending
 from pacman_engine.render.banner import BANNER_HEIGHT, banner
 from pacman_engine.render.banner import banner_text as verdict
 from pacman_engine.render.text_drawing import printable, text_width, truncate_to_width
+from pacman_engine.teams.faults import Fault, FaultKind, Side
 
 
 def ended(end, score=0, faults=(), moves="N" * 12):

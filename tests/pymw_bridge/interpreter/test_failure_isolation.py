@@ -8,8 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.runtime import current_image
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.runners.rpc_client import setup_message
 from pymw_bridge.interpreter.errors import InterpreterError, Interrupted
 from pymw_bridge.interpreter.guest_thread import in_guest_thread

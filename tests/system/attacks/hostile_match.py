@@ -9,7 +9,7 @@ import threading
 from contextlib import contextmanager
 
 from pacman_engine.layout import Layout
-from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits

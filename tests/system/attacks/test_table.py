@@ -11,7 +11,7 @@ from functools import cache
 
 import pytest
 
-from pacman_engine.replay import verify
+from pacman_engine.match.replay import verify
 from pacman_engine.teams.backends import require_backend
 
 from .expected import Stopped

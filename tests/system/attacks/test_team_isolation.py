@@ -8,9 +8,9 @@ from hashlib import blake2b
 
 import pytest
 
-from pacman_engine.faults import Side
+from pacman_engine.match.referee import random_key
 from pacman_engine.observation import match_noise
-from pacman_engine.referee import random_key
+from pacman_engine.teams.faults import Side
 from tests.timeouts import GENEROUS_LIMITS
 
 from .hostile_match import LENGTH, SECRET, SEED, SHORT_LIMITS, archive_of, hostile, play

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from pacman_engine.digests import evidence_digest
+from pacman_engine.match.digests import evidence_digest
 from pacman_engine.teams.upload.archive import TeamArchive
 from tests.live_site import Site
 from tests.seed_site import PASSWORD

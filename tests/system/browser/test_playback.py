@@ -14,9 +14,9 @@ import pytest
 from playwright.sync_api import Browser, Page, Route
 
 from pacman_engine.layout import Layout
-from pacman_engine.mazes import generate_maze
-from pacman_engine.playback import build_playback
-from pacman_engine.replay import LETTERS, Replay, play_through
+from pacman_engine.layouts.mazes import generate_maze
+from pacman_engine.match.playback import build_playback
+from pacman_engine.match.replay import LETTERS, Replay, play_through
 from pacman_engine.rules import CLASSIC, MODERN
 from pacman_engine.state import State
 from tests.live_site import ROOT

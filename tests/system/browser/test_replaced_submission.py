@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from pacman_engine.job_random import JobRandom
+from pacman_engine.job.random_choices import JobRandom
 from pacman_engine.teams.upload.archive import find_team
 from tests.live_site import Site
 from tests.system.browser.conftest import TIMEOUT_MS, sign_in, watch_page

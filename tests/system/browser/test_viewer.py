@@ -10,14 +10,14 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from pacman_engine.faults import Fault, FaultKind, Side
-from pacman_engine.match_log import TeamLog
-from pacman_engine.playback import build_debug_log, build_playback
-from pacman_engine.playback.html_export import side_by_side_page
-from pacman_engine.playback.html_export import viewer_page as page_of
-from pacman_engine.replay import play_through
+from pacman_engine.match.log import TeamLog
+from pacman_engine.match.playback import build_debug_log, build_playback
+from pacman_engine.match.playback.html_export import side_by_side_page
+from pacman_engine.match.playback.html_export import viewer_page as page_of
+from pacman_engine.match.replay import play_through
+from pacman_engine.teams.faults import Fault, FaultKind, Side
 from pacman_engine.teams.interface import CallOutput, Output, TeamFault
-from tests.pacman_engine.playback.scripted_replays import match
+from tests.pacman_engine.match.playback.scripted_replays import match
 from tests.system.browser.conftest import screenshot, watch_page
 
 pytestmark = [pytest.mark.browser, pytest.mark.xdist_group("viewer")]

@@ -19,12 +19,12 @@ import time
 from collections.abc import Iterable
 from typing import Any
 
-from pacman_engine.evidence import build_evidence
 from pacman_engine.layout import load_layout
-from pacman_engine.pinned_runtime import runtime_of
-from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.evidence import build_evidence
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import Image, current_image, find_image
+from pacman_engine.runtime.pinned import runtime_of
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.wasm import WasmOpener
 from pymw_bridge.interpreter.wasm import unavailable_reason

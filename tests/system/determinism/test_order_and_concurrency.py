@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from pacman_engine.layout import load_layout
-from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.runners.wasm import WasmOpener

@@ -9,8 +9,8 @@ import sys
 
 import pytest
 
-from pacman_engine import expected, numpy_image
-from pacman_engine.runtime import current_image, images_folder
+from pacman_engine import numpy_image
+from pacman_engine.runtime import current_image, expected, images_folder
 from pymw_bridge.interpreter.build import rebuild
 from scripts.expected import demo_fingerprint
 from tests.live_site import ROOT

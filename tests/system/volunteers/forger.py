@@ -12,8 +12,8 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from pacman_engine.fuel import fuel_document
-from pacman_engine.result_check import check_result, evidence_of
+from pacman_engine.job.result_check import check_result, evidence_of
+from pacman_engine.match.fuel import fuel_document
 from pymw_bridge.boinc.task_documents import WorkunitDocument, pack_output, read_output
 from pymw_bridge.codec import ResultDocument
 from tests.live_site import ROOT

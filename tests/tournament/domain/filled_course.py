@@ -9,11 +9,11 @@ from uuid import uuid4
 from django.db import transaction
 from django.utils import timezone
 
-from pacman_engine.faults import Side
-from pacman_engine.match_log import TeamLog
+from pacman_engine.match.log import TeamLog
+from pacman_engine.teams.faults import Side
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trial_plan import new_trial
-from tests.pacman_engine.playback import scripted_replays
+from pacman_engine.trials.plan import new_trial
+from tests.pacman_engine.match.playback import scripted_replays
 from tests.tournament.factories import enter_teams, make_teams, make_tournament, store_totals
 from tests.tournament.simulated_term import make_baselines
 from tests.tournament.volunteers.boinc_factories import (

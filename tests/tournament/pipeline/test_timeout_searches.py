@@ -8,8 +8,8 @@ import pytest
 from django.db import connection
 from django.urls import reverse
 
-from pacman_engine.timeout_search import TeamTimeouts
-from tests.pacman_engine.timeout_teams import assert_names_line, marked_line, team
+from pacman_engine.check.timeout_search import TeamTimeouts
+from tests.pacman_engine.check.timeout_teams import assert_names_line, marked_line, team
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.agents.models import Membership, Trial
@@ -87,7 +87,7 @@ def test_a_long_search_gives_way_to_other_work_and_is_repeated(
     with monkeypatch.context() as patch:
         patch.setattr(timeout_searches, "MAX_BLOCKING_SECONDS", 0.0)
         patch.setattr(timeout_searches, "_has_other_work", iter([False, True, True]).__next__)
-        patch.setattr("pacman_engine.background_call.POLL_INTERVAL", 0.0)
+        patch.setattr("pacman_engine.check.background_call.POLL_INTERVAL", 0.0)
         timeout_searches.run_search(work.claim(TimeoutSearch, TimeoutSearch.objects.get().pk))
     assert not Fault.objects.filter(is_searched=True).exists()
     finish_searches(finish_work)

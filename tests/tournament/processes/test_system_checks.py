@@ -129,9 +129,9 @@ def doctor_output():
 def test_doctor_warns_about_an_unexpected_image_that_the_site_still_uses(
     runtime_image, monkeypatch
 ):
-    monkeypatch.setattr("pacman_engine.expected.IMAGE", runtime_image.sha256)
+    monkeypatch.setattr("pacman_engine.runtime.expected.IMAGE", runtime_image.sha256)
     assert "tournament.W060" not in doctor_output()
-    monkeypatch.setattr("pacman_engine.expected.IMAGE", "5" * 64)
+    monkeypatch.setattr("pacman_engine.runtime.expected.IMAGE", "5" * 64)
     out = doctor_output()
     assert re.search(f"tournament.W060: .*{runtime_image.sha256[:12]}.*{'5' * 12}", out)
     assert "backend wasm: available" in out

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 from PIL import Image
 
-from pacman_engine.replay import verify
+from pacman_engine.match.replay import verify
 from tests.tournament.built_once import built_once
 from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import (

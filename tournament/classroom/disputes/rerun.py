@@ -16,10 +16,10 @@ from django.core.exceptions import ObjectDoesNotExist
 from django.db import transaction
 from django.utils import timezone
 
-from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.pinned_runtime import with_own_fuel_table
-from pacman_engine.replay import Replay
-from pacman_engine.rerun import first_difference, fuel_note
+from pacman_engine.match.replay import Replay
+from pacman_engine.match.rerun import first_difference, fuel_note
+from pacman_engine.runtime.pinned import with_own_fuel_table
+from pacman_engine.runtime.versions import METERED_BACKEND
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.core.plurals import counted

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from pacman_engine.job_documents import MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.core.cache import cached
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from django.template.defaultfilters import pluralize
 
-from pacman_engine.trial_text import ordinal
+from pacman_engine.match.text import ordinal
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState

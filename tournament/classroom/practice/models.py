@@ -8,7 +8,7 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
-from pacman_engine.comparison import Plan, Result, Setup
+from pacman_engine.trials.comparison import Plan, Result, Setup
 from tournament.domain.agents.models import Agent
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from django.db.models import Q
 
 from pacman_engine.agents import good_team_names
-from pacman_engine.comparison import Setup
+from pacman_engine.trials.comparison import Setup
 from tournament.core.database.folding import Folded
 from tournament.core.files import store
 from tournament.domain.agents.active_version import active_versions

@@ -17,8 +17,8 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
-from pacman_engine.comparison import Result
-from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.runtime.versions import METERED_BACKEND
+from pacman_engine.trials.comparison import Result
 from pymw_bridge import Master, get_interface
 from tournament.core.background.transient_errors import transient_cause_of_task
 from tournament.core.files import store

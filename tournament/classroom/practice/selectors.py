@@ -12,8 +12,8 @@ from typing import Any
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
-from pacman_engine.comparison import TYPICAL_MATCHES, Comparison, Setup
 from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.trials.comparison import TYPICAL_MATCHES, Comparison, Setup
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.labels import format_duration

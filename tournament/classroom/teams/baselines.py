@@ -7,8 +7,8 @@ from itertools import count
 from django.db import transaction
 from django.db.models import Exists, OuterRef, QuerySet
 
-from pacman_engine.ladder import label
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, read_archive
+from pacman_engine.trials.ladder import label
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.accounts.names import same_name_key

@@ -42,7 +42,7 @@ def transient_cause(error: BaseException | None) -> str:
 
 
 def _describe(error: BaseException) -> str:
-    from pacman_engine.pinned_runtime import RuntimeMissing  # only workers load the engine
+    from pacman_engine.runtime.pinned import RuntimeMissing  # only workers load the engine
     from pacman_engine.teams.interface import BackendUnavailable
 
     if isinstance(error, (BackendUnavailable, RuntimeMissing)):

@@ -27,7 +27,7 @@ from django.contrib.staticfiles.storage import StaticFilesStorage
 from whitenoise import WhiteNoise
 from whitenoise.compress import Compressor
 
-from pacman_engine.playback.html_export import bundle_modules
+from pacman_engine.match.playback.html_export import bundle_modules
 from tournament.core.database.request_scope import Application
 from tournament.core.http.csp import add_policy
 

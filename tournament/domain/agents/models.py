@@ -13,7 +13,7 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
-from pacman_engine.trial_plan import Level
+from pacman_engine.trials.plan import Level
 from tournament.core.background.mail import Mail
 from tournament.core.background.work import Work
 from tournament.core.database.fields import ExactField
@@ -275,7 +275,7 @@ class Trial(Work):
     """Full-length trial matches for a submission that passed its check."""
 
     agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="trial")
-    report = models.JSONField(default=dict)  # in the format of `pacman_engine.trial_plan`
+    report = models.JSONField(default=dict)  # in the format of `pacman_engine.trials.plan`
     # A copy of the report's `level`, so that lists of submissions need not load the reports.
     level = models.JSONField(null=True, default=None)
     # The wall-clock time that workers have spent on the trial, which decides whose turn it is.

@@ -12,9 +12,9 @@ from functools import cache
 from django.urls import reverse
 
 from pacman_engine.agents import team_names
-from pacman_engine.earlier_teams import earlier_teams
-from pacman_engine.ladder import LADDER
+from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
+from pacman_engine.trials.ladder import LADDER
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.agents.models import Agent

@@ -10,8 +10,8 @@ from pathlib import PurePosixPath
 from django.core.exceptions import ValidationError
 
 from pacman_engine.layout import RANDOM_PREFIX, Layout, LayoutError
-from pacman_engine.layout_file import MAX_BYTES, TOO_LARGE, read_like_original
-from pacman_engine.layout_flaws import find_flaws
+from pacman_engine.layouts.files import MAX_BYTES, TOO_LARGE, read_like_original
+from pacman_engine.layouts.flaws import find_flaws
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.junk import without_junk
 from pacman_engine.teams.upload.unzip import Limits, Member, members

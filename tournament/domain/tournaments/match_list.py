@@ -8,7 +8,7 @@ from typing import overload
 
 from django.db.models import Q, QuerySet
 
-from pacman_engine.job_documents import MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Entry, Job, Match, Tournament

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from pacman_engine.job_outcome import job_outcome, representative
+from pacman_engine.job.outcome import job_outcome, representative
 from tournament.domain.tournaments.models import Job, Match, Ruling
 from tournament.domain.tournaments.states import JobWinner
 

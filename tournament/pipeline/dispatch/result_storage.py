@@ -15,7 +15,7 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
-from pacman_engine.replay import fingerprint
+from pacman_engine.match.replay import fingerprint
 from tournament.core.files import store
 from tournament.domain.tournaments import rulings
 from tournament.domain.tournaments.actions import Action

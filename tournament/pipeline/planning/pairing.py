@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from django.utils import timezone
 
-from pacman_engine.job_random import JobRandom
+from pacman_engine.job.random_choices import JobRandom
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System, round_robin
 from tournament.domain.tournaments.models import Entry, Job, Tournament

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from django.db.models import Q
 
-from pacman_engine.job_random import JobRandom
+from pacman_engine.job.random_choices import JobRandom
 from tournament.core.plurals import counted, listed
 from tournament.core.sentences import mention
 from tournament.domain.agents.models import Team

@@ -12,12 +12,12 @@ from typing import Any
 from django.conf import settings
 from django.db import transaction
 
-from pacman_engine.check_report import Report
+from pacman_engine.check.report import Report
+from pacman_engine.errands import report_at
 from pacman_engine.layout import Layout
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
-from pacman_engine.worker_tasks import report_at
 from tournament import __version__
 from tournament.core import lab_workers
 from tournament.core.background import work

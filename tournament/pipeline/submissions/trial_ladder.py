@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pacman_engine.ladder import LADDER, label
+from pacman_engine.trials.ladder import LADDER, label
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.active_version import active_versions
 from tournament.domain.agents.models import BY_STRENGTH, PLAYS, Agent, Team

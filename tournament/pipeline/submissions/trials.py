@@ -18,12 +18,12 @@ from django.conf import settings
 from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, When
 from django.utils import timezone
 
-from pacman_engine.faults import Side
-from pacman_engine.match_log import LogDoc
-from pacman_engine.replay import Replay
+from pacman_engine.match.log import LogDoc
+from pacman_engine.match.replay import Replay
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
+from pacman_engine.teams.faults import Side
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
-from pacman_engine.trial_plan import Document, new_trial, next_match, with_result
+from pacman_engine.trials.plan import Document, new_trial, next_match, with_result
 from pymw_bridge.interpreter.timers import wall_timer
 from tournament.core.background import work
 from tournament.core.files import store
@@ -157,7 +157,7 @@ def _play(
     trial: Trial, match: Document, archive: TeamArchive, opponent: TeamArchive | None = None
 ) -> Document:
     # Imported late, because every process loads this module but only workers need the game engine.
-    from pacman_engine.trial_matches import play
+    from pacman_engine.trials.matches import play
 
     backend, started = _backend(trial), timezone.now()
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
-from pacman_engine.replay import MAX_LENGTH
+from pacman_engine.match.replay import MAX_LENGTH
 from tournament.core import env
 from tournament.domain.tournaments.models import Tournament
 from tournament.processes.demo import entrants, people, progress, report

@@ -5,8 +5,8 @@ from __future__ import annotations
 from django.db.models import QuerySet
 
 from pacman_engine.agents import BAD_TEAMS, team_names
-from pacman_engine.ladder import label
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.trials.ladder import label
 from tournament.classroom.teams import membership
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import FIRST

@@ -7,8 +7,8 @@ import shlex
 import sys
 from collections.abc import Iterable
 
-from pacman_engine import expected
 from pacman_engine.agents import good_team_names
+from pacman_engine.runtime import expected
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState

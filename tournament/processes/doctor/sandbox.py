@@ -7,8 +7,7 @@ from collections.abc import Iterator
 from django.core.checks import CheckMessage, Warning
 from django.utils import timezone
 
-from pacman_engine import expected
-from pacman_engine.runtime import ImageError, current_image
+from pacman_engine.runtime import ImageError, current_image, expected
 from pymw_bridge.interpreter.wasmtime_versions import RELEASE, SUPPORTED_UNTIL
 
 

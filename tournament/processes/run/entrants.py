@@ -11,14 +11,14 @@ from django.conf import settings
 from django.core.management.base import CommandError
 from django.db import transaction
 
-from pacman_engine.check import LENGTH, RULES
+from pacman_engine.check.upload_check import LENGTH, RULES
+from pacman_engine.match.fault_text import describe_fault
 from pacman_engine.numpy_image import Phase, standing
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.native_only import imports
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import read_archive
-from pacman_engine.trial_text import describe_fault
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.classroom.teams.membership import create_empty_teams
 from tournament.core.files import store

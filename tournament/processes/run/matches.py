@@ -19,7 +19,7 @@ from tournament.processes.run.errors import RunError
 from tournament.processes.terminal import format_played_pairings, progress_bar, tournament_progress
 
 REDRAW_INTERVAL = 1.0
-LOCAL_TASK = "pacman_engine.local_job:play"
+LOCAL_TASK = "pacman_engine.job.local:play"
 """The task for local workers. Lab machines accept only the dispatcher's default task."""
 
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from django.db.models import QuerySet
 
-from pacman_engine.trial_text import ordinal
+from pacman_engine.match.text import ordinal
 from tournament.core.sentences import (
     mention,
 )

@@ -16,7 +16,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from operator import add
 
-from pacman_engine.job_documents import MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament, Winner
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.aggregates import VALID

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from django.db.models import Q
 
-from pacman_engine.job_documents import MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.visibility import public_jobs

@@ -7,7 +7,7 @@ import base64
 from django.db import transaction
 from django.db.models import F, QuerySet
 
-from pacman_engine.replay import Replay, parse_replay
+from pacman_engine.match.replay import Replay, parse_replay
 from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.core.files import store

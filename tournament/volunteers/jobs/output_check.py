@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from pacman_engine.digests import canonical_json
 from pacman_engine.job import check_result
+from pacman_engine.match.digests import canonical_json
 from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.boinc.validation.output_check import Finding
 from pymw_bridge.errors import CodecError

@@ -10,8 +10,8 @@ from django.conf import settings
 from django.db.models import Avg, Exists, OuterRef
 from django.utils import timezone
 
-from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.pinned_runtime import image_for
+from pacman_engine.runtime.pinned import image_for
+from pacman_engine.runtime.versions import METERED_BACKEND
 from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.task import Task

@@ -12,11 +12,11 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.db.models import Count, Max, Q
 
-from pacman_engine import ladder
 from pacman_engine.agents import good_team_names
 from pacman_engine.teams.upload.archive import ArchiveError, Limits, builtin_team, read_upload
 from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.trials import ladder
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people

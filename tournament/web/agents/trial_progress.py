@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from pacman_engine.trial_plan import (
+from pacman_engine.trials.plan import (
     Document,
     Level,
     Verdict,
@@ -13,7 +13,7 @@ from pacman_engine.trial_plan import (
     result_of,
     verdict_of,
 )
-from pacman_engine.trial_text import describe_outcome, match_title
+from pacman_engine.trials.text import describe_outcome, match_title
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent, Trial
 from tournament.pipeline.submissions.trials import is_superseded

@@ -11,9 +11,9 @@ from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Field, Schema
 
 from pacman_engine.cli.logs_file import LOGS_FORMAT
-from pacman_engine.faults import Side
-from pacman_engine.match_log import LogDoc, log_for_display, stored_log
-from pacman_engine.replay import FORMAT, End, ReplayError
+from pacman_engine.match.log import LogDoc, log_for_display, stored_log
+from pacman_engine.match.replay import FORMAT, End, ReplayError
+from pacman_engine.teams.faults import Side
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, require

@@ -9,7 +9,7 @@ from django.http import HttpRequest
 from ninja import Field, Schema
 from pydantic import ConfigDict, field_validator
 
-from pacman_engine.faults import Side
+from pacman_engine.teams.faults import Side
 from tournament.classroom.practice import models, opponents, selectors
 from tournament.domain.permissions import Resource, allowed, is_member
 from tournament.web.practice.match_views import stored_logs

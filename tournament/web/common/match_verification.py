@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 
 from django.urls import reverse
 
-from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.replay import Replay
-from pacman_engine.rerun import unsupported_version_error
+from pacman_engine.match.replay import Replay
+from pacman_engine.match.rerun import unsupported_version_error
+from pacman_engine.runtime.versions import METERED_BACKEND
 from tournament.core.files.runtime_images import store
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent

@@ -19,17 +19,17 @@ from django.utils.cache import get_conditional_response, patch_cache_control
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
-from pacman_engine.faults import Side
-from pacman_engine.match_log import LogDoc
-from pacman_engine.playback import (
+from pacman_engine.match.log import LogDoc
+from pacman_engine.match.playback import (
     DEBUG_LOG_FORMAT,
     PLAYBACK_FORMAT,
     as_json,
     build_debug_log,
     build_playback,
 )
-from pacman_engine.replay import Replay, ReplayError, parse_replay
+from pacman_engine.match.replay import Replay, ReplayError, parse_replay
 from pacman_engine.teams.diagnosis.timeout_location import Location
+from pacman_engine.teams.faults import Side
 from tournament import __version__
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Team

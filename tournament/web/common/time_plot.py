@@ -8,9 +8,9 @@ from math import floor, log10
 from statistics import median
 from typing import Any
 
-from pacman_engine.faults import Side
-from pacman_engine.fuel import fuel_to_seconds
+from pacman_engine.match.fuel import fuel_to_seconds
 from pacman_engine.state import AGENTS
+from pacman_engine.teams.faults import Side
 
 WIDTH, HEIGHT = 1000, 190  # the width is stretched to fit the page; the height is in pixels
 SIDE_MARGIN, TOP, BOTTOM = 6, 8, 8

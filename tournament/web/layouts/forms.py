@@ -12,8 +12,8 @@ from django.http import QueryDict
 from django.utils.datastructures import MultiValueDict
 
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
-from pacman_engine.layout_file import MAX_BYTES, layout_text, read_layout
-from pacman_engine.layout_flaws import find_flaws
+from pacman_engine.layouts.files import MAX_BYTES, layout_text, read_layout
+from pacman_engine.layouts.flaws import find_flaws
 from pacman_engine.teams.upload.unzip import Member
 from tournament.domain.courses.models import AnyCourse
 from tournament.domain.layouts.batches import is_zip

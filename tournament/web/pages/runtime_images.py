@@ -18,7 +18,7 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from pacman_engine.versions import version_of
+from pacman_engine.runtime.versions import version_of
 from pymw_bridge.boinc.transfer.compression import compress, compressed_copy
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.images import Image

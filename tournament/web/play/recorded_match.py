@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from pacman_engine.faults import Side
-from pacman_engine.playback import build_debug_log, build_playback
+from pacman_engine.match.playback import build_debug_log, build_playback
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from pacman_engine.teams.faults import Side
 from tournament.web.common.match_verification import rerun_blocker
 from tournament.web.common.match_viewer import WatchableMatch, load_replay
 

@@ -13,9 +13,9 @@ from django.views.decorators.http import require_safe
 
 from pacman_engine.agents import BASELINE
 from pacman_engine.cli.new import STYLES, starter
-from pacman_engine.faults import Side
 from pacman_engine.layout import DEFAULT_LAYOUT
-from pacman_engine.replay import ReplayError
+from pacman_engine.match.replay import ReplayError
+from pacman_engine.teams.faults import Side
 from tournament.classroom.practice.selectors import conditions_of
 from tournament.core.files import store
 from tournament.core.http.csp import with_editor

@@ -7,8 +7,8 @@ from typing import Any
 
 from django import forms
 
-from pacman_engine.comparison import MAX_PAIRS, OPPONENTS, TYPICAL_MATCHES
 from pacman_engine.layout import Layout
+from pacman_engine.trials.comparison import MAX_PAIRS, OPPONENTS, TYPICAL_MATCHES
 from tournament.classroom.practice.opponents import BASELINES, PARTNERS, Opponent
 from tournament.domain.agents.models import Agent
 from tournament.web.common.form_fields import FastCheckboxSelect

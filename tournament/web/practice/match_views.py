@@ -8,7 +8,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
-from pacman_engine.faults import Side
+from pacman_engine.teams.faults import Side
 from tournament.classroom.practice import opponents
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.core.http.csp import with_sandbox

@@ -10,8 +10,8 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from pacman_engine.comparison import TYPICAL_MATCHES
 from pacman_engine.layout import Layout
+from pacman_engine.trials.comparison import TYPICAL_MATCHES
 from tournament.classroom.courses.lifecycle import change_course
 from tournament.classroom.practice import opponents, selectors, services
 from tournament.classroom.practice.models import Practice, PracticeState

@@ -10,7 +10,7 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from pacman_engine.faults import Side
+from pacman_engine.teams.faults import Side
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.labels import end_label

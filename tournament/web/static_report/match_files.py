@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from pacman_engine.playback import Playback, as_json, build_playback
-from pacman_engine.replay import parse_replay
+from pacman_engine.match.playback import Playback, as_json, build_playback
+from pacman_engine.match.replay import parse_replay
 from tournament.core.files import store
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.labels import end_label

@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from pacman_engine.match_log import LogDoc, log_for_display
+from pacman_engine.match.log import LogDoc, log_for_display
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.timeout_location import Location
 from tournament.core.database.transactions import snapshot

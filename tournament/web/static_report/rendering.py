@@ -12,7 +12,7 @@ from typing import Any
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString, mark_safe
 
-from pacman_engine.playback.html_export import STATIC, bundle_modules
+from pacman_engine.match.playback.html_export import STATIC, bundle_modules
 from tournament import __version__
 from tournament.web.static_report.folder import Files, OutputFile
 

@@ -7,10 +7,10 @@ import sys
 import pytest
 
 from pacman_engine.cli.report import print_fault
-from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.hint_codes import MAX_HINT_LENGTH, HintCode, parse_hint
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.diagnosis.newer_python import SANDBOX_PYTHON
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.runners.inprocess import InProcessTeam
 from pacman_engine.teams.runners.wasm import WasmTeam

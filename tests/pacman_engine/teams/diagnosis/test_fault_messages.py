@@ -9,10 +9,10 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.cli.report import print_output
-from pacman_engine.clock import Clock, TimeLimitExceeded
-from pacman_engine.faults import FaultKind
-from pacman_engine.match_log import TeamLog, log_for_display, stored_log
+from pacman_engine.match.clock import Clock, TimeLimitExceeded
+from pacman_engine.match.log import TeamLog, log_for_display, stored_log
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import Output
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.rpc_client import fault_in, timeout_fault

@@ -6,7 +6,6 @@ import re
 
 import pytest
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.hint_codes import (
     MAX_HINT_LENGTH,
     Hint,
@@ -15,6 +14,7 @@ from pacman_engine.teams.diagnosis.hint_codes import (
     parse_hint,
 )
 from pacman_engine.teams.diagnosis.hints import hint_for
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.diagnosis.hints import hint_for
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.runners.rpc_client import timeout_fault
 from pymw_bridge.interpreter.guest.scheduler import BLOCKED_THREAD_MESSAGE, TERMINATED_MESSAGE

@@ -13,12 +13,12 @@ from typing import NamedTuple
 
 import pytest
 
-from pacman_engine.faults import Side
-from pacman_engine.referee import Contestant, MatchSpec, play_match
-from pacman_engine.replay import Winner, verify
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.replay import Winner, verify
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
+from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import IdleTeam
 from tests.pacman_engine.teams.conftest import PREAMBLE, archive_of, assert_hint, attacker, setup
 from tests.timeouts import GENEROUS_LIMITS

@@ -8,12 +8,12 @@ from textwrap import indent
 
 import pytest
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.diagnosis.tracebacks import describe
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.runners.wasm import WasmTeam
 from pymw_bridge.interpreter.errors import OutOfMemory, Trapped

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from pacman_engine.faults import FaultKind
-from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener, require_backend
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault
 from pacman_engine.teams.runners import native
 from pacman_engine.teams.runners.native import JailedTeam
@@ -106,7 +106,7 @@ return 'Stop'
         ("def deep(): deep()\ndeep()", FaultKind.CRASH),
         ("os.fork()", FaultKind.CRASH),
         ("open('f', 'wb').write(bytes(17_000_000))", FaultKind.CRASH),
-        ("import pacman_engine.referee; pacman_engine.referee.play_match", FaultKind.CRASH),
+        ("import pacman_engine.match.referee as r; r.play_match", FaultKind.CRASH),
         ("import django; django.VERSION", FaultKind.CRASH),
         ("input()", FaultKind.CRASH),
         ("class Odd:\n  def __repr__(self): raise ValueError\nreturn Odd()", FaultKind.CRASH),

@@ -6,12 +6,12 @@ import json
 
 import pytest
 
-from pacman_engine.debug_draw import read_drawing
-from pacman_engine.match_log import log_for_display, stored_log
-from pacman_engine.referee import Contestant, MatchSpec, play_match
-from pacman_engine.replay import MAX_LENGTH
+from pacman_engine.match.log import log_for_display, stored_log
+from pacman_engine.match.referee import Contestant, MatchSpec, play_match
+from pacman_engine.match.replay import MAX_LENGTH
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
+from pacman_engine.teams.debug_draw import read_drawing
 from pacman_engine.teams.helper_teams import IdleTeam
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.output import CAPACITY, OUTPUT_BYTES, OutputByCall

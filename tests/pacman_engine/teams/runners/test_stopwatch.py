@@ -6,7 +6,7 @@ import os
 
 import pytest
 
-from pacman_engine.faults import FaultKind
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import TeamFault
 from pymw_bridge.interpreter.native.stopwatch import Stopwatch
 from tests.pacman_engine.teams.conftest import (

@@ -6,17 +6,17 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pacman_engine.faults import FaultKind
+from pacman_engine import PROTOCOL
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.observation import match_noise, observe
 from pacman_engine.rules import MODERN, Rules, legal_actions, successor
 from pacman_engine.state import State
 from pacman_engine.teams.backends import require_backend
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, TeamFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.rpc_client import action_in, fault_in
 from pacman_engine.teams.runners.wire import (
-    PROTOCOL,
     observation_message,
     read_observation,
     read_state,

@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from pacman_engine import distances, mazes
+from pacman_engine import distances
 from pacman_engine.cli.new import starter
+from pacman_engine.layouts import mazes
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from tests.tournament.classroom.rosters.import_helpers import text_of
 from tests.tournament.factories import enter_teams, make_tournament

@@ -15,7 +15,7 @@ import pytest
 
 import pacman_engine.check
 import pacman_engine.render
-from pacman_engine import worker_tasks
+from pacman_engine import errands
 from pacman_engine.job import JobError
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.upload.archive import find_team
@@ -133,7 +133,7 @@ def test_a_job_that_cannot_run_in_the_lab_runs_locally_at_once(site_with_lab: No
 @pytest.mark.parametrize("backend", ["none", "process", "native"])
 def test_a_broker_client_cannot_run_agents_outside_the_sandbox(backend: str):
     with pytest.raises(JobError, match="only with the wasm"):
-        worker_tasks.play({"backend": backend}, progress=print)
+        errands.play({"backend": backend}, progress=print)
 
 
 def test_a_check_reads_only_the_files_sent_with_it(
@@ -143,4 +143,4 @@ def test_a_check_reads_only_the_files_sent_with_it(
     outside = tmp_path.parent / "outside.zip"
     outside.write_bytes(find_team("baseline").to_zip())
     with pytest.raises(FileNotFoundError):
-        worker_tasks.check(str(outside), current_image(build=False).sha256, progress=print)
+        errands.check(str(outside), current_image(build=False).sha256, progress=print)

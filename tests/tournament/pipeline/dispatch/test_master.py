@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from pacman_engine.replay import verify
+from pacman_engine.match.replay import verify
 from tests.tournament.pipeline.real_tournament import (
     make_builtin_teams,
     run_master,

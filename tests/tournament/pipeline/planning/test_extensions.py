@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from django.utils import timezone
 
-from pacman_engine.job_random import JobRandom
+from pacman_engine.job.random_choices import JobRandom
 from pymw_bridge.boinc.states import Reach
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS

@@ -12,8 +12,8 @@ from django.utils import timezone
 from PIL import Image
 
 import pacman_engine.check
-from pacman_engine.trial_text import rerun_arguments
-from tests.pacman_engine.trial_results import trial_after
+from pacman_engine.trials.text import rerun_arguments
+from tests.pacman_engine.trials.trial_results import trial_after
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.teams.upload.archive import TeamArchive
-from tests.pacman_engine.trial_results import trial_after
+from tests.pacman_engine.trials.trial_results import trial_after
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     SOURCE,

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 from django.utils import timezone
 
-import pacman_engine.trial_matches
-from pacman_engine.trial_text import match_title
-from tests.pacman_engine.trial_results import ended, released_trial, trial_after
+import pacman_engine.trials.matches
+from pacman_engine.trials.text import match_title
+from tests.pacman_engine.trials.trial_results import ended, released_trial, trial_after
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import (
     complete_check,
@@ -82,7 +82,7 @@ def played(monkeypatch: pytest.MonkeyPatch) -> list[str]:
         found.append(match_title(match))
         return ended(match, "W")
 
-    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
+    monkeypatch.setattr(pacman_engine.trials.matches, "play", play)
     return found
 
 
@@ -236,7 +236,7 @@ def test_only_a_new_trial_interrupts_a_long_match_and_never_before_a_first_level
             reached.append(seconds)
         return ended(match, "W")
 
-    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
+    monkeypatch.setattr(pacman_engine.trials.matches, "play", play)
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert reached == ([0, 30] if is_interrupted else [0, 30, 30])
@@ -254,7 +254,7 @@ def test_a_check_interrupts_a_match_only_if_it_finds_no_worker(trial, eves_team,
             watch(0.5)
             reached.append(hours)
 
-    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
+    monkeypatch.setattr(pacman_engine.trials.matches, "play", play)
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert (reached, trial.state, trial.attempt, trial.error) == ([0], "queued", 0, "")
@@ -298,7 +298,7 @@ def test_a_server_error_in_a_trial_is_not_blamed_on_the_agent(
     def play(*args: Any, **options: Any) -> None:
         raise RuntimeError("a fault of ours")
 
-    monkeypatch.setattr(pacman_engine.trial_matches, "play", play)
+    monkeypatch.setattr(pacman_engine.trials.matches, "play", play)
     for _ in range(work.MAX_FAILURES):
         work.run(KIND, trial.pk)
     page = client_of(bob).get(f"/agents/{trial.agent_id}/").text

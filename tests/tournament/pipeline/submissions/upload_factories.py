@@ -8,7 +8,7 @@ from typing import Any
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from pacman_engine.trial_plan import next_match
+from pacman_engine.trials.plan import next_match
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team, Trial

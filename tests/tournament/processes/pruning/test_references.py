@@ -100,7 +100,7 @@ def test_digests_inside_json_columns_are_references(rivals):
 def used_site(settings, monkeypatch, runtime_image, finish_work, client_of, ada, bob, eve, request):
     """Use every feature that stores files, with real matches. Return the tournament."""
     settings.WHOLE_MATCHES = True
-    monkeypatch.setattr("pacman_engine.trial_matches.LENGTH", 12)
+    monkeypatch.setattr("pacman_engine.trials.matches.LENGTH", 12)
     teams = [request.getfixturevalue(name) for name in ("bobs_team", "eves_team")]
     for team, user, name in zip(teams, (bob, eve), ("wanderer", "greedy"), strict=True):
         add_version(team=team, user=user, filename="team.zip", archive=find_team(name))

@@ -10,7 +10,7 @@ import random
 from itertools import combinations
 from math import exp, hypot
 
-from pacman_engine.sprt import verdict_of
+from pacman_engine.trials.sprt import verdict_of
 from tournament.results.ratings.bradley_terry import Z, inverse_variance_weights
 from tournament.results.ratings.rank_ranges import ranges
 from tournament.results.ratings.scale import fit_to_scale

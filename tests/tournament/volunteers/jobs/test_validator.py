@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 
-from pacman_engine.fuel import MAX_FUEL
 from pacman_engine.job import job_spec, play_job
-from pacman_engine.replay import MAX_LENGTH
+from pacman_engine.match.fuel import MAX_FUEL
+from pacman_engine.match.replay import MAX_LENGTH
 from pacman_engine.teams.runners.output import OutputByCall
 from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge.boinc.task_documents import pack_output

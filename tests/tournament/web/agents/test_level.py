@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.pacman_engine.trial_results import trial_after
+from tests.pacman_engine.trials.trial_results import trial_after
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent, store_trial
 from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.domain.agents.models import Agent, Trial

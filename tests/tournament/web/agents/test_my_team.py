@@ -7,7 +7,7 @@ import re
 import pytest
 from django.utils.html import escape
 
-from tests.pacman_engine.trial_results import released_trial
+from tests.pacman_engine.trials.trial_results import released_trial
 from tests.tournament.pipeline.submissions.test_trials import crashed
 from tests.tournament.pipeline.submissions.upload_factories import (
     complete_check,

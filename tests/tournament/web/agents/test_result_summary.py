@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from tests.pacman_engine.trial_results import released_trial
+from tests.pacman_engine.trials.trial_results import released_trial
 from tests.tournament.factories import (
     enter_teams,
     finish_job,

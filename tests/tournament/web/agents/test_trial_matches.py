@@ -9,12 +9,13 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from pacman_engine.faults import Side
-from pacman_engine.match_log import TeamLog
-from pacman_engine.trial_plan import new_trial
-from pacman_engine.trial_text import STOPPED, describe_fault, describe_outcome
-from tests.pacman_engine.playback import scripted_replays
-from tests.pacman_engine.trial_results import released_trial, trial_after
+from pacman_engine.match.fault_text import describe_fault
+from pacman_engine.match.log import TeamLog
+from pacman_engine.teams.faults import Side
+from pacman_engine.trials.plan import new_trial
+from pacman_engine.trials.text import STOPPED, describe_outcome
+from tests.pacman_engine.match.playback import scripted_replays
+from tests.pacman_engine.trials.trial_results import released_trial, trial_after
 from tests.tournament.pipeline.submissions.test_trials import CRASH
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,

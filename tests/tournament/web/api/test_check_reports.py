@@ -3,7 +3,7 @@
 import pytest
 
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
-from tests.pacman_engine.trial_results import released_trial, trial_after
+from tests.pacman_engine.trials.trial_results import released_trial, trial_after
 from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE, store_trial
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.uploading import checked, submit

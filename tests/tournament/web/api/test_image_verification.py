@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from django.utils.html import strip_tags
 
-from pacman_engine import expected
-from tests.pacman_engine.cli_runner import run
+from pacman_engine.runtime import expected
+from tests.pacman_engine.cli.cli_runner import run
 
 PLAY = ("play", "--red", "greedy", "--blue", "greedy", "--length", "4", "--replay", "m.json")
 

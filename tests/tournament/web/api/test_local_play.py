@@ -20,7 +20,7 @@ from pacman_engine.client.site_match import MatchReference, parse_reference
 from pacman_engine.layout import Layout
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pymw_bridge.interpreter.images import ImageStore
-from tests.pacman_engine.cli_runner import run
+from tests.pacman_engine.cli.cli_runner import run
 from tests.tournament.factories import finish_job, make_tournament
 from tests.tournament.pipeline.real_tournament import run_master, started_tournament
 from tests.tournament.web.api.clients import API, api_client

@@ -8,14 +8,14 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from pacman_engine.cli.logs_file import LOGS_FORMAT
-from pacman_engine.faults import FaultKind, Side
-from pacman_engine.job_documents import MATCH_SCHEMAS, RESULT_FORMAT
-from pacman_engine.match_log import TeamLog, stored_log
-from pacman_engine.playback import as_json, build_debug_log
-from pacman_engine.replay import parse_replay
-from pacman_engine.schema import schema_errors
+from pacman_engine.job.documents import MATCH_SCHEMAS, RESULT_FORMAT
+from pacman_engine.match.log import TeamLog, stored_log
+from pacman_engine.match.playback import as_json, build_debug_log
+from pacman_engine.match.replay import parse_replay
+from pacman_engine.match.schema import schema_errors
+from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.interface import TeamFault
-from tests.pacman_engine.playback import scripted_replays
+from tests.pacman_engine.match.playback import scripted_replays
 from tests.tournament.factories import make_played_tournament, make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import HOUR, play_jobs, play_to_completion

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.fuel import fuel_document
+from pacman_engine.match.fuel import fuel_document
 from pacman_engine.teams.limits import TimeLimits
 from tournament.web.common import time_plot as time_use
 from tournament.web.common.time_plot import (

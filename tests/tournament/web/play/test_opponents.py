@@ -9,9 +9,9 @@ import pytest
 from pacman_engine.agents import good_team_names
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.layout import load_layout
-from pacman_engine.practice import practise
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
+from pacman_engine.trials.practice import practise
 from tests.tournament.factories import add_agent
 from tournament.domain.agents.models import Agent
 from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT, LADDER

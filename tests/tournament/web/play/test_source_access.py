@@ -9,11 +9,11 @@ import re
 
 import pytest
 
-from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.layout import load_layout
-from pacman_engine.practice import practise
 from pacman_engine.runtime import current_image
+from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.trials.practice import practise
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent

@@ -7,10 +7,10 @@ import json
 import pytest
 from django.urls import reverse
 
-from pacman_engine.match_log import TeamLog
-from pacman_engine.playback import as_json, build_playback
-from pacman_engine.replay import parse_replay
-from tests.pacman_engine.playback import scripted_replays
+from pacman_engine.match.log import TeamLog
+from pacman_engine.match.playback import as_json, build_playback
+from pacman_engine.match.replay import parse_replay
+from tests.pacman_engine.match.playback import scripted_replays
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
 from tests.tournament.permission_matrix import A, Endpoint, I, M, O, S, T, access_violations, allow
 from tournament.core.files import store

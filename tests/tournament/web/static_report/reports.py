@@ -9,7 +9,7 @@ from urllib.parse import parse_qs, urlsplit
 from zipfile import ZipFile
 
 from pacman_engine.layout import load_layout
-from pacman_engine.replay import End, build_replay
+from pacman_engine.match.replay import End, build_replay
 from pacman_engine.rules import Rules, successor
 from pacman_engine.state import State
 from tests.tournament.factories import SHA, make_played_tournament

@@ -15,7 +15,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from pacman_engine.match_log import TeamLog
+from pacman_engine.match.log import TeamLog
 from tests.tournament.factories import add_agent, make_teams, make_tournament, store_totals
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from django.core.management.base import CommandError
 
-from pacman_engine.runtime import default_var
+from pacman_engine.runtime.images import default_var
 from tournament.core import env
 
 FOLDER_NAME = "demo-volunteers"

@@ -9,8 +9,8 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, render
 from django.views.decorators.http import require_safe
 
-from pacman_engine.faults import Side
-from pacman_engine.trial_text import STOPPED, describe_outcome, match_title
+from pacman_engine.teams.faults import Side
+from pacman_engine.trials.text import STOPPED, describe_outcome, match_title
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.agents.models import Agent
 from tournament.domain.permissions import Resource, require

@@ -9,7 +9,7 @@ from typing import Any
 from ninja import Field, Schema
 
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
-from pacman_engine.trial_text import rerun_arguments
+from pacman_engine.trials.text import rerun_arguments
 from tournament.classroom.practice.selectors import trial_arguments
 from tournament.domain.agents.models import Agent
 from tournament.pipeline.submissions.checks import WAITS_FOR_NUMPY

@@ -8,8 +8,8 @@ from typing import Any, cast
 from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Field, Query, Router, Schema
 
-from pacman_engine.faults import Side
-from pacman_engine.replay import End, Winner
+from pacman_engine.match.replay import End, Winner
+from pacman_engine.teams.faults import Side
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource, allowed, is_member
 from tournament.domain.tournaments import models

@@ -7,7 +7,7 @@ from django.urls import reverse
 from ninja import Field, Router, Schema
 
 from pacman_engine import ENGINE_VERSION, numpy_image
-from pacman_engine.check_layout_selection import layouts_to_try
+from pacman_engine.check.layout_selection import layouts_to_try
 from pacman_engine.rules import RULES_VERSION
 from pacman_engine.runtime import WASMTIME_VERSION, Image
 from tournament.classroom.practice.selectors import conditions_of

@@ -7,7 +7,7 @@ from typing import Any
 from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Query, Router, Status
 
-from pacman_engine.faults import Side
+from pacman_engine.teams.faults import Side
 from tournament.classroom.practice import opponents, selectors, services
 from tournament.classroom.practice.models import Practice
 from tournament.domain.accounts.models import TokenScope

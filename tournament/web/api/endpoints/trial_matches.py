@@ -8,7 +8,7 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from ninja import Field, Router, Schema
 
-from pacman_engine.faults import Side
+from pacman_engine.teams.faults import Side
 from tournament.domain.permissions import Resource, allowed, is_member
 from tournament.web.agents.views.trial_matches import find
 from tournament.web.api.access import BearerToken

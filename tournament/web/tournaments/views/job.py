@@ -13,8 +13,8 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from pacman_engine.job_documents import MATCHES_PER_JOB
-from pacman_engine.match_log import log_for_display
+from pacman_engine.job.documents import MATCHES_PER_JOB
+from pacman_engine.match.log import log_for_display
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, allowed

@@ -1,0 +1,217 @@
+"""Trial matches: full-length matches that follow a successful upload check.
+
+Trial matches measure a team's level, and find problems that appear only late in a match or on
+another layout. They never reject a team. `trial_plan` decides which matches are played.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pacman_engine.check.background_call import BackgroundCall
+from pacman_engine.check.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
+from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
+from pacman_engine.layout import Layout, load_layout
+from pacman_engine.match.fault_text import describe_fault, own_move_number
+from pacman_engine.match.log import LogDoc
+from pacman_engine.match.referee import Contestant, MatchRecord, play_match
+from pacman_engine.match.replay import End, Replay
+from pacman_engine.match.rerun import with_evidence
+from pacman_engine.teams.backends import opener, resolve_image, safety_timer
+from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from pacman_engine.teams.diagnosis.timeout_location import with_location
+from pacman_engine.teams.faults import Side
+from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
+from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
+from pacman_engine.trials.plan import Document
+from pacman_engine.trials.standalone_match import spec_of
+from pacman_engine.trials.text import GIVEN_UP, STOPPED, idle_warnings, opponent_label
+
+if TYPE_CHECKING:
+    from pacman_engine.runtime import Image
+
+LENGTH = 1200
+MAX_TEAM_SECONDS = 60.0
+"""Maximum total seconds for either team's moves in one trial match, as the backend measures."""
+MAX_MATCH_SECONDS = 900.0
+"""Safety limit for one trial match, as counted by `safety_timer`."""
+ProgressCallback = Callable[[float], None]
+StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
+
+
+def distinct_forfeits(trial: Mapping[str, Any]) -> list[Document]:
+    """Return the trial's forfeited matches, keeping only the first for each distinct fault."""
+    found: dict[str, Document] = {}
+    for match in trial["matches"]:
+        if match["fault"]:
+            found.setdefault(describe_fault({**match["fault"], "own_move": None}), match)
+    return list(found.values())
+
+
+def play(
+    match: Mapping[str, Any],
+    archive: TeamArchive,
+    *,
+    backend: str,
+    opponent: TeamArchive | None = None,
+    image: Image | None = None,
+    limits: TimeLimits | None = None,
+    nice: int = 0,
+    watch: ProgressCallback | None = None,
+    keep: StoreCallback | None = None,
+) -> Document:
+    """Play one trial match and return a copy of `match` with the results filled in.
+
+    `opponent` is needed only if the match's opponent is not a built-in team.
+
+    `keep` receives the replay and the team's own logs, and the dict that it returns is merged into
+    the result. `watch` is called in the caller's thread about twice a second with the completed
+    fraction. An exception from `watch` aborts the match. `nice` lowers the match's CPU priority on
+    systems that support it.
+
+    Raises `BackendUnavailable` or `HostFault` if this machine cannot play the match.
+    """
+    if opponent is None:
+        opponent = archive if match["opponent"] == "self" else builtin_team(match["opponent"])
+    game = _Game(match, archive, opponent, backend, image, limits or TimeLimits())
+    record = game.play(nice, watch or (lambda share: None))
+    if record is None:
+        return {**match, "state": "played", "end": GIVEN_UP}
+    kept = keep(game.replay(record), game.own_logs(record)) if keep else {}
+    return {**match, "state": "played", **game.outcome(record), **kept}
+
+
+class _Game:
+    """One trial match, in a background thread because a call into a team cannot be interrupted."""
+
+    def __init__(
+        self,
+        match: Mapping[str, Any],
+        archive: TeamArchive,
+        opponent: TeamArchive,
+        backend: str,
+        image: Image | None,
+        limits: TimeLimits,
+    ) -> None:
+        self._limits = limits
+        self._image = image
+        self._backend = backend
+        self._spec = spec_of({**match, "layout": _layout(match).text, "length": LENGTH}, image)
+        side = Side(match["side"])
+        team = opener(backend, archive, image)
+        self._search = TeamTimeouts(archive, resolve_image(backend, image))
+        self._own = {side: RecordingOpener(team)}
+        self._opponent = RecordingOpener(opener(backend, opponent, image))
+        self._archives = [archive if one is side else opponent for one in Side]
+        if match["opponent"] == "self":
+            self._own[side.other] = self._opponent
+            self._contestants = {
+                one: Contestant(str(one), seat, {}) for one, seat in self._own.items()
+            }
+        else:
+            self._contestants = {
+                side: Contestant("Your team", self._own[side], {}),
+                side.other: Contestant(opponent_label(match), self._opponent, {}),
+            }
+        self._moves = 0
+        self._abandoned = threading.Event()
+
+    def play(self, nice: int, watch: ProgressCallback) -> MatchRecord | None:
+        """Play the match and return its record, or None if it exceeds `MAX_MATCH_SECONDS`."""
+
+        def show_progress() -> None:
+            watch(self._moves / LENGTH)
+
+        match = BackgroundCall(self._run, nice)
+        try:
+            record = match.result(MAX_MATCH_SECONDS, show_progress, safety_timer(self._backend))
+        finally:
+            self._abandoned.set()
+        if record is None:
+            if self._backend == "none":  # the team's modules would disturb the next match
+                match.join()
+            return None
+        for side, log in self.own_logs(record).items():
+            if is_timeout(log):
+                search = BackgroundCall(
+                    partial(self._search.locate, record.replay, side, log), nice
+                )
+                location = search.result(MAX_CPU_SECONDS, show_progress)
+                log["fault"] = with_location(log["fault"], location)
+        return record
+
+    def _run(self) -> MatchRecord:
+        red, blue = self._contestants[Side.RED], self._contestants[Side.BLUE]
+        return play_match(self._spec, red, blue, limits=self._limits, cut=self._should_stop)
+
+    def _should_stop(self, moves: int) -> bool:
+        self._moves = moves
+        teams = (*self._own.values(), self._opponent)
+        used = max(team.account.calls.get("act", 0.0) for team in teams)
+        return self._abandoned.is_set() or used > MAX_TEAM_SECONDS
+
+    def _seconds_used(self) -> float:
+        return sum(sum(team.account.calls.values()) for team in self._own.values())
+
+    def replay(self, record: MatchRecord) -> Replay:
+        """Return the match's replay.
+
+        If the match was played to its full length in the sandbox, the replay includes the data
+        needed to run the agents again.
+
+        A match that was stopped early cannot be re-run. Its agents saw the full match length, but a
+        re-run would give them the shorter, recorded length.
+        """
+        if self._image is None or record.fuel is None or record.replay["length"] < LENGTH:
+            return record.replay
+        return with_evidence(record, self._archives, self._image, self._limits)
+
+    def own_logs(self, record: MatchRecord) -> dict[Side, LogDoc]:
+        """Return the team's logs by side. There are two if the team played against itself."""
+        return {side: record.logs[side] for side in self._own}
+
+    def outcome(self, record: MatchRecord) -> Document:
+        """Return the result fields of the match, from the point of view of the team on trial."""
+        replay = record.replay
+        side = next(iter(self._own))
+        logs = self.own_logs(record)
+        forfeiting = next((one for one, log in logs.items() if log["fault"]), None)
+        fault = (
+            self._fault(forfeiting, readable_fault(logs[forfeiting]["fault"]))
+            if forfeiting
+            else None
+        )
+        stopped = replay["end"] == End.LENGTH and replay["length"] < LENGTH
+        return {
+            "end": STOPPED if stopped else replay["end"],
+            "moves": len(replay["moves"]),
+            "score": replay["score"] if side is Side.RED else -replay["score"],
+            "seconds": round(self._seconds_used(), 3),
+            "fault": fault,
+            "warnings": [describe_fault(fault)] if fault else [*self._warnings(replay, logs)],
+        }
+
+    def _fault(self, side: Side, fault: Document) -> Document:
+        """Return a copy of `fault` with `own_move`, the result of `own_move_number`."""
+        return {**fault, "own_move": own_move_number(fault, self._own[side].account.calls)}
+
+    def _warnings(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:
+        account = max((team.account for team in self._own.values()), key=_total_seconds)
+        yield from time_limit_warnings(summarise_times(account, self._limits, LENGTH), self._limits)
+        slow = sorted(move["move"] for log in logs.values() for move in log["warnings"])
+        if slow:
+            yield slow_moves_warning(slow, "practice", self._limits)
+        yield from idle_warnings(replay, next(iter(logs)))
+
+
+def _layout(match: Mapping[str, Any]) -> Layout:
+    text = match.get("layout")
+    return Layout.stored(text, match["board"]) if text else load_layout(match["board"])
+
+
+def _total_seconds(account: TimeUsage) -> float:
+    return sum(account.calls.values())

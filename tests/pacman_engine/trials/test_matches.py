@@ -1,0 +1,213 @@
+"""Tests for trial matches, the full-length matches that follow an upload's check.
+
+Problems that appear only late in a match or on one layout are reported as warnings.
+"""
+
+from __future__ import annotations
+
+import json
+import threading
+import zipfile
+
+import pytest
+
+from pacman_engine.check import background_call
+from pacman_engine.cli import main
+from pacman_engine.match.fault_text import describe_fault
+from pacman_engine.match.rerun import rerun_match
+from pacman_engine.match.text import ordinal
+from pacman_engine.teams.faults import FaultKind, Side
+from pacman_engine.teams.upload.archive import find_team
+from pacman_engine.trials import matches as trial_matches
+from pacman_engine.trials.matches import distinct_forfeits, play
+from pacman_engine.trials.plan import next_match
+from pacman_engine.trials.text import describe_outcome, match_title, rerun_arguments
+from tests.pacman_engine.teams.conftest import archive_of, attacker
+from tests.pacman_engine.trials.trial_results import released_trial
+from tests.timeouts import GENEROUS_LIMITS
+
+# Agent code that raises KeyError on the agent's 60th move.
+LATE_CRASH = """
+    agent.moves = getattr(agent, 'moves', 0) + 1
+    return {n: 'Stop' for n in range(1, 60)}[agent.moves]
+"""
+RANDOM_MOVES = "import random; return random.choice(state.getLegalActions(agent.index))"
+
+
+def match(opponent="baseline", board="glowworm"):
+    return next(
+        one
+        for one in released_trial()["matches"]
+        if (one["opponent"], one["board"]) == (opponent, board)
+    )
+
+
+def play_trial(body, opponent="baseline", board="glowworm", **options):
+    team = body if not isinstance(body, str) else attacker(body)
+    return play(match(opponent, board), team, backend="none", limits=GENEROUS_LIMITS, **options)
+
+
+def test_a_late_crash_is_reported_with_move_line_and_error():
+    found = play_trial(LATE_CRASH, "self")
+    assert (found["state"], found["end"], found["fault"]["own_move"]) == ("played", "fault", 60)
+    line = found["fault"]["traceback"][-1]["line"]
+    assert found["warnings"] == [
+        f"An agent crashed at move 236 (myTeam.py, line {line}). KeyError: 60"
+    ]
+    assert describe_outcome(found) == "forfeited at move 236"
+    assert distinct_forfeits({"matches": [match(), found, found]}) == [found]
+
+
+@pytest.mark.parametrize("opponent", ["tactician", "self"])
+def test_the_suggested_command_plays_the_same_match(opponent, capsys):
+    planned = {**match(), "opponent": opponent}
+    found = play(planned, find_team("greedy"), backend="none")
+    arguments = [word for word in rerun_arguments(planned, "greedy") if word != "--watch"]
+    assert main([*arguments, "--sandbox", "none", "--json", "-"]) == 0
+    result = json.loads(capsys.readouterr().out)
+    sign = 1 if planned["side"] == "red" else -1
+    assert (found["moves"], found["score"]) == (result["moves"], sign * result["score"])
+    assert found["end"] == result["end"]
+
+
+def test_a_trial_in_the_sandbox_is_reproducible(runtime_image):
+    found = [
+        play(match(), find_team("wanderer"), backend="wasm", image=runtime_image, nice=5)
+        for _ in range(2)
+    ]
+    assert found[0] == found[1]
+    assert found[0]["moves"] > 100
+    assert found[0]["seconds"] > 0
+
+
+def test_a_slow_team_is_stopped_when_the_time_budget_is_used_up(monkeypatch):
+    monkeypatch.setattr(trial_matches, "MAX_TEAM_SECONDS", 0.0)
+    found = play_trial(RANDOM_MOVES)
+    assert (found["end"], found["moves"], found["fault"]) == ("stopped", 1, None)
+    assert describe_outcome(found).startswith("stopped after 1 move ")
+
+
+def test_a_match_that_reaches_the_safety_limit_is_not_blamed_on_the_team(monkeypatch):
+    monkeypatch.setattr(trial_matches, "MAX_MATCH_SECONDS", 0.0)
+    monkeypatch.setattr(background_call, "POLL_INTERVAL", 0.0)
+    found = play_trial(RANDOM_MOVES)
+    assert background_call.THREAD_NAME not in [thread.name for thread in threading.enumerate()]
+    assert (found["end"], found["fault"], found["warnings"]) == ("given up", None, [])
+    assert "not finished" in describe_outcome(found)
+
+
+def test_the_progress_callback_can_cancel_a_match(monkeypatch):
+    monkeypatch.setattr(background_call, "POLL_INTERVAL", 0.001)
+
+    class Cancelled(Exception):
+        pass
+
+    def watch(share):
+        assert 0 <= share < 1
+        assert threading.current_thread() is threading.main_thread()
+        raise Cancelled
+
+    with pytest.raises(Cancelled):
+        play_trial(RANDOM_MOVES, watch=watch)
+    for thread in threading.enumerate():
+        if thread.name == background_call.THREAD_NAME:
+            thread.join()
+
+
+def test_a_team_that_stands_still_gets_a_warning():
+    assert play_trial("return 'Stop'", "self")["warnings"] == [
+        "Both agents stood still for 300 moves in a row."
+    ]
+    one = "return 'Stop' if agent.index < 2 else " + RANDOM_MOVES.replace(
+        "import random; return ", ""
+    )
+    assert play_trial(one, "self")["warnings"] == ["Agent 0 stood still for 300 moves in a row."]
+
+
+def test_a_start_up_failure_is_reported_with_its_layout():
+    team = archive_of(
+        "from captureAgents import CaptureAgent\n"
+        "def createTeam(a, b, red): return [Agent(a), Agent(b)]\n"
+        "class Agent(CaptureAgent):\n"
+        "    def registerInitialState(self, state):\n"
+        "        assert state.getWalls().width < 40\n"
+        "    def chooseAction(self, state): return 'Stop'\n"
+    )
+    found = play_trial(team, board="citadel")
+    assert match_title(found) == "Against Baseline on citadel"
+    assert "in registerInitialState (myTeam.py, line 5)" in found["warnings"][0]
+    assert found["fault"]["own_move"] is None
+
+
+@pytest.mark.parametrize("kind", FaultKind)
+def test_every_kind_of_fault_has_a_message(kind):
+    fault = {
+        "kind": str(kind),
+        "own_move": 3,
+        "move": 9,
+        "message": "Why.\nWhere.",
+        "traceback": [],
+    }
+    assert describe_fault(fault).endswith("at move 9. Why. Where.")
+
+
+def test_ordinals():
+    assert [ordinal(n) for n in (1, 2, 3, 4, 11, 12, 13, 21, 112, 122)] == [
+        *("1st", "2nd", "3rd", "4th", "11th", "12th", "13th", "21st", "112th", "122nd")
+    ]
+
+
+def test_scores_are_reported_from_the_checked_teams_side():
+    seen = {**match(), "moves": 9, "end": "length"}
+    ends = [describe_outcome({**seen, "score": score}) for score in (3, 0, -3)]
+    assert ends == ["won by 3 after 9 moves", "drew after 9 moves", "lost by 3 after 9 moves"]
+    twins = {**match("self"), "moves": 9, "end": "length", "score": -3}
+    assert describe_outcome(twins) == "blue won by 3 after 9 moves"
+    assert Side(twins["side"]) is Side.RED
+
+
+# --- On the command line --------------------------------------------------------------------------
+
+
+@pytest.fixture
+def late(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "late.py").write_bytes(attacker(LATE_CRASH).files["myTeam.py"])
+
+
+def test_check_reports_trial_faults_as_warnings_only(late, capsys):
+    assert main(["check", "late.py", "--sandbox", "none", "--json", "report.json"]) == 0
+    out = capsys.readouterr().out
+    assert out.count("KeyError: 60") == 1
+    assert "python -m pacman_engine play --red late.py --blue" in out
+    assert out.endswith("Verdict: ready\n")
+    with open("report.json") as file:
+        report = json.load(file)
+    assert report["format"] == "pacman-check/2"
+    assert report["trial"]["format"] == "pacman-trial/1"
+    assert next_match(report["trial"]) is None
+    assert report["trial"]["level"]["beats"] == 0
+
+
+def test_the_command_names_the_file_that_was_chosen(late, capsys):
+    with zipfile.ZipFile("teams.zip", "w") as teams:
+        for name in ("one.py", "two.py"):
+            teams.write("late.py", name)
+    assert main(["check", "teams.zip", "--main", "two.py", "--sandbox", "none"]) == 0
+    command = capsys.readouterr().out.partition("python -m pacman_engine ")[2]
+    words = command.splitlines()[0].replace("--watch", "--json -").split()
+    assert main(words) == 0
+    assert json.loads(capsys.readouterr().out)["faults"][0]["kind"] == "crash"
+
+
+def test_the_quick_check_skips_trial_matches(late, capsys):
+    assert main(["check", "late.py", "--sandbox", "none", "--quick", "--json", "-"]) == 0
+    assert "trial" not in json.loads(capsys.readouterr().out)
+
+
+def test_a_sandboxed_trial_match_can_be_rerun(runtime_image):
+    team, how = attacker(LATE_CRASH), {"backend": "wasm", "image": runtime_image}
+    replay = play(match(), team, **how, keep=lambda replay, logs: {"replay": replay})["replay"]
+    teams = [find_team("baseline"), team]
+    assert replay["evidence"]["archives"] == [one.sha256 for one in teams]
+    assert rerun_match(replay, teams, runtime_image) == replay

@@ -1,0 +1,42 @@
+"""Trial documents with scripted results."""
+
+from __future__ import annotations
+
+from pacman_engine.trials.plan import new_trial, next_match, with_result
+
+RESULTS = {
+    "W": {"score": 5},
+    "D": {"score": 0},
+    "L": {"score": -5},
+    "s": {"score": 0, "end": "stopped", "seconds": 60.0},
+    "w": {"score": 1, "end": "stopped", "seconds": 60.0},
+    "?": {"score": None, "end": "given up"},
+}
+
+
+def ended(match, letter):
+    return {**match, "state": "played", "end": "length", "moves": 1200, **RESULTS[letter]}
+
+
+def trial_after(results, trial=None):
+    """Return a trial whose matches ended as the letters of `results` say. Spaces are ignored."""
+    trial = trial or new_trial()
+    for letter in results.replace(" ", ""):
+        trial = with_result(trial, ended(next_match(trial), letter))
+    return trial
+
+
+def released_trial():
+    """Return the four waiting matches that releases without a ladder stored."""
+    blank = {key: value for key, value in next_match(new_trial()).items() if key != "label"}
+    plan = [
+        ("baseline", "citadel", "red"),
+        ("baseline", "glowworm", "blue"),
+        ("self", "citadel", "red"),
+        ("self", "glowworm", "red"),
+    ]
+    matches = [
+        {**blank, "opponent": opponent, "board": board, "side": side, "seed": str(number)}
+        for number, (opponent, board, side) in enumerate(plan, 1)
+    ]
+    return {"format": "pacman-trial/1", "matches": matches}
