@@ -33,8 +33,8 @@ def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[st
     `match` has the keys described in `pacman_engine.trials.practice`. `files` names the archives
     of the team and its opponent, in the current directory.
     """
-    from pacman_engine.check.timeout_search import TeamTimeouts
     from pacman_engine.match.rerun import with_evidence
+    from pacman_engine.match.timeout_search import TeamTimeouts
     from pacman_engine.runtime import find_image
     from pacman_engine.teams.faults import Side
     from pacman_engine.teams.limits import TimeLimits

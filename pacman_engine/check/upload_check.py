@@ -36,13 +36,13 @@ from pacman_engine.check.layout_selection import (
 )
 from pacman_engine.check.report import FirstSteps, Report, Reporter
 from pacman_engine.check.supervisor import Supervisor
-from pacman_engine.check.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.layout import Layout
 from pacman_engine.match.fault_text import describe_fault, own_move_number
 from pacman_engine.match.log import LogDoc
 from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.match.replay import Replay
+from pacman_engine.match.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
 from pacman_engine.rules import Rules
 from pacman_engine.runtime.versions import version_of
 from pacman_engine.state import AGENTS

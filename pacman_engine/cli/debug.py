@@ -8,7 +8,6 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.agents import BASELINE
-from pacman_engine.check.timeout_search import TeamTimeouts
 from pacman_engine.cli.course_defaults import image_for_teams, load_course
 from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
@@ -31,6 +30,7 @@ from pacman_engine.match.recorded_opponent import (
 from pacman_engine.match.referee import MatchRecord, play_match
 from pacman_engine.match.replay import faults_of, resimulate
 from pacman_engine.match.text import escape_controls
+from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime.pinned import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
 from pacman_engine.runtime.versions import METERED_BACKEND, is_supported, version_of
 from pacman_engine.teams.backends import opener

@@ -10,7 +10,7 @@ from concurrent.futures.process import BrokenProcessPool
 from itertools import islice
 from typing import Any, NamedTuple
 
-from pacman_engine.check.parent_watch import follow_parent
+from pacman_engine.job.parent_watch import follow_parent
 from pacman_engine.runtime import Image
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.interface import HostFault

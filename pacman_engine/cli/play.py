@@ -199,7 +199,7 @@ def _play(
             watch=screen.show if screen else None,
         )
         if image and any(log["fault"] for log in record.logs.values()):
-            from pacman_engine.check.timeout_search import TeamTimeouts, is_timeout
+            from pacman_engine.match.timeout_search import TeamTimeouts, is_timeout
 
             for side, team, given in zip(Side, teams, passed, strict=True):
                 if is_timeout(record.logs[side]):

@@ -12,7 +12,6 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.check.background_call import BackgroundCall
-from pacman_engine.check.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.match.fault_text import describe_fault, own_move_number
@@ -20,6 +19,7 @@ from pacman_engine.match.log import LogDoc
 from pacman_engine.match.referee import Contestant, MatchRecord, play_match
 from pacman_engine.match.replay import End, Replay
 from pacman_engine.match.rerun import with_evidence
+from pacman_engine.match.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
 from pacman_engine.teams.backends import opener, resolve_image, safety_timer
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.timeout_location import with_location

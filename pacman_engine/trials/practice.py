@@ -11,7 +11,6 @@ from functools import partial
 from time import monotonic
 from typing import TYPE_CHECKING, Any
 
-from pacman_engine.check.timeout_search import TeamTimeouts
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.match.playback import build_debug_log, build_playback
 from pacman_engine.match.recorded_opponent import (
@@ -23,6 +22,7 @@ from pacman_engine.match.recorded_opponent import (
 from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.match.replay import Replay
 from pacman_engine.match.rerun import with_evidence
+from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime.versions import METERED_BACKEND, version_of
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault

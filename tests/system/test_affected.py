@@ -13,7 +13,7 @@ from tests.affected import TESTS, files_for
         ("templates/base.html", "tournament/web/test_links.py"),
         ("docs/rules.md", "system/architecture/test_documentation.py"),
         ("pacman_engine/rules.py", "pacman_engine/test_rules.py"),
-        ("pacman_engine/layouts/meadow.lay", "pacman_engine/test_builtin_layouts.py"),
+        ("pacman_engine/layouts/meadow.lay", "pacman_engine/layouts/test_builtin_layouts.py"),
         ("pymw_bridge/interpreter/guest/files.py", "pymw_bridge/interpreter/test_guest_stdlib.py"),
     ],
 )

@@ -20,14 +20,14 @@ from django.db import transaction
 from django.db.models import QuerySet
 
 from pacman_engine.check.background_call import BackgroundCall
-from pacman_engine.check.timeout_search import (
+from pacman_engine.match.log import LogDoc
+from pacman_engine.match.replay import parse_replay
+from pacman_engine.match.timeout_search import (
     MAX_CPU_SECONDS,
     SEARCHED_KINDS,
     TeamTimeouts,
     is_timeout,
 )
-from pacman_engine.match.log import LogDoc
-from pacman_engine.match.replay import parse_replay
 from pacman_engine.runtime.pinned import RuntimeMissing, image_for
 from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.diagnosis.timeout_location import Location

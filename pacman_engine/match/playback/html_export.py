@@ -2,8 +2,7 @@
 
 The viewer's JavaScript modules are bundled into one script, in which each module becomes a function
 that returns its exports. The bundler supports only the syntax that the viewer uses. An import must
-be a single line with named imports, or none, from a relative path, and `export` must directly
-precede a declaration.
+have named imports, or none, from a relative path, and `export` must directly precede a declaration.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ from typing import Any
 from pacman_engine.match.playback.debug_log import DebugLog
 from pacman_engine.match.playback.document import Playback
 
-_IMPORT = re.compile(r'^import (?:\{ (.+) \} from )?"(\.\.?/[\w/-]+\.js)";$', re.MULTILINE)
+_IMPORT = re.compile(r'^import (?:\{\s([\w\s,]+)\s\} from )?"(\.\.?/[\w/-]+\.js)";$', re.MULTILINE)
 _EXPORT = re.compile(r"^export ((?:async )?function|class|const) (\w+)", re.MULTILINE)
 
 

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from pacman_engine.check import check_agent
+from tests.pacman_engine.teams.conftest import PREAMBLE
 from tests.timeouts import GENEROUS_LIMITS
-
-from .conftest import PREAMBLE
 
 
 def states(report):

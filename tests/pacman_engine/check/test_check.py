@@ -6,14 +6,14 @@ import threading
 
 import pytest
 
-from pacman_engine.check import check_agent, upload_check
+from pacman_engine.check import STEPS, check_agent, upload_check
 from pacman_engine.match.replay import verify
 from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.interface import BackendUnavailable
 from pacman_engine.teams.upload.archive import find_team
+from tests.pacman_engine.teams.conftest import PREAMBLE, archive_of, attacker
 
 from .check_helpers import checked, states
-from .conftest import PREAMBLE, archive_of, attacker
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 
@@ -41,7 +41,7 @@ def test_a_good_team_is_ready_with_scores_and_a_replay():
 
 def test_every_step_is_shown_waiting_running_and_passed():
     _, seen = checked(find_team("wanderer"), "none")
-    for name in upload_check.STEPS:
+    for name in STEPS:
         shown = [states(report)[name] for report in seen]
         assert shown == sorted(shown, key=["waiting", "running", "passed"].index)
         assert set(shown) >= {"running", "passed"}

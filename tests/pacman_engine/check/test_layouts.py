@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.layout import Layout
+from tests.pacman_engine.teams.conftest import PREAMBLE, archive_of, attacker
 
 from .check_helpers import checked
-from .conftest import PREAMBLE, archive_of, attacker
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 

@@ -8,9 +8,9 @@ from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.diagnosis.native_only import native_modules
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, MissingModule, TeamFault
+from tests.pacman_engine.teams.conftest import archive_of
 
 from .check_helpers import SLOW_AND_GOOD, checked, states
-from .conftest import archive_of
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 

@@ -14,10 +14,10 @@ from pacman_engine.check import check_agent, supervisor, upload_check
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import find_team
+from tests.pacman_engine.teams.conftest import PREAMBLE, archive_of, attacker
 from tests.timeouts import GENEROUS_LIMITS, LONG_TIMEOUT
 
 from .check_helpers import SLOW_AND_GOOD, checked, states
-from .conftest import PREAMBLE, archive_of, attacker
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 

@@ -8,10 +8,10 @@ from itertools import count
 import pytest
 
 from pacman_engine import errands
-from pacman_engine.check import upload_check
-from pacman_engine.check.timeout_search import TeamTimeouts
+from pacman_engine.check import STEPS, check_agent, upload_check
 from pacman_engine.layout import load_layout
 from pacman_engine.match.rerun import with_evidence
+from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.limits import TimeLimits
@@ -19,10 +19,9 @@ from pacman_engine.teams.upload.archive import find_team
 from pacman_engine.trials import matches as trial_matches
 from pacman_engine.trials.plan import new_trial
 from pacman_engine.trials.practice import play_without_updates, practise, practise_against_recording
+from tests.pacman_engine.cli.cli_runner import run
+from tests.pacman_engine.match.timeout_teams import assert_names_line, marked_line, team
 from tests.pacman_engine.trials.trial_results import released_trial
-
-from .cli_runner import run
-from .timeout_teams import assert_names_line, marked_line, team
 
 pytestmark = pytest.mark.slow
 
@@ -62,7 +61,7 @@ def test_a_practice_match_on_the_server_names_the_line(tmp_path, monkeypatch):
 
 
 def test_a_check_names_the_line_and_keeps_its_verdict():
-    run_check = partial(upload_check.check_agent, team(load=SLEEP), backend="wasm")
+    run_check = partial(check_agent, team(load=SLEEP), backend="wasm")
     seen = []
     report, plain = run_check(on_step=seen.append), without_search(run_check)
     assert_names_line(report["fault"], team(load=SLEEP))
@@ -76,7 +75,7 @@ def test_a_check_names_the_line_and_keeps_its_verdict():
 def test_a_check_that_has_no_time_left_still_has_its_verdict(monkeypatch):
     monkeypatch.setattr(upload_check, "MAX_CPU_SECONDS", 0.0)
     monkeypatch.setattr("pacman_engine.check.background_call.POLL_INTERVAL", 0.0)
-    report = upload_check.check_agent(team(load=SLEEP), backend="wasm")
+    report = check_agent(team(load=SLEEP), backend="wasm")
     assert (report["verdict"], report["fault"]["traceback"]) == ("rejected", [])
 
 
@@ -89,7 +88,7 @@ def busy_machine(monkeypatch):
 
 
 def test_a_check_on_a_busy_machine_names_the_line(busy_machine):
-    report = upload_check.check_agent(team(load=SLEEP), backend="wasm")
+    report = check_agent(team(load=SLEEP), backend="wasm")
     assert report["verdict"] == "rejected"
     assert_names_line(report["fault"], team(load=SLEEP))
 
@@ -102,10 +101,8 @@ def test_a_trial_match_on_a_busy_machine_names_the_line(busy_machine):
 
 def test_the_matches_of_a_check_are_cut_off_by_fuel(busy_machine, monkeypatch):
     monkeypatch.setattr(upload_check, "MATCH_SECONDS", 2.0)
-    report = upload_check.check_agent(
-        team(move=1, act="time.sleep(0.6)"), backend="wasm", layouts=[BOARD]
-    )
-    assert [step["state"] for step in report["steps"]] == ["passed"] * len(upload_check.STEPS)
+    report = check_agent(team(move=1, act="time.sleep(0.6)"), backend="wasm", layouts=[BOARD])
+    assert [step["state"] for step in report["steps"]] == ["passed"] * len(STEPS)
     assert report["steps"][2]["detail"] == "6 legal moves"
     assert len(report["replay"]["moves"]) in (7, 8)
 

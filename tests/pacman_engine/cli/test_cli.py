@@ -454,8 +454,8 @@ def test_play_does_not_import_the_modules_of_other_commands(request):
     others = (
         "agent_api.game_state",
         "check",
-        "original_recordings",
-        "shared_rng_game",
+        "cli.original_recordings",
+        "match.shared_rng_game",
         "numpy_image",
         "render",
     )

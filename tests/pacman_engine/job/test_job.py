@@ -603,3 +603,7 @@ def test_the_seed_of_a_match_is_the_hmac_of_the_secret():
     text = json.dumps(["t", "t.1.1-2", "seed", 2])
     expected = hmac.new(b"s3cret", text.encode(), hashlib.sha256).hexdigest()
     assert spec_of()["matches"][1]["seed"] == expected
+
+
+def test_play_job_has_the_task_name_that_volunteers_accept():
+    assert f"{play_job.__module__}:{play_job.__qualname__}" == "pacman_engine.job:play_job"

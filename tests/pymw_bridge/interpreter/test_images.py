@@ -257,17 +257,19 @@ import sys, importlib, types
 from importlib.machinery import SourceFileLoader
 from importlib.util import module_from_spec, spec_from_loader
 sys.modules["wit_world"] = types.ModuleType("wit_world")
-from pacman_engine import in_image, runtime
+from pacman_engine.runtime import images
 from pacman_engine.agent_api import importing
-stand_ins, ours = runtime._STUBS, ("pacman_engine", "pymw_bridge")
+stand_ins, ours = images._STUBS, ("pacman_engine", "pymw_bridge")
 for name in [n for n in sys.modules if n.partition(".")[0] in ours]:
     del sys.modules[name]
 for name, path in stand_ins.items():  # an image has them under these names
     spec = spec_from_loader(name, SourceFileLoader(name, str(path)))
+    if spec.submodule_search_locations:  # the package's other modules are the real ones
+        spec.submodule_search_locations = [name.replace(".", "/")]
     sys.modules[name] = module_from_spec(spec)
     spec.loader.exec_module(sys.modules[name])
 ENTRY = "pacman_engine.in_image.job_main"
-for name in [ENTRY, *in_image.LAZY_IMPORTS, *importing.FLAT_NAMES.values()]:
+for name in [ENTRY, *images.LAZY_IMPORTS, *importing.FLAT_NAMES.values()]:
     importlib.import_module(name)
 for name, module in sys.modules.items():
     if name.partition(".")[0] in ours:

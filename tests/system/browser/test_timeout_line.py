@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.pacman_engine.check.timeout_teams import marked_line, team
+from tests.pacman_engine.match.timeout_teams import marked_line, team
 from tests.system.browser.conftest import OpenPage, screenshot
 from tests.system.browser.test_play import press, visit, write
 

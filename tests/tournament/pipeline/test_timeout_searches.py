@@ -8,8 +8,8 @@ import pytest
 from django.db import connection
 from django.urls import reverse
 
-from pacman_engine.check.timeout_search import TeamTimeouts
-from tests.pacman_engine.check.timeout_teams import assert_names_line, marked_line, team
+from pacman_engine.match.timeout_search import TeamTimeouts
+from tests.pacman_engine.match.timeout_teams import assert_names_line, marked_line, team
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.agents.models import Membership, Trial

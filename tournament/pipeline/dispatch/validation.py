@@ -21,8 +21,8 @@ from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from concurrent.futures.process import BrokenProcessPool
 from typing import Any, TypeVar
 
-from pacman_engine.check.parent_watch import follow_parent
 from pacman_engine.job import check_result
+from pacman_engine.job.parent_watch import follow_parent
 
 VALIDATION_TIMEOUT = 120.0
 T = TypeVar("T")

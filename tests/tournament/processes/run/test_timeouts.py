@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.pacman_engine.check.timeout_teams import marked_line, team
+from tests.pacman_engine.match.timeout_teams import marked_line, team
 
 from .test_command import all_text
 

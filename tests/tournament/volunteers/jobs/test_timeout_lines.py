@@ -9,8 +9,8 @@ from django.urls import reverse
 
 from pacman_engine.runtime import find_image
 from pymw_bridge.boinc.task_documents import read_output
-from tests.pacman_engine.check.timeout_teams import marked_line, team
 from tests.pacman_engine.in_image import sandbox_runtime
+from tests.pacman_engine.match.timeout_teams import marked_line, team
 from tests.pymw_bridge.boinc import scripted_hosts
 from tests.tournament.pipeline.real_tournament import make_builtin_teams, started_tournament
 from tests.tournament.pipeline.test_timeout_searches import finish_searches, results

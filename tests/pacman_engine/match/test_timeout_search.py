@@ -7,10 +7,10 @@ from copy import deepcopy
 
 import pytest
 
-from pacman_engine.check import timeout_search
-from pacman_engine.check.timeout_search import TeamTimeouts
 from pacman_engine.layout import load_layout
+from pacman_engine.match import timeout_search
 from pacman_engine.match.referee import Contestant, play_match
+from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.timeout_location import Cause, location_in, with_location
