@@ -18,7 +18,8 @@ from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Entry, Participant
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
-from .models import Grade, Grading, Override
+from .grade_record import AnyGrade
+from .models import Grading, Override
 
 
 class Disqualification(NamedTuple):
@@ -60,7 +61,7 @@ def describe(own: Sequence[Disqualification]) -> str:
     return f"disqualified from {listed([one.name for one in own], 2)}" if own else ""
 
 
-def warning(course: int, grades: Iterable[Grade]) -> str:
+def warning(course: int, grades: Iterable[AnyGrade]) -> str:
     """Return a sentence about the disqualified students whom `grades` give marks, or ""."""
     found = of_course(course)
     cases = [

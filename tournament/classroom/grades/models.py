@@ -141,6 +141,10 @@ class Grading(models.Model):
         return str(self.tournament or self.series or "")
 
 
+def grade_text(value: Decimal, most: Decimal, *, is_excused: bool) -> str:
+    return "Excused" if is_excused else f"{value} of {most.normalize():f}"
+
+
 class Grade(models.Model):
     """One person's grade under a grading scheme.
 
@@ -176,7 +180,7 @@ class Grade(models.Model):
         constraints = [models.UniqueConstraint(fields=["grading", "person"], name="graded_once")]
 
     def __str__(self) -> str:
-        return "Excused" if self.is_excused else f"{self.value} of {self.most.normalize():f}"
+        return grade_text(self.value, self.most, is_excused=self.is_excused)
 
     @property
     def explanation(self) -> Explanation:

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
+from typing import NamedTuple
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
@@ -22,17 +23,14 @@ from tournament.domain.tournaments.states import EntryState
 
 from .calculation import graded_tournaments
 from .explanations import Explanation, Kind
+from .grade_record import AnyGrade, GradeRecord
 from .models import Grade, Grading
 from .overrides import Mark, SchemeOverrides, apply, apply_to_student
-from .stored_grades import Result, new_grade
+from .stored_grades import Result
 from .team_marks import DISQUALIFIED, LATE, Sanctions, format_score, rounded
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
 NO_TEAM = "none"
-_UNSAVED: dict[str, str | None] = dict.fromkeys(
-    ("id", "base_value", "base_reason", "published_at", "runs")
-)
-_UNSAVED["base_outline"] = ""
 
 
 @dataclass(frozen=True)
@@ -45,9 +43,9 @@ class Change:
 
     person: Enrolment
     team: Team | None
-    old: Grade | None
-    new: Grade | None
-    recalculated: Grade | None
+    old: AnyGrade | None
+    new: GradeRecord | None
+    recalculated: GradeRecord | None
 
     @property
     def group(self) -> str:
@@ -85,7 +83,7 @@ class Change:
         old, new = self.old, self.new
         if new and new.is_excused:
             return False
-        return bool(old and (not new or new.value < _scaled(old.value, old.most, new.most)))
+        return bool(old and (not new or new.value < rescaled(old.value, old.most, new.most)))
 
     @property
     def cause(self) -> str:
@@ -132,7 +130,7 @@ class Preview:
     is_pending: bool = False
 
     @cached_property
-    def grades(self) -> list[Grade]:
+    def grades(self) -> list[GradeRecord]:
         return [row.new for row in self.rows if row.new]
 
     @cached_property
@@ -165,9 +163,17 @@ class Preview:
         return digest.hexdigest()
 
 
+class ReleasedResult(NamedTuple):
+    """A student's released grade before overrides, scaled to the column's current maximum."""
+
+    person: int
+    team: int | None
+    base: Mark | None
+
+
 def compare(
     grading: Grading,
-    published: list[Grade],
+    published: Sequence[AnyGrade],
     calculated: Sequence[Grade | Result],
     overrides: SchemeOverrides,
     people: Mapping[int, Enrolment],
@@ -188,8 +194,10 @@ def compare(
     }
     marks = apply(overrides, bases, maximum)
 
-    def build(person: int, result: Grade | Result | None, base: Mark | None, mark: Mark) -> Grade:
-        grade = new_grade(
+    def build(
+        person: int, result: AnyGrade | Result | None, base: Mark | None, mark: Mark
+    ) -> GradeRecord:
+        grade = GradeRecord(
             grading,
             people[person],
             result.entry if result else None,
@@ -201,7 +209,6 @@ def compare(
             is_provisional=bool(result and result.is_provisional),
             is_excused=mark.is_excused,
             sanctions=result.sanctions if result else {},
-            **_UNSAVED,
         )
         if not base or base.explanation != mark.explanation:
             grade.base_value = base.value if base else None
@@ -212,40 +219,43 @@ def compare(
     for pk in dict.fromkeys([*marks, *before]):
         old, mark, base = before.get(pk), marks.get(pk), bases.get(pk)
         new = recalculated = build(pk, results.get(pk), base, mark) if mark else None
-        sanctions = new.sanctions if new else None
-        if old and (kept := kept_mark(old, base, mark, sanctions, overrides, maximum)):
-            new = build(pk, old, _base_of(old, maximum), kept)
+        if old and is_protected(old, new.sanctions if new else None):
+            released = ReleasedResult(pk, _team_of(old), _base_of(old, maximum))
+            if kept := kept_mark(released, base, mark, overrides, maximum):
+                new = build(pk, old, released.base, kept)
         graded_with = (_team_of(new) if new else None) or (_team_of(old) if old else None)
         team = teams.get(graded_with or current_teams.get(people[pk].user_id, 0))
         rows.append(Change(people[pk], team, old, new, recalculated))
     return rows
 
 
+def is_protected(old: AnyGrade, sanctions: Sanctions | None) -> bool:
+    """Return True if the grade is final, and the recalculated grade's `sanctions` are not new."""
+    return not (old.is_provisional or _new_sanctions(old, sanctions))
+
+
 def kept_mark(
-    old: Grade,
+    old: ReleasedResult,
     base: Mark | None,
     mark: Mark | None,
-    sanctions: Sanctions | None,
     overrides: SchemeOverrides,
     maximum: Decimal,
 ) -> Mark | None:
-    """Return the published result with the current overrides, or None if it is not kept.
+    """Return a protected result with the current overrides, or None if it is not the higher one.
 
-    `base` and `mark` are the recalculated grade before and after overrides, and `sanctions` are
-    its sanctions. If one is new, nothing is kept.
+    `base` and `mark` are the recalculated grade before and after overrides. Releases and the
+    gradebook both decide with this function, so they cannot disagree.
     """
-    if old.is_provisional or _new_sanctions(old, sanctions):
-        return None
-    old_base = _base_of(old, maximum)
+    old_base = old.base
     if base and mark and old_base and old_base.value <= base.value and old_base.team == mark.team:
         return None  # the usual case: no lower result, to which the same overrides apply
     note = Explanation.detail(KEPT)
     noted = old_base and old_base._replace(explanation=old_base.explanation.followed_by(note))
-    kept = apply_to_student(overrides, old.person_id, _team_of(old), noted, maximum)
+    kept = apply_to_student(overrides, old.person, old.team, noted, maximum)
     return kept if _order(kept, old_base) > _order(mark, base) else None
 
 
-def _new_sanctions(old: Grade, sanctions: Sanctions | None) -> list[str]:
+def _new_sanctions(old: AnyGrade, sanctions: Sanctions | None) -> list[str]:
     """Return the keys of the sanctions that the published grade lacks, or has only in part."""
     if not sanctions:
         return []
@@ -256,14 +266,14 @@ def _new_sanctions(old: Grade, sanctions: Sanctions | None) -> list[str]:
     return [key for key, size in sanctions.items() if size > old.sanctions.get(key, 0)]
 
 
-def _base_of(grade: Grade, maximum: Decimal) -> Mark | None:
+def _base_of(grade: AnyGrade, maximum: Decimal) -> Mark | None:
     """Return a published grade before overrides, scaled to the scheme's current maximum."""
     if (value := _result_of(grade)) is None:
         return None
     explanation = grade.explanation
     if grade.base_reason is not None:
         explanation = Explanation(grade.base_reason, grade.base_outline)
-    scaled = _scaled(value, grade.most, maximum)
+    scaled = rescaled(value, grade.most, maximum)
     if grade.most != maximum:
         line = (
             f"Total: {format_score(value, grade.most)}, scaled to {format_score(scaled, maximum)}."
@@ -272,27 +282,27 @@ def _base_of(grade: Grade, maximum: Decimal) -> Mark | None:
     return Mark(scaled, _team_of(grade), explanation)
 
 
-def _result_of(grade: Grade | None) -> Decimal | None:
+def _result_of(grade: AnyGrade | None) -> Decimal | None:
     """Return a grade's value before overrides, or None if it comes from overrides alone."""
     if grade is None:
         return None
     return grade.value if grade.base_reason is None else grade.base_value
 
 
-def _lacks_runs(old: Grade) -> bool:
+def _lacks_runs(old: AnyGrade) -> bool:
     """Return True if a series has gained runs since the results in `old` were released."""
     if not old.grading.series_id or old.runs is None:
         return False
     return any(run.pk not in old.runs for run in graded_tournaments(old.grading))
 
 
-def _cause_in_manual_column(old: Grade, new: Grade | None, *, is_kept: bool) -> str:
+def _cause_in_manual_column(old: AnyGrade, new: AnyGrade | None, *, is_kept: bool) -> str:
     if is_kept or (new and old.team_id and new.team_id and old.team_id != new.team_id):
         return f"Not in {old.team} when that team was marked"
     return "Changed by staff"
 
 
-def _scaled(value: Decimal, old_maximum: Decimal, maximum: Decimal) -> Decimal:
+def rescaled(value: Decimal, old_maximum: Decimal, maximum: Decimal) -> Decimal:
     return rounded(value * maximum / old_maximum) if old_maximum else value
 
 
@@ -301,9 +311,9 @@ def _order(*marks: Mark | None) -> list[Decimal]:
     return [mark.value if mark else Decimal(-1) for mark in marks]
 
 
-def _team_of(grade: Grade | Result) -> int | None:
+def _team_of(grade: AnyGrade | Result) -> int | None:
     return grade.team_id or (grade.entry.team_id if grade.entry else None)
 
 
-def _comparable(grades: Iterable[Grade | None]) -> list[tuple[int, str, str]]:
+def _comparable(grades: Iterable[AnyGrade | None]) -> list[tuple[int, str, str]]:
     return sorted((one.person_id, str(one), one.reason) for one in grades if one)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 from typing import Any
@@ -21,6 +22,7 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 
 from . import calculated, disqualifications, missing_baselines, overrides, unreleased
 from .calculation import graded_tournaments, is_public, source_tournaments
+from .grade_record import AnyGrade
 from .models import Grade, Grading
 from .overview import Overview
 from .preview import Change, Preview
@@ -154,7 +156,7 @@ def hidden_runs_note(grading: Grading) -> str:
     return f"The grades leave out {counted(len(hidden), 'run')} whose results are not public yet."
 
 
-def grade_warnings(course: int, grades: list[Grade]) -> list[str]:
+def grade_warnings(course: int, grades: Sequence[AnyGrade]) -> list[str]:
     """Return the warnings for staff who release, export or send these grades."""
     found = [disqualifications.warning(course, grades)]
     if any(one.is_provisional for one in grades):
@@ -207,7 +209,7 @@ def grades_to_export(grading: Grading) -> list[Grade]:
     """Return the published grades, or the current ones with overrides if none are published."""
     if grading.published_at:
         return published(grading)
-    return preview_of(grading, calculated.read(grading)).grades
+    return [one.to_model() for one in preview_of(grading, calculated.read(grading)).grades]
 
 
 def export_warning(grading: Grading) -> str:
@@ -231,6 +233,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
     preview = preview_of(grading, calculated.read(grading))
     kept = {row.person.pk for row in preview.kept}
     disqualified = disqualifications.of_course(grading.course_id)
+    grades: Sequence[AnyGrade] = published(grading) if grading.published_at else preview.grades
     return [
         {
             "full_name": str(one.person),
@@ -245,7 +248,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
             "provisional": one.is_provisional,
             "sanctions": disqualifications.describe(disqualified.get(one.person_id, [])),
         }
-        for one in (published(grading) if grading.published_at else preview.grades)
+        for one in grades
     ]
 
 

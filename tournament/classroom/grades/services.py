@@ -85,14 +85,10 @@ def publish(
         left_out=sum(row.changes_value for row in others),
     )
     key = _log(grading, actor, f"Released the “{grading}” grades ({outcome}).")
-    now, grades = timezone.now(), [row.new for row in rows if row.new]
-    runs = [run.pk for run in graded_tournaments(grading)]
-    earlier = grading.grades.in_bulk([row.old.pk for row in rows if row.old and row.is_kept])
-    for row in rows:
-        if row.new:
-            kept = earlier.get(row.old.pk) if row.old else None
-            row.new.published_at = now
-            row.new.runs = runs_revealed_by(kept, grading) if kept else runs
+    now, runs = timezone.now(), [run.pk for run in graded_tournaments(grading)]
+    kept = grading.grades.filter(person__in=[row.person.pk for row in rows if row.is_kept])
+    kept_runs = {one.person_id: runs_revealed_by(one, grading) for one in kept}
+    grades = [row.new.to_model(now, kept_runs.get(row.person.pk, runs)) for row in rows if row.new]
     grading.grades.filter(person__in=selected).delete()
     Grade.objects.bulk_create(grades, batch_size=200)
     grading.has_unpublished_changes = any(row.differs for row in others)

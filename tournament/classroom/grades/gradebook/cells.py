@@ -10,22 +10,18 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from django.db.models import Case, Field, OuterRef, Q, Subquery, Value, When
+from django.db.models.functions import Coalesce
 
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.hundredths import from_hundredths, hundredths
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
 from tournament.classroom.grades.overrides import Mark, SchemeOverrides
-from tournament.classroom.grades.preview import kept_mark
-from tournament.classroom.grades.team_marks import Sanctions
+from tournament.classroom.grades.preview import ReleasedResult, is_protected, kept_mark, rescaled
 from tournament.domain.courses.models import Course
 
 UNPUBLISHED, OVERRIDDEN, OUTDATED = "not published", "overridden", "out of date"
 KEPT, EXCUSED = "kept above the recalculated grade", "excused"
 _NO_RESULT = -1  # the result of a grade that comes from overrides alone
-_COMPARED = (
-    *("grading", "person", "team", "entry__team", "value", "most", "is_excused", "sanctions"),
-    *("reason", "outline", "base_value", "base_reason", "base_outline", "is_provisional"),
-)
 
 
 class Cell(NamedTuple):
@@ -84,17 +80,15 @@ def load_cells(columns: Columns) -> Cells:
         for one in columns.schemes
     }
     cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
-    differing = []
+    kept = {}
     for row in _published_rows(columns):
         key, pk, person = row[:3]
-        if cell := readers[pk].not_kept(person, row[3:]):
-            cells[person][pk] = cell
-        else:
-            differing.append(key)
-    for grade, sanctions in _with_current_sanctions(differing):
-        cells[grade.person_id][grade.grading_id] = readers[grade.grading_id].changed(
-            grade, sanctions
-        )
+        cells[person][pk], uses_protection = readers[pk].published(person, row[3:])
+        if uses_protection:
+            kept[key] = row
+    for key in _unprotected(kept):
+        _, pk, person = kept[key][:3]
+        cells[person][pk], _ = readers[pk].published(person, kept[key][3:], may_keep=False)
     for pk, reader in readers.items():
         for person, mark in reader.current.items():
             if pk not in cells[person]:
@@ -111,7 +105,8 @@ class _ColumnReader:
         self.is_provisional = is_provisional
         self.scheme, self.most, self.bases, self.own = scheme, scheme.most, bases, own
         self.current = _with_overrides(bases, own, self.most)
-        self._known: dict[object, Cell] = {}
+        self._known: dict[Mark, Cell] = {}
+        self._published: dict[object, tuple[Cell, bool]] = {}
 
     def unpublished(self, mark: Mark) -> Cell:
         if not (cell := self._known.get(mark)):
@@ -120,52 +115,44 @@ class _ColumnReader:
             self._known[mark] = cell = cell._replace(is_provisional=self.is_provisional)
         return cell
 
-    def not_kept(self, person: int, stored: tuple[Any, ...]) -> Cell | None:
-        """Return the cell of a row of `_published_rows`, or None if the grade may be kept."""
+    def published(
+        self, person: int, stored: tuple[Any, ...], *, may_keep: bool = True
+    ) -> tuple[Cell, bool]:
+        """Return the cell of a row of `_published_rows`, and whether its result is kept."""
         base, now = self.bases.get(person), self.current.get(person)
-        if cell := self._known.get((base, now, stored)):
-            return cell
-        value, most, result, is_excused, team, is_provisional = stored
-        if not now or from_hundredths(most) != self.most:
-            return None
-        # An override can hide a changed result, so the values before overrides are compared too.
-        result = None if result == _NO_RESULT else from_hundredths(result)
-        latest, before = self.unpublished(now), (from_hundredths(value), is_excused)
-        cell = latest._replace(is_published=True, is_provisional=is_provisional)
-        if (result, *before) != (base.value if base else None, now.value, now.is_excused):
-            has_risen = base and result is not None and result < base.value and team == now.team
-            if not (has_risen or is_provisional):
-                return None
-            if before != (now.value, now.is_excused):
-                cell = Cell(before[0], self.most, True, cell.is_overridden, True, False, is_excused)
-                cell = cell._replace(upcoming=latest, is_provisional=is_provisional)
-        self._known[base, now, stored] = cell
-        return cell
-
-    def changed(self, grade: Grade, sanctions: Sanctions | None) -> Cell:
-        base, now = self.bases.get(grade.person_id), self.current.get(grade.person_id)
+        has_own_override = person in self.own.people or person in self.own.members
+        key = (base, now, stored, may_keep, has_own_override and person)
+        if found := self._published.get(key):
+            return found
+        value, most, result = map(from_hundredths, stored[:3])
+        is_excused, team, is_provisional = stored[3:]
         # Without calculated grades, nothing is known about whether the published ones are current.
         is_known = bool(self.scheme.calculated_from) or self.scheme.is_manual
-        kept = kept_mark(grade, base, now, sanctions, self.own, self.most) if is_known else None
+        kept, has_result = None, stored[2] != _NO_RESULT
+        if is_known and may_keep and not is_provisional:
+            earlier = Mark(rescaled(result, most, self.most), team) if has_result else None
+            kept = kept_mark(ReleasedResult(person, team, earlier), base, now, self.own, self.most)
         upcoming = self.unpublished(best) if (best := kept or now) else None
-        is_outdated = is_known and not (upcoming and _is_same(upcoming, grade))
-        return Cell(
-            grade.value,
-            grade.most,
+        is_outdated = is_known and not (upcoming and _is_same(upcoming, value, most, is_excused))
+        cell = Cell(
+            value,
+            most,
             is_published=True,
             is_overridden=upcoming is not None and upcoming.is_overridden,
             is_outdated=is_outdated,
             is_kept=kept is not None and (now is None or kept.value != now.value),
-            is_excused=grade.is_excused,
+            is_excused=is_excused,
             upcoming=upcoming if is_outdated else None,
-            is_provisional=grade.is_provisional,
+            is_provisional=is_provisional,
         )
+        self._published[key] = found = cell, kept is not None
+        return found
 
 
-def _is_same(cell: Cell, grade: Grade) -> bool:
-    if cell.is_excused or grade.is_excused:
-        return cell.is_excused == grade.is_excused
-    return (cell.value, cell.most) == (grade.value, grade.most)
+def _is_same(cell: Cell, value: Decimal, most: Decimal, is_excused: bool) -> bool:
+    if cell.is_excused or is_excused:
+        return cell.is_excused == is_excused
+    return (cell.value, cell.most) == (value, most)
 
 
 def _published_rows(columns: Columns) -> Iterable[tuple[Any, ...]]:
@@ -180,18 +167,20 @@ def _published_rows(columns: Columns) -> Iterable[tuple[Any, ...]]:
         output_field=Field(),
     )
     numbers = (hundredths("value"), hundredths("most"), result)
+    team = Coalesce("team", "entry__team", output_field=Field())
     return grades.values_list(
-        "pk", "grading", "person", *numbers, "is_excused", "team", "is_provisional"
+        "pk", "grading", "person", *numbers, "is_excused", team, "is_provisional"
     )
 
 
-def _with_current_sanctions(keys: list[int]) -> list[tuple[Grade, Sanctions | None]]:
+def _unprotected(keys: Iterable[int]) -> list[int]:
+    """Return those of the grades that have new sanctions, which are too large to load for all."""
     recalculated = CalculatedGrade.objects.filter(
         grading=OuterRef("grading"), person=OuterRef("person")
     )
-    grades = Grade.objects.filter(pk__in=keys).select_related("entry").only(*_COMPARED)
+    grades = Grade.objects.filter(pk__in=list(keys)).only("is_provisional", "sanctions", "reason")
     annotated = grades.annotate(sanctions_now=Subquery(recalculated.values("sanctions")))
-    return [(one, one.sanctions_now) for one in annotated]
+    return [one.pk for one in annotated if not is_protected(one, one.sanctions_now)]
 
 
 def _calculated_marks(columns: Columns) -> tuple[dict[int, dict[int, Mark]], set[int]]:

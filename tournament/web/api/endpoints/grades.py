@@ -8,8 +8,9 @@ from typing import Any
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
-from tournament.classroom.grades import calculated, disqualifications, models, overrides, selectors
+from tournament.classroom.grades import calculated, disqualifications, overrides, selectors
 from tournament.classroom.grades.disqualifications import ByStudent
+from tournament.classroom.grades.grade_record import AnyGrade
 from tournament.classroom.grades.gradebook import listing, totals
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.student import Item, report_for
@@ -182,7 +183,7 @@ def _marks(marks: totals.Marks) -> Marks:
     return Marks(value=float(marks.value), out_of=float(marks.most))
 
 
-def _explained(grade: models.Grade | None) -> ExplainedMarks | None:
+def _explained(grade: AnyGrade | None) -> ExplainedMarks | None:
     if grade is None:
         return None
     marks = _marks(grade).model_dump()
