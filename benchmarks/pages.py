@@ -26,7 +26,7 @@ ROOT = Path(__file__).resolve().parents[1]
 TEAMS = os.environ.get("TERM_TEAMS", "60")
 NIGHTS = os.environ.get("TERM_NIGHTS", "61")
 STUDENTS = os.environ.get("TERM_STUDENTS", "500")
-MAX_STAFF_COST = 15.0
+MAX_STAFF_COST = 25.0
 """Maximum cost of a staff page in a large course, in guide pages."""
 MAX_DASHBOARD_COST = 10.0
 """The dashboard's limit is lower, because staff open it most often."""

@@ -1,7 +1,8 @@
 """Script that raises every pinned package to its newest patch release.
 
 Run `make pins`, then `make test`; `git diff` shows what changed. The sandbox's packages are never
-raised, because every match result depends on them.
+raised, because every match result depends on them. Nor is gunicorn, because the site relies on
+its internals.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 FILES = [ROOT / name for name in ("requirements.txt", "requirements-dev.txt", "constraints.txt")]
-SANDBOX = {"wasmtime", "componentize-py"}
+UPGRADED_BY_HAND = {"wasmtime", "componentize-py", "gunicorn"}
 PIN = re.compile(
     r"^(?P<name>[\w.-]+(?:\[[\w,]+\])?)==(?P<version>[\w.]+)(?P<space> *)", re.MULTILINE
 )
@@ -27,11 +28,8 @@ def key(name: str) -> str:
 
 
 def requirement_for(name: str, version: str) -> str:
-    """Return a requirement that allows this version or a later patch release.
-
-    Sandbox packages stay pinned to the exact version.
-    """
-    if key(name) in SANDBOX:
+    """Return a requirement that allows this version, and for most packages a later patch."""
+    if key(name) in UPGRADED_BY_HAND:
         return f"{name}=={version}"
     return f"{name}>={version},=={'.'.join(version.split('.')[:2])}.*"
 

@@ -1,8 +1,8 @@
-"""Keeping the threads of a web process on one processor core.
+"""Keeping the threads of a web process on one processor core, and counting the site's cores.
 
 Only one thread at a time runs Python code. If the next one waits on another core, that core must
 first be woken or taken from a match, and the whole process waits meanwhile. On a busy server, this
-makes the difference between milliseconds and seconds (see docs/benchmarks.md).
+makes the difference between milliseconds and seconds.
 """
 
 from __future__ import annotations
@@ -11,7 +11,15 @@ import os
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 
+from pymw_bridge.interpreter.cpus import usable_cpus
+
 _all_cores: set[int] = set()
+
+
+def core_count() -> int:
+    """Return the number of cores that the site may use, even in a process that stays on one."""
+    with any_core():
+        return usable_cpus()
 
 
 def least_used_core(used: Sequence[int]) -> int:
@@ -30,8 +38,11 @@ def stay_on(core: int) -> None:
 @contextmanager
 def any_core() -> Iterator[None]:
     """Undo `stay_on` for this thread, for work that mostly runs outside Python."""
+    if not _all_cores:
+        yield
+        return
     before = os.sched_getaffinity(0)
-    _move_to(_all_cores or before)
+    _move_to(_all_cores)
     try:
         yield
     finally:

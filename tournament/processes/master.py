@@ -17,9 +17,9 @@ from django.conf import settings
 from django.db import OperationalError
 
 from pymw_bridge import InterfaceException, Master, get_interface
-from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.classroom.disputes.rerun import DisputeRunner
 from tournament.classroom.practice.runner import PracticeRunner
+from tournament.core.cpu_affinity import core_count
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.labels import PROJECT_INTERFACE
@@ -63,7 +63,7 @@ def run_master(
     `loop_tasks` replaces the site's other work: scheduled actions, disputes, practice matches,
     pruning and backups. `retry` and `task_name` are passed to the `Dispatcher`.
     """
-    workers = workers or settings.MATCH_WORKERS or usable_cpus()
+    workers = workers or settings.MATCH_WORKERS or core_count()
     owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
     practice_runner = PracticeRunner(workers, wake=lambda: dispatcher.wake())
     try:

@@ -11,12 +11,12 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
+from django.conf import settings
 from gunicorn import util
 from gunicorn.arbiter import Arbiter
 from gunicorn.workers.gthread import ThreadWorker
 
 from tournament.core import cpu_affinity
-from tournament.core.frame_stack import call_in_one_block
 from tournament.core.http.arrival_time import track_arrival
 from tournament.core.http.buffered_socket import BufferedSocket
 
@@ -35,6 +35,9 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
 
     Gunicorn's own worker waits for a new connection's first bytes and for the whole response in
     the request's thread, and for the client to close the connection in the main loop.
+
+    The overridden methods are not gunicorn's public API. `test_library_internals.py` fails when
+    they change.
     """
 
     def __init__(self, *arguments: Any) -> None:
@@ -48,7 +51,8 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
         super().init_process()
 
     def run(self) -> None:
-        cpu_affinity.stay_on(self.core)
+        if settings.WEB_PIN_CORES:
+            cpu_affinity.stay_on(self.core)
         gc.freeze()  # Full collections then skip the loaded code, and pause requests for less time.
         try:
             super().run()
@@ -79,7 +83,7 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
 
     def handle(self, conn: Any) -> Any:
         with track_arrival(conn.sock):
-            keep_alive = call_in_one_block(super().handle, conn)
+            keep_alive = super().handle(conn)
         if isinstance(conn.sock, BufferedSocket):
             conn.sock.send_what_fits()
         return keep_alive

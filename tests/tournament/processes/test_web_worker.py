@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import random
 import socket
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, contextmanager
 from http.client import HTTPConnection, HTTPResponse
 
 import pytest
@@ -13,7 +13,7 @@ import pytest
 from tests.live_site import free_port, is_listening
 from tests.subprocesses import Program
 from tests.timeouts import LONG_TIMEOUT
-from tournament.core.cpu_affinity import least_used_core
+from tournament.core.cpu_affinity import core_count, least_used_core
 from tournament.processes.management.commands.web import gunicorn_command
 from tournament.processes.web_worker import STATIC_FILE_THREADS
 
@@ -24,6 +24,7 @@ APPLICATION = """
 import functools, os, pathlib, tempfile
 from gunicorn import util
 from gunicorn.workers import gthread
+from tournament.core.cpu_affinity import core_count
 
 # Any wait for a client now lasts until the test fails.
 util.close_graceful = functools.partial(util.close_graceful, timeout=3600)
@@ -35,6 +36,9 @@ def application(environ, start_response):
     kind = environ["PATH_INFO"][1:]
     if kind == "static/note":
         kind = ""
+    if kind == "count":
+        start_response("200 OK", [])
+        return [b"%d" % core_count()]
     if kind == "cores":
         start_response("200 OK", [])
         return [b"%d" % len(os.sched_getaffinity(0))]
@@ -55,7 +59,13 @@ def application(environ, start_response):
 
 @pytest.fixture(scope="module")
 def port(tmp_path_factory):
-    folder, port = tmp_path_factory.mktemp("web_worker"), free_port()
+    with serving(tmp_path_factory.mktemp("web_worker")) as port:
+        yield port
+
+
+@contextmanager
+def serving(folder):
+    port = free_port()
     (folder / "file").write_bytes(CONTENT)
     (folder / "sample.py").write_text(APPLICATION)
     command = gunicorn_command(f"127.0.0.1:{port}", processes=1, threads=1)
@@ -135,6 +145,16 @@ def test_static_files_wait_neither_for_pages_nor_for_unfinished_requests(port):
 def test_pages_stay_on_one_core_and_posts_may_use_all(port):
     cores = [int(answer(port, method, "/cores")) for method in ("GET", "POST", "GET")]
     assert cores == [1, len(os.sched_getaffinity(0)), 1]
+
+
+def test_a_process_on_one_core_still_counts_all_cores(port):
+    assert int(answer(port, "GET", "/count")) == core_count()
+
+
+def test_the_operator_can_let_pages_use_all_cores(tmp_path, monkeypatch):
+    monkeypatch.setenv("WEB_PIN_CORES", "0")
+    with serving(tmp_path) as port:
+        assert int(answer(port, "GET", "/cores")) == len(os.sched_getaffinity(0))
 
 
 def test_web_processes_get_different_cores(monkeypatch):

@@ -17,9 +17,8 @@ from django.conf import settings
 from django.db.models import Avg, Count, StdDev
 
 from pacman_engine.teams.limits import TimeLimits
-from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament.core.cache import cached
-from tournament.core.cpu_affinity import any_core
+from tournament.core.cpu_affinity import core_count
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import JobState
 
@@ -52,10 +51,7 @@ def parallel_jobs() -> int:
     from tournament.domain.tournaments.master_lease import current_master
 
     master = current_master()
-    if workers := (master.workers if master else 0) or settings.MATCH_WORKERS:
-        return int(workers)
-    with any_core():
-        return usable_cpus()
+    return int((master.workers if master else 0) or settings.MATCH_WORKERS or core_count())
 
 
 def estimate_jobs(

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from pacman_engine.agents import team_names
-from pymw_bridge.interpreter.cpus import usable_cpus
+from tournament.core.cpu_affinity import core_count
 from tournament.domain.tournaments.settings_table import SETTINGS, Flag, Kind, Section, Setting
 from tournament.processes.run.errors import RunError
 from tournament.processes.subprocesses import MAX_WORKERS
@@ -49,7 +49,7 @@ class Options:
     main: Sequence[tuple[str, str]] = ()
     skip_late: bool = False
     seed: str = ""
-    workers: int = field(default_factory=lambda: min(usable_cpus(), MAX_WORKERS))
+    workers: int = field(default_factory=lambda: min(core_count(), MAX_WORKERS))
     interface: str = INTERFACES[0]
     broker: str = ""
     gifs: bool = True

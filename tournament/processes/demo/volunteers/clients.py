@@ -14,8 +14,8 @@ from pathlib import Path
 from django.conf import settings
 from django.core.management.base import CommandError
 
-from pymw_bridge.interpreter.cpus import usable_cpus
 from pymw_bridge.interpreter.images import Image
+from tournament.core.cpu_affinity import core_count
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import FIRST
 from tournament.processes import boinc_client, subprocesses
@@ -94,7 +94,7 @@ def _folder(computer: str) -> Path:
 def _start(program: str, computer: str, key: str) -> subprocess.Popen[bytes]:
     folder = _folder(computer)
     # A client pauses for a second or two between tasks, so each one is offered all of the cores.
-    cpus = min(MAX_CPUS, usable_cpus())
+    cpus = min(MAX_CPUS, core_count())
     options = {**_OPTIONS, "device_name": computer}
     boinc_client.configure(folder, cpus=cpus, proxy_port=settings.WEB_PORT, options=options)
     return boinc_client.start(program, folder, "--attach_project", master_url(), key)

@@ -16,9 +16,9 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
 from pymw_bridge import InterfaceException
-from pymw_bridge.interpreter.cpus import usable_cpus
 from tournament import celery_app
 from tournament.core.background import work
+from tournament.core.cpu_affinity import core_count
 from tournament.processes import pool_watchdog, subprocesses
 from tournament.processes.backup import guard
 from tournament.processes.sandbox_images import NumpyBuilder, prepare_image
@@ -57,7 +57,7 @@ class Command(BaseCommand):
     def handle(self, *args: Any, processes: int | None, play: bool, **options: Any) -> None:
         warnings.filterwarnings("ignore", category=SecurityWarning)  # See check tournament.W004.
         if play:
-            _play(usable_cpus() if processes is None else max(1, processes))
+            _play(core_count() if processes is None else max(1, processes))
         else:
             self._work(settings.WORKER_PROCESSES if processes is None else processes)
 
