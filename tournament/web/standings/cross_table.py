@@ -23,6 +23,7 @@ from tournament.results.replays.models import Gif
 from tournament.results.standings.aggregates import job_result
 from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.selectors import StandingsLine
+from tournament.web.common.templatetags.components import outcome_mark
 
 BLOCK_SIZE = 16
 CACHED_CELLS = 8192
@@ -211,7 +212,12 @@ STATE_LABELS = {
 
 @dataclass(frozen=True)
 class FormattedCell:
-    """A cross-table cell, formatted for the `components/crosstab_cells.html` template."""
+    """A cross-table cell, formatted for the `components/crosstab_cells.html` template.
+
+    `outcome` is a `Cell.result`, a `Cell.state`, or "self" on the diagonal. `score` gives the
+    matches won and lost, and `decided` the score difference if it broke a tie. `label` is the
+    result as a sentence, for screen readers. Only a static report sets `gif_url` and `still_url`.
+    """
 
     outcome: str
     score: str = ""
@@ -221,6 +227,14 @@ class FormattedCell:
     label: str = ""
     gif_url: str = ""
     still_url: str = ""
+
+    @property
+    def is_diagonal(self) -> bool:
+        return self.outcome == "self"
+
+    @property
+    def mark(self) -> str:
+        return outcome_mark(self.outcome)
 
 
 @dataclass(frozen=True)

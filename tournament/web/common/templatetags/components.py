@@ -16,11 +16,15 @@ from tournament.core.sanitize import plain_text
 from tournament.domain.tournaments import deadlines
 from tournament.results.agent_status import CHECK_FAILED, FAILING, display_status
 from tournament.web.common.emblems import emblem
+from tournament.web.common.table_columns import as_columns
 from tournament.web.guide.hint_links import guide_link
+from tournament.web.tournaments.hidden_results_note import hidden_results_note
 
 register = template.Library()
 register.filter("condition", display_status)
 register.filter("emblem", emblem)
+register.filter("columns", as_columns)
+register.filter("hidden_results_note", hidden_results_note)
 
 
 @dataclass(frozen=True)
@@ -256,27 +260,6 @@ def lines(text: str | None) -> list[str]:
 def is_checkbox(field: BoundField) -> bool:
     """Return True if the field is a single checkbox, whose label is placed after the input."""
     return isinstance(field.field.widget, forms.CheckboxInput)
-
-
-@dataclass(frozen=True)
-class Column:
-    """A table column. `kind` is "num", "text", "axis" or "-"."""
-
-    name: str
-    kind: str = "text"
-
-    @property
-    def sortable(self) -> bool:
-        return self.kind in ("num", "text")
-
-
-@register.filter
-def columns(spec: str) -> list[Column]:
-    """Parse a column specification such as "Team|Points:num|Actions:-"."""
-    return [
-        Column(name, kind or "text")
-        for name, _, kind in (w.partition(":") for w in spec.split("|"))
-    ]
 
 
 @register.filter
