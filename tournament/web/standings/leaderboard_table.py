@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from django.core.paginator import Page, Paginator
@@ -25,13 +26,31 @@ class Trend(NamedTuple):
         return "M" + " ".join(f"{x} {y}" for x, y in self.points)
 
 
-class Row(NamedTuple):
+@dataclass(frozen=True)
+class Row:
     """`follows_gap` is True if teams are left out between the previous row and this one."""
 
     line: LeaderboardLine
     bar: Interval | None
     trend: Trend | None
     follows_gap: bool
+    is_own: bool
+
+    @property
+    def css_class(self) -> str:
+        return " ".join(["is-own"] * self.is_own + ["follows-gap"] * self.follows_gap)
+
+    @property
+    def tag(self) -> str:
+        if self.line.team.is_baseline:
+            return "Baseline"
+        return "You" if self.is_own else ""
+
+    @property
+    def missing_rating_text(self) -> str:
+        """The text in place of the interval of a team that has never had a rating."""
+        tally = self.line.tally
+        return "Rating in progress" if tally.jobs > tally.void else "Unrated"
 
 
 class Table(NamedTuple):
@@ -64,7 +83,8 @@ def leaderboard_table(
             line,
             axis.interval(line.rating) if line.rating and line.is_rated else None,
             trend_of(line.trend, longest),
-            index > min(shown) and index - 1 not in shown,
+            follows_gap=index > min(shown) and index - 1 not in shown,
+            is_own=line.team.pk == own_team,
         )
         for index, line in shown.items()
     ]

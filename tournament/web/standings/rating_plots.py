@@ -12,6 +12,7 @@ from math import ceil
 from statistics import median
 from typing import NamedTuple
 
+from tournament.core.plurals import counted
 from tournament.results.ratings.models import Rating, TeamRating, VersionRating
 
 _TICK_STEPS = (10, 20, 50, 100, 200, 400, 500, 1000, 2000)
@@ -93,6 +94,32 @@ class Change(NamedTuple):
     points: int = 0
     percent: int = 0
     is_sure: bool = False
+
+    @property
+    def css_class(self) -> str:
+        """The colour of a change that luck cannot explain."""
+        if not self.is_sure:
+            return ""
+        return "tone-good" if self.points > 0 else "tone-bad"
+
+    @property
+    def comparison(self) -> str:
+        if self.before is None:
+            return ""
+        previous = f"v{self.before.agent.version}"
+        if not self.points:
+            return f"same rating as {previous}"
+        direction = "stronger" if self.points > 0 else "weaker"
+        doubt = "" if self.is_sure else " (statistically tied)"
+        return f"{self.percent}% chance that it is {direction} than {previous}{doubt}"
+
+    @property
+    def forfeits_note(self) -> str:
+        if self.rating.faults:
+            return f"{counted(self.rating.faults, 'forfeit')}."
+        if self.before and self.before.faults:
+            return "Unlike the previous submission, this one has no forfeits."
+        return ""
 
 
 @dataclass(frozen=True)

@@ -16,12 +16,12 @@ from tournament.domain.permissions import Resource
 from tournament.results.exports import tables
 from tournament.results.exports.leaderboard import leaderboard_rows
 from tournament.results.ratings import selectors as ratings
-from tournament.results.ratings.leaderboard import leaderboard, line_of
+from tournament.results.ratings.leaderboard import leaderboard
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of, current_access
+from tournament.web.standings.comparison_page import ComparisonPage
 from tournament.web.standings.leaderboard_table import leaderboard_table
 from tournament.web.standings.podium import leaderboard_podium
-from tournament.web.standings.rating_plots import Axis
 
 from .statistics_text import statistics_context
 
@@ -62,11 +62,14 @@ def compare_teams(request: HttpRequest) -> HttpResponse:
     lines = leaderboard(course=course_of(request))
     rated = {line.team.slug: line.rating for line in lines if line.rating}
     chosen = [rated[slug] for slug in dict.fromkeys(request.GET.getlist("team")) if slug in rated]
-    context: dict[str, object] = {"rated": rated.values(), "chosen": [*chosen, None, None][:2]}
-    if len(chosen) == 2:
-        duel, axis = ratings.compare_teams(chosen), Axis.around(chosen, 0.1)
-        both = [(line_of(one.team, lines), axis.interval(one)) for one in (duel.one, duel.other)]
-        context |= {"duel": duel, "axis": axis, "both": both}
+    page = ComparisonPage(ratings.compare_teams(chosen), lines) if len(chosen) == 2 else None
+    context = {
+        "rated": rated.values(),
+        "can_compare": len(rated) > 1,
+        "menus": list(zip(("First team", "Second team"), [*chosen, None, None], strict=False)),
+        "is_choice_invalid": bool(request.GET) and page is None,
+        "compared": page,
+    }
     return render(request, "ratings/compare_teams.html", context)
 
 

@@ -1,19 +1,22 @@
 """Tests for the geometry of the rating bars and the rating history plot, and for tier names."""
 
+import pytest
 from django.template.loader import render_to_string
 
-from tournament.domain.agents.models import Team
+from tournament.domain.agents.models import Agent, Team
 from tournament.results.ratings.models import TeamRating, VersionRating
 from tournament.results.ratings.rank_ranges import tier_name
-from tournament.web.standings.rating_plots import Axis, history
+from tournament.web.standings.rating_plots import Axis, Change, history
 
 
 def team(mean, matches=9):
     return TeamRating(team=Team(name=f"At {mean}"), mean=mean, error=0.2, link=0, matches=matches)
 
 
-def version(mean, first, last):
-    return VersionRating(mean=mean, error=0.2, link=0, first=first, last=last)
+def version(mean, first, last, faults=0):
+    return VersionRating(
+        agent=Agent(version=1), mean=mean, error=0.2, link=0, first=first, last=last, faults=faults
+    )
 
 
 def test_an_extreme_outlier_does_not_squash_the_other_bars():
@@ -42,6 +45,33 @@ def test_the_history_orders_points_by_rating_and_time():
     assert 0 < latest.y.end < latest.y.middle < first.y.middle < first.y.start < 100
     assert [name for _, name in plot.baselines] == ["At 2", "At 0.01"]
     assert [change.is_sure for change in plot.changes] == [False, True, False]
+
+
+@pytest.mark.parametrize(
+    ("points", "is_sure", "css_class", "comparison"),
+    [
+        (90, True, "tone-good", "98% chance that it is stronger than v1"),
+        (-90, True, "tone-bad", "98% chance that it is weaker than v1"),
+        (5, False, "", "98% chance that it is stronger than v1 (statistically tied)"),
+        (0, False, "", "same rating as v1"),
+    ],
+)
+def test_only_a_sure_change_has_a_colour(points, is_sure, css_class, comparison):
+    change = Change(version(0, 1, 1), version(0, 0, 0), points, 98, is_sure)
+    assert (change.css_class, change.comparison) == (css_class, comparison)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "note"),
+    [
+        (0, 0, ""),
+        (3, 1, "1 forfeit."),
+        (0, 2, "2 forfeits."),
+        (3, 0, "Unlike the previous submission, this one has no forfeits."),
+    ],
+)
+def test_a_change_mentions_forfeits(before, after, note):
+    assert Change(version(0, 1, 1, after), version(0, 0, 0, before)).forfeits_note == note
 
 
 def test_tier_names_continue_after_z():
