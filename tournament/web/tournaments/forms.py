@@ -20,15 +20,7 @@ from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import (
-    KNOCKOUT,
-    LIMITS,
-    SETTINGS,
-    Backend,
-    Kind,
-    Section,
-)
-from tournament.domain.tournaments.visibility_settings import VISIBILITY
+from tournament.domain.tournaments.settings_table import KNOCKOUT, LIMITS, SETTINGS, Backend
 from tournament.pipeline.errors import backend_unavailable_message
 from tournament.pipeline.planning.seeding import seed_teams
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
@@ -38,13 +30,6 @@ from tournament.web.tournaments.release_fields import ReleaseFields
 from tournament.web.tournaments.setting_fields import form_field
 
 ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
-_NUMBERS = (Kind.INTEGER, Kind.SECONDS)
-_PLACED_BY_THE_PAGE = ("name", "submissions_close_at", *VISIBILITY)
-_OTHER_ADVANCED_FIELDS = {
-    Section.TEAMS: ("field",),
-    Section.SCHEDULE: ("first_day", "without", "also"),
-    Section.VISIBILITY: ("frozen_at", "publish_time", "release_all_at"),
-}
 
 
 class TournamentForm(ReleaseFields):
@@ -95,16 +80,6 @@ class TournamentForm(ReleaseFields):
         if name == "computed_by" and self.initial.get(name) not in self.choices.offered[name]:
             self.initial[name] = default
 
-    @cached_property
-    def sections(self) -> dict[str, list[dict[str, Any]]]:
-        """The advanced fields of each section, in the order of the table of settings."""
-        sections: dict[str, list[dict[str, Any]]] = {section: [] for section in Section}
-        for name, one in SETTINGS.items():
-            if name in self.fields and name not in _PLACED_BY_THE_PAGE:
-                row = {"field": self[name], "setting": one, "is_number": one.kind in _NUMBERS}
-                sections[one.section].append(row)
-        return sections
-
     @property
     def notes(self) -> list[str]:
         """Messages that explain what each sandbox backend is missing on this server."""
@@ -113,16 +88,6 @@ class TournamentForm(ReleaseFields):
     @property
     def offers_native(self) -> bool:
         return Backend.NATIVE in self.choices.offered["backend"]
-
-    @cached_property
-    def sections_with_errors(self) -> set[str]:
-        """The advanced sections that the page must unfold."""
-        return {
-            section
-            for section, rows in self.sections.items()
-            if any(row["field"].errors for row in rows)
-            or self.errors.keys() & set(_OTHER_ADVANCED_FIELDS.get(Section(section), ()))
-        }
 
     @property
     def worst_case(self) -> WorstCase:

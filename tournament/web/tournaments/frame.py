@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Any
 from urllib.parse import urlencode
 
@@ -26,6 +25,7 @@ from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common.access import may
 from tournament.web.stalls import report
+from tournament.web.tournaments.progress_header import ProgressHeader
 from tournament.web.tournaments.summary import release_text, series_summary, share_text, summary
 
 Source = release.Source
@@ -87,7 +87,7 @@ def header_context(
     if context["may_manage"]:
         context["needs"] = [
             *report.tournament_stalls(tournament),
-            *selectors.tournament_todos(tournament, context["progress"]),
+            *selectors.tournament_todos(tournament, context["progress_header"].progress),
         ]
         if tournament.started_at:
             context |= _release_button(tournament, schemes or []) | _projector_button(tournament)
@@ -96,13 +96,13 @@ def header_context(
 
 def public_header_context(tournament: Tournament) -> dict[str, Any]:
     """Return the part of the header's context that is the same for every visitor."""
+    computed_by = effective_computed_by(tournament)
+    header = ProgressHeader(tournament, progress(tournament), computed_by != ComputedBy.SERVER)
     return {
         "tournament": tournament,
-        "began": _since(tournament),
         "lead": summary(tournament),
-        "played_by": effective_computed_by(tournament).label if computed_by_choices() else "",
-        "offered": effective_computed_by(tournament) != ComputedBy.SERVER,
-        "progress": progress(tournament),
+        "played_by": computed_by.label if computed_by_choices() else "",
+        "progress_header": header,
         "alternatives": computed_by_alternatives(tournament),
         "has_volunteers": uses_volunteers(),
     }
@@ -145,13 +145,6 @@ def _projector_button(tournament: Tournament) -> dict[str, Any]:
     if tournament.is_knockout and tournament.withholds:
         return button | {"is_projector_due": True, "is_release_due": False}
     return button if tournament.is_knockout or tournament.withholds else {}
-
-
-def _since(tournament: Tournament) -> datetime | None:
-    """Return when the tournament finished, or else started. Return None while it is paused."""
-    if tournament.state == TournamentState.PAUSED:
-        return None
-    return tournament.finished_at or tournament.started_at
 
 
 def _staff_tabs(

@@ -8,25 +8,17 @@ from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
-from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from tournament.classroom.release import Source
 from tournament.classroom.series import calendar_feed
-from tournament.classroom.series.models import Series
-from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.files.downloads import download
-from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource, require
-from tournament.domain.tournaments import deadlines, selectors
+from tournament.domain.tournaments import selectors
 from tournament.domain.tournaments.entrants import agents_of, entrants_of
-from tournament.domain.tournaments.labels import (
-    effective_computed_by,
-    format_duration,
-)
-from tournament.domain.tournaments.models import ComputedBy, Participant, Tournament
+from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
@@ -39,8 +31,12 @@ from tournament.web.live.copies import watched_parts
 from tournament.web.live.fragments import TableChoice, table_for
 from tournament.web.stalls import host_shortage
 from tournament.web.standings.statistics_text import statistics_context
+from tournament.web.tournaments.cross_table_menus import block_menus
 from tournament.web.tournaments.frame import feed_url, render_tab
-from tournament.web.tournaments.summary import release_text, share_text
+from tournament.web.tournaments.pairing_rows import PairingRow
+from tournament.web.tournaments.ranking_rules import RankingRules
+from tournament.web.tournaments.staff_list import StaffListRow
+from tournament.web.tournaments.start_card import StartCard
 from tournament.web.tournaments.views.cached_tables import (
     blocks_of,
     highlight_team,
@@ -69,15 +65,7 @@ def index(request: HttpRequest) -> HttpResponse:
     if is_staff:
         sources: list[Source] = [*(() if page.has_previous() else course.series.all()), *page]
         schemes = list(course.gradings.all())
-        context["rows"] = [
-            {
-                "source": one,
-                "schedule": describe_schedule(one) if isinstance(one, Series) else "",
-                "share": share_text(one, schemes),
-                "release": release_text(one),
-            }
-            for one in sources
-        ]
+        context["rows"] = [StaffListRow(one, schemes) for one in sources]
     return render(request, "tournaments/list.html", context)
 
 
@@ -102,6 +90,7 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
     context |= {
         "feed": feed_url(request, tournament, table=table.name),
         "spares_staff": spares_staff,
+        "ranking_rules": RankingRules(tournament),
     }
     return render_tab(request, tournament, "overview", "tournaments/standings.html", **context)
 
@@ -128,10 +117,8 @@ def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
     available = blocks_of(tournament)
     rows, columns = nearest_blocks(requested_blocks(request.GET), available)
     context = {
-        "blocks": available[0],
-        "column_blocks": available[1],
-        "row_block": rows,
-        "column_block": columns,
+        "has_teams": bool(available[0]),
+        "menus": block_menus(tournament.system, available, (rows, columns)),
         **_table_context(request, tournament, TableChoice("crosstable", rows, columns)),
         "feed": feed_url(request, tournament, table="crosstable", rows=rows, columns=columns),
     }
@@ -147,12 +134,14 @@ def jobs(request: HttpRequest, slug: str) -> HttpResponse:
     team = request.GET.get("team", "")
     found = Paginator(selectors.jobs_of(tournament, state=state, team=team), PER_PAGE)
     query = "&".join(f"{k}={v}" for k, v in (("state", state), ("team", team)) if v)
+    page, own = found.get_page(request.GET.get("page")), own_team(request, tournament)
     context = {
-        "page": found.get_page(request.GET.get("page")),
+        "page": page,
+        "pairings": (PairingRow(job, own) for job in page),  # not loaded if results are hidden
         "query": query,
         "state": state,
         "states": JobState.choices,
-        "own_team": own_team(request, tournament),
+        "own_team": own,
     }
     return render_tab(request, tournament, "jobs", "tournaments/jobs.html", **context)
 
@@ -221,31 +210,15 @@ def _table_context(
 def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     plan = plan_of(tournament)
     entering = Paginator(plan.entering, PREVIEW_TEAMS_PER_PAGE).get_page(request.GET.get("page"))
-    close = tournament.submissions_close_at
-    size = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
+    seeds = range(entering.start_index(), entering.start_index() + len(entering))
     return {
         "plan": plan,
+        "start": StartCard(tournament, plan),
         "no_host": host_shortage.host_shortage_stall(tournament),
         "entering": entering,
-        "versions": list(zip(entering, agents_of(entering), strict=True)),
+        "versions": list(zip(seeds, entering, agents_of(entering), strict=True)),
         "has_seeds": tournament.is_knockout and not plan.seeding_problem,
         "left_out": Paginator(plan.left_out, PREVIEW_TEAMS_PER_PAGE).get_page(
             request.GET.get("out")
         ),
-        "awaited": plan.awaited,
-        "estimate": _estimate_text(tournament, plan.estimate.seconds, plan.estimate.spread),
-        "start_words": f"{size} of three matches. Starting locks in the teams' submissions and"
-        " all match settings. After that, you can pause or cancel the tournament but not edit it.",
-        "urls": {
-            action.replace("-", "_"): reverse("tournaments:control", args=[tournament.slug, action])
-            for action in ("start", "start-now", "recall")
-        },
-        "open_until": close if close is not None and deadlines.is_open(close) else None,
     }
-
-
-def _estimate_text(tournament: Tournament, seconds: float, spread: float) -> str:
-    """The estimate covers only this server, because help from volunteers cannot be predicted."""
-    server_only = effective_computed_by(tournament) == ComputedBy.SERVER
-    where = "" if server_only else " on this server alone"
-    return f"Estimated time{where}: {format_duration(seconds)} (± {format_duration(spread)})."

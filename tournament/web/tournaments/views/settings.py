@@ -23,13 +23,15 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.common.tournament_lookups import get_tournament
-from tournament.web.series.forms import SeriesForm
+from tournament.web.grades.marks_form import MarksForm
+from tournament.web.tournaments.form_layout import FormLayout
 from tournament.web.tournaments.form_summary import form_summary
 from tournament.web.tournaments.forms import TournamentForm
 from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.new_tournament import REPEATS, NewTournament
 from tournament.web.tournaments.presets import PRESETS
 from tournament.web.tournaments.release_fields import VisibilityForm
+from tournament.web.tournaments.settings_cards import DetailsCard, ManageCard, SourceCodeCard
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -55,7 +57,7 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
                 messages.warning(request, warning)
             return redirect(source)
     summary = form_summary(new.form, new.marks if new.is_graded else None)
-    context = form_context(request, new.form, summary)
+    context = form_context(request, new.form, summary, new.marks)
     if context["is_preview"]:
         new.marks.errors.clear()
     context |= {
@@ -70,13 +72,15 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
     return render(request, "tournaments/new.html", context, status=422 if is_refused else 200)
 
 
-def form_context(request: HttpRequest, form: TournamentForm, summary: str) -> dict[str, Any]:
+def form_context(
+    request: HttpRequest, form: TournamentForm, summary: str, marks: MarksForm | None = None
+) -> dict[str, Any]:
     """Return the context of `tournaments/_form.html`. A preview shows only errors in the dates."""
     is_preview = "preview" in request.POST
     if is_preview:
         form.drop_errors_for_preview()
-    repeats = isinstance(form, SeriesForm)
-    return {"form": form, "summary": summary, "is_preview": is_preview, "repeats": repeats}
+    layout = FormLayout(form, marks, is_preview)
+    return {"form": form, "summary": summary, "is_preview": is_preview, "layout": layout}
 
 
 @require_safe
@@ -134,7 +138,12 @@ def _settings_tab(
 ) -> HttpResponse:
     entries = tournament.entries.filter(team__is_baseline=False)
     published = list(entries.values_list("agent__published", flat=True))
-    context: dict[str, Any] = {"published": sum(published), "all_published": all(published)}
+    context: dict[str, Any] = {
+        "form": form,
+        "details": DetailsCard(tournament),
+        "manage": ManageCard(tournament),
+        "source_code": SourceCodeCard(tournament, published),
+    }
     if form:
         context |= form_context(request, form, form_summary(form))
     else:

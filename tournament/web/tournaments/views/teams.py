@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from copy import copy
-from dataclasses import dataclass
 
 from django.core.paginator import Paginator
 from django.db.models import Exists, OuterRef, Q, QuerySet
@@ -16,7 +15,6 @@ from tournament.classroom.series.models import Series
 from tournament.core.database.folding import Folded
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import teams_matching
-from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState
@@ -30,21 +28,9 @@ from tournament.web.extensions.forms import ExtraTimeForm
 from tournament.web.extensions.granting import grant, has_published_code
 from tournament.web.extensions.rows import rows_of_source
 from tournament.web.tournaments.frame import render_tab, tab_url
+from tournament.web.tournaments.team_rows import TeamRow
 
 PER_PAGE = 20
-
-
-@dataclass(frozen=True)
-class TeamRow:
-    """`entry` is None if the team has not played. `people` took part, or else are its members.
-
-    In a knockout, `effects` previews removing or reinstating the team.
-    """
-
-    team: Team
-    entry: Entry | None
-    people: list[Enrolment]
-    effects: list[str] | None = None
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

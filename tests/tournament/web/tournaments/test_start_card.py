@@ -1,0 +1,49 @@
+"""Tests for the card that starts a tournament."""
+
+from datetime import UTC, datetime
+from types import SimpleNamespace
+
+import pytest
+
+from tournament.domain.tournaments.models import Tournament
+from tournament.web.tournaments.start_card import StartCard
+
+PAST, FUTURE = (datetime(year, 1, 5, 12, tzinfo=UTC) for year in (2020, 2999))
+
+
+def card(awaited=0, problem="", **fields):
+    plan = SimpleNamespace(awaited=[object()] * awaited, problem=problem)
+    return StartCard(Tournament(**fields), plan)
+
+
+@pytest.mark.parametrize(
+    ("awaited", "subject", "checks"),
+    [(1, "1 submission is", "that check"), (2, "2 submissions are", "those checks")],
+)
+def test_a_draft_mentions_the_checks_that_it_would_wait_for(awaited, subject, checks):
+    (note,) = card(awaited).notes
+    assert note.text.startswith(f"{subject} still being checked.")
+    assert f"it will wait for {checks} and then" in note.text
+
+
+def test_unplayed_layouts_and_open_submissions_are_warnings():
+    notes = card(system="baselines", layouts=[*"abc"], submissions_close_at=FUTURE).notes
+    assert [note.is_warning for note in notes] == [True, True]
+
+
+@pytest.mark.parametrize(
+    ("fields", "shown"),
+    [
+        ({"submissions_close_at": PAST}, (False, True)),
+        ({"submissions_close_at": FUTURE}, (False, False)),
+        ({"submissions_close_at": FUTURE, "problem": "No teams"}, (False, True)),
+        ({"submissions_close_at": FUTURE, "starts_itself": True}, (True, False)),
+        (
+            {"submissions_close_at": PAST, "starts_itself": True, "state": "starting"},
+            (False, False),
+        ),
+    ],
+)
+def test_the_deadline_is_given_at_most_once(fields, shown):
+    start = card(**fields)
+    assert (start.starts_at_deadline, start.shows_deadline) == shown

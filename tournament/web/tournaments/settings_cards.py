@@ -1,0 +1,130 @@
+"""The cards of the *Settings* tab, apart from its forms."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from pacman_engine.teams.limits import TimeLimits
+from tournament.core.plurals import counted
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.web.tournaments.confirmation import Confirmation
+
+
+@dataclass(frozen=True)
+class DetailsCard:
+    """The settings that were fixed at the start."""
+
+    tournament: Tournament
+
+    @property
+    def format(self) -> str:
+        tournament = self.tournament
+        name = tournament.get_system_display()
+        if tournament.system != System.GROUPS:
+            return name
+        finalists = counted(tournament.finalists, "finalist")
+        return f"{name} (up to {tournament.group_size} teams per group, {finalists} from each)"
+
+    @property
+    def seeds_lead(self) -> str:
+        """The words before the source of a knockout's seeds."""
+        return f"The top {self.tournament.top} of" if self.tournament.top else "From"
+
+    @property
+    def environment(self) -> str:
+        tournament = self.tournament
+        backend = tournament.get_backend_display()
+        if not (engine := tournament.engine_version):
+            return backend
+        return f"{backend}, engine {engine}, rules version {tournament.rules_version}"
+
+    @cached_property
+    def limits(self) -> dict[str, float]:
+        """All time limits. A tournament need not store those that have their default."""
+        stored = self.tournament.limits
+        return {name: stored.get(name) or value for name, value in TimeLimits().document().items()}
+
+
+@dataclass(frozen=True)
+class ManageCard:
+    """The buttons that pause, resume and cancel. A dialog is None if its action is not possible."""
+
+    tournament: Tournament
+
+    @property
+    def pause(self) -> Confirmation | None:
+        if self.tournament.state != TournamentState.RUNNING:
+            return None
+        return Confirmation(
+            tournament=self.tournament,
+            action="pause",
+            label="Pause",
+            title="Pause the tournament?",
+            lost="No new pairings will start until you resume. Pairings in progress will finish,"
+            " and their results will count.",
+            yes="Pause tournament",
+            harmless=True,
+        )
+
+    @property
+    def can_resume(self) -> bool:
+        return self.tournament.state == TournamentState.PAUSED
+
+    @property
+    def cancel(self) -> Confirmation | None:
+        if self.tournament.has_ended:
+            return None
+        return Confirmation(
+            tournament=self.tournament,
+            action="cancel",
+            label="Cancel tournament",
+            look="button-bad",
+            title="Cancel this tournament?",
+            lost="All unplayed pairings will be cancelled, and you will not be able to resume the"
+            " tournament. Existing results will remain visible.",
+            dismiss="Keep tournament",
+        )
+
+
+@dataclass(frozen=True)
+class SourceCodeCard:
+    """`published` says for each submission, except the baselines, whether its code is public."""
+
+    tournament: Tournament
+    published: Sequence[bool]
+
+    @property
+    def is_shown(self) -> bool:
+        return self._is_finished or self.can_unpublish
+
+    @property
+    def status(self) -> str:
+        count = sum(self.published)
+        verb = "have" if count > 1 else "has"
+        return f"{count or 'None'} of the submissions in this tournament {verb} been published."
+
+    @property
+    def publish(self) -> Confirmation | None:
+        if not self._is_finished or all(self.published):
+            return None
+        return Confirmation(
+            tournament=self.tournament,
+            action="publish",
+            label="Publish source code",
+            title="Publish the source code of all teams?",
+            lost="Anyone, even without an account, will be able to download every submission in"
+            " this tournament, including those that also play in later tournaments. Baselines are"
+            " not affected. Downloaded copies cannot be recalled, so ask the authors first.",
+        )
+
+    @property
+    def can_unpublish(self) -> bool:
+        return any(self.published)
+
+    @property
+    def _is_finished(self) -> bool:
+        return self.tournament.state == TournamentState.FINISHED

@@ -1,0 +1,131 @@
+"""The card that starts a tournament, on the page of a draft or of one that waits for checks."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from django.template.defaultfilters import date
+from django.utils import timezone
+
+from tournament.core.plurals import counted
+from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.labels import effective_computed_by, format_duration
+from tournament.domain.tournaments.models import ComputedBy, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline.planning.start_plan import Plan
+from tournament.web.tournaments.confirmation import Confirmation
+
+
+@dataclass(frozen=True)
+class Note:
+    text: str
+    is_warning: bool = False
+
+
+@dataclass(frozen=True)
+class StartCard:
+    tournament: Tournament
+    plan: Plan
+
+    @property
+    def is_waiting(self) -> bool:
+        """True if the start has been requested, but checks are still running."""
+        return self.tournament.state == TournamentState.STARTING
+
+    @property
+    def headline(self) -> str:
+        if self.is_waiting:
+            return f"Waiting for {counted(len(self.plan.awaited), 'check')}"
+        return "Not ready to start" if self.plan.problem else "Ready to start"
+
+    @property
+    def size(self) -> str:
+        teams = counted(len(self.plan.entering), "team")
+        return f"{teams} will play {counted(self.plan.jobs, 'pairing')}"
+
+    @property
+    def estimate(self) -> str:
+        """The time on this server alone, because help from volunteers cannot be predicted."""
+        server_only = effective_computed_by(self.tournament) == ComputedBy.SERVER
+        where = "" if server_only else " on this server alone"
+        seconds, spread = self.plan.estimate.seconds, self.plan.estimate.spread
+        return f"Estimated time{where}: {format_duration(seconds)} (± {format_duration(spread)})."
+
+    @property
+    def notes(self) -> list[Note]:
+        """The things to know before starting a tournament that is ready."""
+        notes = (
+            Note(self.tournament.draw_rule),
+            Note(self.tournament.unplayed_layouts_note, is_warning=True),
+            Note(self._open_submissions_warning(), is_warning=True),
+            Note(self._pending_checks_note()),
+        )
+        return [note for note in notes if note.text]
+
+    @property
+    def starts_at_deadline(self) -> bool:
+        return not self.is_waiting and self.tournament.starts_itself
+
+    @property
+    def shows_deadline(self) -> bool:
+        """True if the tournament has a deadline that no other sentence of the card gives."""
+        tournament = self.tournament
+        if self.is_waiting or tournament.starts_itself or not tournament.submissions_close_at:
+            return False
+        return bool(self.plan.problem) or not deadlines.is_open(tournament.submissions_close_at)
+
+    @property
+    def shows_pending_checks(self) -> bool:
+        return self.is_waiting or bool(self.plan.awaited)
+
+    @property
+    def dialogs(self) -> list[Confirmation]:
+        """The ways in which the tournament can be started now."""
+        dialogs = []
+        if not self.is_waiting and not self.plan.problem:
+            dialogs.append(self._start())
+        if self.plan.awaited and not self.plan.problem_now:
+            dialogs.append(self._start_without_waiting())
+        return dialogs
+
+    def _open_submissions_warning(self) -> str:
+        deadline = self.tournament.submissions_close_at
+        if deadline is None or not deadlines.is_open(deadline):
+            return ""
+        return (
+            f"Submissions are open until {date(timezone.localtime(deadline), 'j F Y, H:i T')}."
+            " If you start the tournament now, submissions close immediately."
+        )
+
+    def _pending_checks_note(self) -> str:
+        if not (count := len(self.plan.awaited)):
+            return ""
+        subject = "1 submission is" if count == 1 else f"{count} submissions are"
+        checks = "that check" if count == 1 else "those checks"
+        return (
+            f"{subject} still being checked. If you start the tournament now, it will wait for"
+            f" {checks} and then begin automatically."
+        )
+
+    def _start(self) -> Confirmation:
+        return Confirmation(
+            tournament=self.tournament,
+            action="start",
+            label="Start tournament",
+            look="button-main",
+            title="Start the tournament now?",
+            lost=f"{self.size} of three matches. Starting locks in the teams' submissions and all"
+            " match settings. After that, you can pause or cancel the tournament but not edit it.",
+            harmless=True,
+        )
+
+    def _start_without_waiting(self) -> Confirmation:
+        return Confirmation(
+            tournament=self.tournament,
+            action="start-now",
+            label="Start without waiting",
+            title="Start without waiting for the checks?",
+            lost="A team whose submission is still being checked will play with an earlier"
+            " submission, or will be left out if it has none. You cannot undo this.",
+            yes="Start now",
+        )
