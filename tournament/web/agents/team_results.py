@@ -9,10 +9,11 @@ from django.db.models import Exists, OuterRef, Q
 
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match
-from tournament.domain.tournaments.models.matches import Ruling, Side, Winner
+from tournament.domain.tournaments.models.matches import Ruling, Winner
 from tournament.domain.tournaments.selectors import recent_jobs
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.standings.aggregates import COUNTED, COUNTS_FOR
+from tournament.web.standings.team_pairings import counts_for_team, opponent_in, side_played
 
 
 @dataclass(frozen=True)
@@ -23,6 +24,12 @@ class MatchResult:
     side: str
     result: str
     is_forfeit: bool
+
+    @property
+    def tag(self) -> str:
+        if self.match.ruling:
+            return "Ruling"
+        return "Forfeit" if self.is_forfeit else ""
 
 
 @dataclass(frozen=True)
@@ -42,6 +49,13 @@ class PairingResult:
     def is_decided_by_score(self) -> bool:
         return self.result in ("won", "lost") and self.job.first_wins == self.job.second_wins
 
+    @property
+    def note(self) -> str:
+        """The reason for an annulment, or else a remark on how a close pairing was decided."""
+        if self.job.annulled:
+            return self.job.annulled
+        return "on score difference" if self.counts and self.is_decided_by_score else ""
+
 
 def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
     """Return the team's latest pairings with public results, newest first."""
@@ -50,7 +64,8 @@ def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
     found = Match.objects.filter(job__in=jobs).defer("fuel").order_by("number")
     matches = defaultdict(list)
     for match in found.annotate(is_forfeit=Exists(own_faults)):
-        side = _side(match.red_is_first, jobs[match.job_id].first.team_id == team.pk)
+        is_first = jobs[match.job_id].first.team_id == team.pk
+        side = side_played(match.red_is_first, is_first=is_first)
         result = _match_result(side, match.winner, match.ruling, match.end)
         matches[match.job_id].append(MatchResult(match, side, result, match.is_forfeit))
     return [_pairing(job, team, matches[job.pk]) for job in jobs.values()]
@@ -64,7 +79,7 @@ def match_counts(entry: Entry) -> Counter[str]:
         "first", "matches__red_is_first", "matches__winner", "matches__ruling", "matches__end"
     )
     return Counter(
-        _match_result(_side(red_is_first, first == entry.pk), winner, ruling, end)
+        _match_result(side_played(red_is_first, is_first=first == entry.pk), winner, ruling, end)
         for first, red_is_first, winner, ruling, end in rows
     )
 
@@ -72,13 +87,9 @@ def match_counts(entry: Entry) -> Counter[str]:
 def _pairing(job: Job, team: Team, matches: list[MatchResult]) -> PairingResult:
     is_first = job.first.team_id == team.pk
     results = {"first" if is_first else "second": "won", "draw": "drawn", "void": "void"}
-    opponent = job.second if is_first else job.first
-    counts = job.counts and (job.counts_for_first if is_first else job.counts_for_second)
+    opponent = opponent_in(job, is_first=is_first)
+    counts = counts_for_team(job, is_first=is_first)
     return PairingResult(job, opponent.team, results.get(job.outcome, "lost"), matches, counts)
-
-
-def _side(red_is_first: bool, is_first: bool) -> str:
-    return str(Side.RED if red_is_first == is_first else Side.BLUE)
 
 
 def _match_result(side: str, winner: str, ruling: str, end: str) -> str:

@@ -43,6 +43,7 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
     knockout = Knockout.of(tournament) if tournament.is_knockout else None
     context: dict[str, Any] = {
         "tournament": tournament,
+        "tournament_url": tournament.get_absolute_url(),
         "show": projector_document(tournament, _playback_url, knockout),
         "may_release": tournament.withholds,
         "has_extra_time": open_extensions().filter(tournament=tournament).exists(),

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from tournament.domain.tournaments.models import Entry, Job, Match, Tournament, Winner
+from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.selectors import images_used
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.standings.knockout import Knockout
@@ -24,13 +24,16 @@ from tournament.web.standings.cross_table import (
 )
 from tournament.web.standings.podium import tournament_podium
 from tournament.web.standings.rating_plots import Axis
+from tournament.web.standings.standings_rows import StandingsRow, report_row
+from tournament.web.standings.standings_table import report_table
 from tournament.web.static_report.contents import Contents, Pairing, load_ratings
 from tournament.web.static_report.folder import Files, OutputFile
 from tournament.web.static_report.match_files import VIEWER_PAGE, MatchFiles, team_page
 from tournament.web.static_report.rendering import assets, render_page
-from tournament.web.static_report.team_results import Row, match_result, team_context
+from tournament.web.static_report.team_results import PairingRow, team_context
+from tournament.web.static_report.top_pairing import top_pairing
+from tournament.web.tournaments.ranking_rules import RankingRules
 from tournament.web.tournaments.summary import summary
-from tournament.web.tournaments.views.job import verdict_of
 
 CELLS_PER_PAGE = 1024
 PROJECTOR_PAGE = "projector.html"
@@ -84,72 +87,45 @@ class Pages:
             lambda match: self.links.script.get(match.pk, ""),
             self.knockout,
         )
-        return self._render("projector/page.html", {"show": show})
+        return self._render("projector/page.html", {"show": show, "tournament_url": "index.html"})
 
     def _standings(self) -> OutputFile:
+        tournament = self.contents.tournament
         axis = Axis.without_outliers(list(self.ratings.values()))
-        found = tables(self.contents.tournament)
+        found = tables(tournament)
+        podium = tournament_podium(tournament, found, team_page)
+        featured = top_pairing(self.contents, self.links)
+        images = images_used(tournament).most_common()
         context = {
             "tables": [
-                (title, [self._standings_row(line, axis) for line in lines])
+                report_table(title, [self._standings_row(line, axis) for line in lines])
                 for title, lines in found.items()
+                if lines
             ],
             "axis": axis,
-            "podium": tournament_podium(self.contents.tournament, found, team_page),
+            "has_overview": bool(podium or featured),
+            "podium": podium,
+            "featured": featured,
             "bracket": self.knockout and bracket_context(self.knockout, self._job_url),
-            "featured": self._featured(),
-            "downloads": exported_tables(self.contents.tournament).items(),
+            "downloads": exported_tables(tournament).items(),
+            "ranking_rules": RankingRules(tournament),
             "has_ratings": bool(self.ratings),
             "has_movement": bool(self.previous_ranks),
-            "images": images_used(self.contents.tournament).most_common(),
+            "images": images,
+            "has_several_images": len(images) > 1,
         }
         return self._render("index.html", context)
 
-    def _standings_row(self, line: StandingsLine, axis: Axis) -> Row:
-        rating = self.ratings.get(line.entry.pk)
-        row = {
-            "line": line,
-            "url": self.team_pages[line.entry.pk],
-            "rating": rating,
-            "bar": rating and axis.interval(rating),
-        }
-        if self.previous_ranks and line.rank:
-            before = self.previous_ranks.get(line.entry.team_id)
-            row |= {"is_new": not before, "rise": before - line.rank if before else 0}
-        return row
-
-    def _featured(self) -> Row | None:
-        """Return the best team's pairing against its best opponent that can be watched."""
-        best = next((line.entry for line in self.contents.lines if line.rank), None)
-        for pairing in self.contents.pairings_of[best.pk] if best else ():
-            job, url = pairing.job, self.links.pairing_url(pairing)
-            if url and job.counts:
-                return {
-                    "verdict": verdict_of(job),
-                    "url": url,
-                    "gif": self.links.gif.get(job.pk),
-                    "matches": [self._featured_match(match) for match in pairing.matches],
-                }
-        return None
-
-    def _featured_match(self, match: Match) -> Row:
-        result = match_result(match, match.winner)
-        if match.winner != Winner.DRAW:
-            winner = match.red if match.winner == Winner.RED else match.blue
-            result = f"{winner.team.name} {result.lower()}"
-        return {
-            "title": f"Match {match.number}",
-            "layout": match.layout_name,
-            "result": match.ruling_words() if match.ruling else result,
-            "url": self.links.watch.get(match.pk),
-        }
+    def _standings_row(self, line: StandingsLine, axis: Axis) -> StandingsRow:
+        url, rating = self.team_pages[line.entry.pk], self.ratings.get(line.entry.pk)
+        return report_row(line, url, rating, axis, self.previous_ranks)
 
     def _team(self, line: StandingsLine) -> OutputFile:
         context = team_context(self.contents, line, self._add_links)
         context |= {"root": "../", "rating": self.ratings.get(line.entry.pk)}
         return self._render("team.html", context)
 
-    def _add_links(self, row: Row, pairing: Pairing, opponent: Entry) -> None:
+    def _add_links(self, row: PairingRow, pairing: Pairing, opponent: Entry) -> None:
         row["opponent_url"] = self.team_pages[opponent.pk]
         row["url"] = self.links.pairing_url(pairing)
         row["gif"], row["still"] = self.links.gif.get(pairing.job.pk, ("", ""))

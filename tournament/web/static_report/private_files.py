@@ -13,20 +13,25 @@ from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.timeout_location import Location
 from tournament.core.database.transactions import snapshot
 from tournament.core.files import store
-from tournament.core.sanitize import plain_document, plain_text
+from tournament.core.sanitize import plain_text
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.results.exports.tables import as_csv
 from tournament.results.timeout_locations import log_with_location, timeout_location
-from tournament.web.agents.check_progress import fault_of, steps_of
 from tournament.web.common.templatetags.components import fault_title
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
 from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
+from tournament.web.static_report.private_page import CheckedSubmission, PrivatePage
 from tournament.web.static_report.rendering import font_files, render_page, style_sheet
 from tournament.web.static_report.team_errors import match_errors
-from tournament.web.static_report.team_results import Row, match_result, side_of, team_context
+from tournament.web.static_report.team_results import (
+    PairingRow,
+    match_result,
+    side_of,
+    team_context,
+)
 from tournament.web.tournaments.views.job import verdict_of
 
 INDEX = "teams.csv"
@@ -105,25 +110,18 @@ def _team_files(results: dict[str, Any], agents: list[Agent], checks: dict[int, 
         source = _source_name(agent) if store.has(agent.sha256) else ""
         if source:
             files[source] = OutputFile(agent.sha256[:20], partial(store.get, agent.sha256))
-        submissions.append({"agent": agent, "source": source, **_check(checks.get(agent.pk))})
+        submissions.append(CheckedSubmission(agent, checks.get(agent.pk), source))
     context = {
         "team": agents[0].team,
-        "submissions": submissions,
+        "page": PrivatePage(submissions, results.get("line")),
+        "errors": [],
         "assets": {"style": _STYLE_SHEET},
     }
     files["index.html"] = render_page("private.html", context | results)
     return files
 
 
-def _check(check: Check | None) -> dict[str, Any]:
-    if check is None:
-        return {}
-    report = plain_document(check.report)
-    fault = plain_document(fault_of(check))
-    return {"check": check, "report": report, "steps": steps_of(check), "fault": fault}
-
-
-def _add_log(files: Files, own: Entry, row: Row, pairing: Pairing, opponent: Entry) -> None:
+def _add_log(files: Files, own: Entry, row: PairingRow, pairing: Pairing, opponent: Entry) -> None:
     """Add the team's own log of a pairing to `files`, and link to the log from `row`."""
     job = pairing.job
     sha256 = job.logs_of(own.pk)

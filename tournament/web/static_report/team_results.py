@@ -1,12 +1,12 @@
 """One team's results, formatted for its public page and for its private folder.
 
-The rows contain only text, because templates render text much faster than models and numbers.
+The rows are dictionaries of text, which templates render much faster than models and numbers.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, TypedDict
 
 from django.utils.text import capfirst
 
@@ -16,11 +16,47 @@ from tournament.domain.tournaments.states import JobState
 from tournament.results.standings.selectors import StandingsLine
 from tournament.web.common.templatetags.components import OUTCOME_MARKS
 from tournament.web.standings.cross_table import STATE_LABELS, cell_of, format_cell
+from tournament.web.standings.result_text import record_text
+from tournament.web.standings.team_pairings import (
+    REPORT_COLUMNS,
+    counts_for_team,
+    opponent_in,
+    side_played,
+)
 from tournament.web.static_report.contents import Contents, Pairing
 from tournament.web.tournaments.scoring_notes import scoring_note
 
-Row = dict[str, Any]
-AddLinks = Callable[[Row, Pairing, Entry], None]
+
+class MatchCell(TypedDict):
+    """`url` is the match in the viewer, and `replay` is its file. Both may be empty."""
+
+    result: str
+    side: str
+    place: str
+    note: str
+    url: str
+    replay: str
+
+
+class PairingRow(TypedDict):
+    """The public page fills `opponent_url`, `url`, `gif` and `still`, and the private one `log`."""
+
+    opponent: str
+    details: str
+    note: str
+    outcome: str
+    mark: str
+    score: str
+    label: str
+    matches: list[MatchCell]
+    opponent_url: str
+    url: str
+    gif: str
+    still: str
+    log: str
+
+
+AddLinks = Callable[[PairingRow, Pairing, Entry], None]
 """A function that adds URLs to a row, given the row's pairing and the opponent."""
 
 
@@ -29,18 +65,16 @@ def team_context(contents: Contents, line: StandingsLine, add_links: AddLinks) -
     rows = []
     has_rounds = len({one.job.round for one in pairings}) > 1
     for pairing in pairings:
-        job = pairing.job
-        is_first = job.first_id == line.entry.pk
-        opponent = job.second if is_first else job.first
-        row = _pairing_row(pairing, line.entry, opponent)
-        details = [f"Round {job.round}"] if has_rounds else []
-        row["details"] = " · ".join(details + ["Baseline"] * opponent.team.is_baseline)
+        opponent = opponent_in(pairing.job, is_first=pairing.job.first_id == line.entry.pk)
+        row = _pairing_row(pairing, line.entry, opponent, has_rounds=has_rounds)
         add_links(row, pairing, opponent)
         rows.append(row)
     return {
         "team": line.entry.team,
         "line": line,
+        "record": record_text(line.tally),
         "ranked_teams": sum(bool(one.rank) for one in contents.lines),
+        "pairing_columns": REPORT_COLUMNS,
         "pairings": rows,
     }
 
@@ -67,23 +101,30 @@ def match_result(match: Match, side: str) -> str:
 
 
 def side_of(match: Match, entry: Entry) -> str:
-    return "red" if match.red_is_first == (match.job.first_id == entry.pk) else "blue"
+    return side_played(match.red_is_first, is_first=match.job.first_id == entry.pk)
 
 
-def _pairing_row(pairing: Pairing, own: Entry, opponent: Entry) -> Row:
+def _pairing_row(pairing: Pairing, own: Entry, opponent: Entry, *, has_rounds: bool) -> PairingRow:
     job = pairing.job
-    cell = cell_of(job, first=job.first_id == own.pk)
+    is_first = job.first_id == own.pk
+    cell = cell_of(job, first=is_first)
     shown = format_cell(cell, own.team.name, opponent.team.name, job_url=lambda _: "")
-    counts = job.counts_for_first if job.first_id == own.pk else job.counts_for_second
-    outcome = shown.outcome if job.counts and counts else "cancelled"
+    outcome = shown.outcome if counts_for_team(job, is_first=is_first) else "cancelled"
+    details = [f"Round {job.round}"] * has_rounds + ["Baseline"] * opponent.team.is_baseline
     return {
         "opponent": opponent.team.name,
+        "details": " · ".join(details),
+        "note": pairing_note(job),
         "outcome": outcome,
         "mark": OUTCOME_MARKS[outcome],
         "score": shown.score,
         "label": shown.label,
-        "note": pairing_note(job),
         "matches": [_match_cell(pairing, match, own) for match in pairing.matches],
+        "opponent_url": "",
+        "url": "",
+        "gif": "",
+        "still": "",
+        "log": "",
     }
 
 
@@ -92,7 +133,7 @@ def _fault_note(fault: Fault, side: str) -> str:
     return str(capfirst(text)) if fault.side == side else f"Opponent {text}"
 
 
-def _match_cell(pairing: Pairing, match: Match, own: Entry) -> Row:
+def _match_cell(pairing: Pairing, match: Match, own: Entry) -> MatchCell:
     side = side_of(match, own)
     notes = [_fault_note(fault, side) for fault in pairing.faults[match.pk]]
     if match.ruling != Ruling.STANDS:
@@ -102,4 +143,6 @@ def _match_cell(pairing: Pairing, match: Match, own: Entry) -> Row:
         "side": side,
         "place": f"{side} on {match.layout_name}",
         "note": ". ".join(notes),
+        "url": "",
+        "replay": "",
     }

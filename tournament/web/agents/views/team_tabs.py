@@ -22,6 +22,7 @@ from tournament.web.agents.forms import InviteForm
 from tournament.web.agents.team_header import TeamHeader, team_header
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.standings import team_pairings
 
 from .team import SIGN_IN_REASON, comparable_versions, record_context
 
@@ -71,6 +72,7 @@ def results(request: SignedInRequest) -> HttpResponse:
         "header": header,
         "team": team,
         "may_debug": True,
+        "pairing_columns": team_pairings.SITE_COLUMNS,
         "latest": latest,
         "failures": from_forfeits(forfeits.in_tournament(latest), latest.entry) if latest else [],
         **record,

@@ -24,6 +24,8 @@ from tournament.results.standings.selectors import StandingsLine, standings, tab
 from tournament.web.standings.bracket import bracket_context
 from tournament.web.standings.cross_table import Block, blocks, cross_table, format_rows
 from tournament.web.standings.podium import tournament_podium
+from tournament.web.standings.standings_rows import StandingsRow, site_row
+from tournament.web.standings.standings_table import site_table
 
 if TYPE_CHECKING:
     from tournament.domain.permissions import Person
@@ -49,14 +51,16 @@ def standings_table(tournament: Tournament, user: Person | None) -> str:
         }
         found = tables(tournament)
         luck = plausible_ranks(tournament, (line for lines in found.values() for line in lines))
+
+        def row(line: StandingsLine) -> StandingsRow:
+            key = line.entry.pk
+            return site_row(line, tournament.system, people.get(key, ()), luck.get(key))
+
         context = {
             "tournament": tournament,
             "podium": tournament_podium(tournament, found),
             "has_luck": bool(luck),
-            "tables": [
-                (title, [(one, people.get(one.entry.pk), luck.get(one.entry.pk)) for one in lines])
-                for title, lines in found.items()
-            ],
+            "tables": [site_table(title, [*map(row, lines)]) for title, lines in found.items()],
             "late": {
                 one.entry: None for part in found.values() for one in part if one.entry.secret
             },
