@@ -1,0 +1,85 @@
+"""Display data for an agent error in `components/failure.html`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from django.utils.text import Truncator
+
+from tournament.results.fault_groups import LoggedFault
+from tournament.web.common.templatetags.components import fault_title, last_own
+
+MAX_HEADLINE = 200
+MAX_CODE = 160
+
+
+@dataclass(frozen=True)
+class FailureCard:
+    """An agent error. `place` is its source location, for use if the traceback has none."""
+
+    fault: LoggedFault
+    cost: str = ""
+    place: str = ""
+    is_minor: bool = False
+    needs_fix: bool = True
+
+    @property
+    def headline(self) -> str:
+        return Truncator(self._message).chars(MAX_HEADLINE) or self._title
+
+    @property
+    def location(self) -> str:
+        frame = last_own(self.frames)
+        return f"{frame['file']}, line {frame['line']}" if frame else self.place
+
+    @property
+    def code(self) -> str:
+        """The last line of the team's own code in the traceback."""
+        frame = last_own(self.frames) or {}
+        return Truncator((frame.get("code") or "").strip()).chars(MAX_CODE)
+
+    @property
+    def summary(self) -> str:
+        move = self.fault.get("move")
+        event = f"{self._title} at move {move}." if move else f"{self._title}."
+        return f"{event} {self.cost}." if self.cost else event
+
+    @property
+    def button_class(self) -> str:
+        """Only the error that the team should debug first gets the main button."""
+        return "button button-main" if self.needs_fix and not self.is_minor else "button"
+
+    @property
+    def hint(self) -> str:
+        return self.fault.get("hint") or ""
+
+    @property
+    def frames(self) -> list[dict[str, Any]]:
+        return self.fault.get("traceback") or []
+
+    @property
+    def long_message(self) -> str:
+        """The whole message if the headline has shortened it, or else ""."""
+        return self._message if len(self._message) > MAX_HEADLINE else ""
+
+    @property
+    def has_details(self) -> bool:
+        """True if the traceback or the message says more than the top of the card."""
+        frames_shown = 1 if last_own(self.frames) else 0
+        return len(self.frames) > frames_shown or bool(self.long_message)
+
+    @property
+    def _message(self) -> str:
+        return self.fault.get("message") or ""
+
+    @property
+    def _title(self) -> str:
+        return fault_title(self.fault.get("kind", ""))
+
+
+def failure_card(
+    fault: LoggedFault, cost: str, place: str, minor: object, replaced_by: object
+) -> FailureCard:
+    """Build the card from the component's parameters. An omitted parameter arrives as ""."""
+    return FailureCard(fault, cost, place, is_minor=bool(minor), needs_fix=not replaced_by)
