@@ -48,6 +48,10 @@ class Offer:
     def sign_in_name(self) -> str:
         return self.invitee.username if self.invitee else self.email
 
+    def is_for_someone_else(self, user: User | None) -> bool:
+        """Return True if `user` is signed in, but not with the account that was invited."""
+        return user is not None and self.invitee not in (None, user)
+
 
 def from_invitation(token: str) -> Offer | None:
     invitation = invitations.from_token(token)

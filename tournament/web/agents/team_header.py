@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Agent, Team
@@ -12,6 +13,24 @@ from tournament.pipeline.submissions.uploads import has_unfinished_check
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard, line_of
 
 from .trial_progress import trial_progress
+
+
+class Tab(NamedTuple):
+    """A tab of *My team*. A page passes the `key` of its own tab to the header."""
+
+    key: str
+    label: str
+    url_name: str
+
+
+TABS = (
+    Tab("overview", "Overview", "agents:my_team"),
+    Tab("submissions", "Submissions", "agents:submissions"),
+    Tab("results", "Results", "agents:results"),
+    Tab("practice", "Practice", "practice:index"),
+    Tab("grades", "Grades", "grades:own"),
+    Tab("members", "Members", "agents:members"),
+)
 
 
 @dataclass(frozen=True)
@@ -29,9 +48,25 @@ class TeamHeader:
     is_live: bool = False
     is_public: bool = False
 
+    tabs = TABS
+
+    @property
+    def active_status(self) -> str:
+        """Text to follow the active submission's version, such as "beats 3 of 6"."""
+        level = self.active.level if self.active else None
+        return str(level) if level else "is active"
+
+    @property
+    def next_deadline(self) -> TeamDeadline | None:
+        return next(iter(self.deadlines), None)
+
     @property
     def line(self) -> LeaderboardLine | None:
         return line_of(self.team, self.lines)
+
+    @property
+    def is_ranked(self) -> bool:
+        return bool(self.line and self.line.rank)
 
     @property
     def is_rated(self) -> bool:

@@ -20,6 +20,8 @@ from tournament.pipeline.submissions.trials import is_superseded
 from tournament.results.forfeits import trial_debug_url, trial_match_url
 
 _RESULTS = {1: "won", 0: "drawn", -1: "lost"}
+_VERDICT_ICONS = {Verdict.BEATEN: "check", Verdict.NOT_BEATEN: "cross", Verdict.UNCLEAR: "clock"}
+_VERDICT_WORDS = {Verdict.BEATEN: "beaten", Verdict.NOT_BEATEN: "not beaten"}
 
 
 @dataclass(frozen=True)
@@ -60,7 +62,16 @@ class LadderStep:
     label: str
     verdict: Verdict
     is_next: bool
+    is_being_played: bool
     rows: list[TrialRow]
+
+    @property
+    def icon(self) -> str:
+        return _VERDICT_ICONS.get(self.verdict, "")
+
+    @property
+    def verdict_text(self) -> str:
+        return _VERDICT_WORDS.get(self.verdict, "not decided")
 
 
 @dataclass(frozen=True)
@@ -87,9 +98,19 @@ class TrialProgress:
         return [self._step(one) for one in self.trial.report.get("ladder", [])]
 
     @property
-    def warned(self) -> TrialRow | None:
+    def has_failed(self) -> bool:
+        return self.trial.state == WorkState.FAILED
+
+    @property
+    def ended_undecided(self) -> bool:
+        return self.level is not None and self.level.is_minimum
+
+    @property
+    def warnings(self) -> list[str]:
+        """The warnings of the match that has the most, each preceded by the match's title."""
         match = most_warned_match(self.trial.report)
-        return next((row for row in self.rows if row.match is match), None)
+        row = next((row for row in self.rows if row.match is match), None)
+        return [f"{row.title}: {warning}" for warning in row.warnings] if row else []
 
     @property
     def first_loss(self) -> TrialRow | None:
@@ -105,7 +126,7 @@ class TrialProgress:
             is_next = opponent["label"] == self.level.next_opponent
         else:
             is_next = len(own) > len(played)
-        return LadderStep(opponent["label"], verdict, is_next, played)
+        return LadderStep(opponent["label"], verdict, is_next, is_next and self.live, played)
 
 
 def trial_progress(agent: Agent) -> TrialProgress | None:

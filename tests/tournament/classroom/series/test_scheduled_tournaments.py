@@ -221,7 +221,7 @@ def test_a_late_team_sees_which_run_its_submission_will_enter(
         "v2 was submitted too late for Nightly, 24 Oct 2026. It will play in <strong>Nightly, 25"
         " Oct"
     )
-    assert expected in text_of(client_of(bob).get("/my-team/"))
+    assert expected in " ".join(text_of(client_of(bob).get("/my-team/")).split())
 
 
 def test_a_runs_gif_is_rendered_when_its_job_page_is_opened(series, clock, anonymous):

@@ -17,6 +17,7 @@ from tournament.domain.permissions import Resource, may_see_members, require
 from tournament.web.accounts.forms import SignInForm, SignUpForm
 from tournament.web.agents import offers
 from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import current_access
 from tournament.web.common.flash_messages import flash_result
 
 from .team import no_team_page
@@ -32,6 +33,8 @@ def offer_page(request: HttpRequest, offer: offers.Offer) -> HttpResponse:
     context = {
         "offer": offer,
         "members": members if may_see_members(request.user, offer.team) else [],
+        "is_for_someone_else": offer.is_for_someone_else(user),
+        "is_member": current_access(request).team == offer.team.pk,
         "obstacle": membership.join_obstacle(offer.team, user),
         "next": offer.path,
         "form": SignInForm(request, initial={"username": offer.sign_in_name})

@@ -20,13 +20,18 @@ from tournament.domain.agents.enrolled_people import unclaimed_entries_for
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.domain.permissions import Resource, allowed, may_see_members, require
-from tournament.domain.tournaments.team_deadlines import deadlines_for, late_submission
+from tournament.domain.tournaments.team_deadlines import (
+    TeamDeadline,
+    deadlines_for,
+    late_submission,
+)
 from tournament.pipeline.submissions import activation
 from tournament.results.agent_status import failing_ids
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard, line_of
 from tournament.results.ratings.selectors import latest_versions
 from tournament.results.standings.selectors import entries_of, head_to_head, history
 from tournament.web.agents.check_progress import queue_position, steps_of
+from tournament.web.agents.deadlines_card import DeadlinesCard
 from tournament.web.agents.failures import open_failures
 from tournament.web.agents.forms import (
     InviteForm,
@@ -36,7 +41,10 @@ from tournament.web.agents.forms import (
     UploadForm,
     blank_upload_form,
 )
+from tournament.web.agents.member_lists import MemberList
 from tournament.web.agents.offers import PastedLinkForm
+from tournament.web.agents.status_cards import ActiveCard, NewestCard
+from tournament.web.agents.submission_details import submission_rows
 from tournament.web.agents.team_header import TeamHeader, awaits_results
 from tournament.web.agents.team_results import match_counts, recent_pairings
 from tournament.web.agents.trial_progress import trial_progress
@@ -158,28 +166,30 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
     if playing and playing == latest:
         playing = latest  # already has its trial matches loaded
     was_chosen = playing is not None and playing.chosen == playing.pk
-    trial = trial_progress(playing) if playing else None
+    passed_over = selectors.latest_ready_agent(team) if was_chosen else None
+    is_inactive = latest != playing
     deadlines = deadlines_for(team, latest)
     upcoming = [deadline for deadline in deadlines if deadline.is_open]
-    has_penalty = any(one.extension and one.extension.is_penalised for one in deadlines)
-    header = TeamHeader(team, lines, playing, upcoming, awaits_results(team, playing))
     return {
         "team": team,
-        "header": header,
+        "header": TeamHeader(team, lines, playing, upcoming, awaits_results(team, playing)),
         "agent": latest,
         "steps": steps_of(latest.check_row) if latest else [],
-        "playing": playing,
-        "passed_over": selectors.latest_ready_agent(team) if was_chosen else None,
-        "failures": open_failures(latest, playing),
-        "cups": [deadline for deadline in deadlines if not deadline.is_open],
-        "late": late_submission(deadlines, latest),
-        "penalties": penalties_of(latest) if latest and has_penalty else [],
-        "coming_cups": upcoming,
-        "trial": trial,
-        "failing": failing_ids(filter(None, (latest, playing))),
         "queued": queue_position(latest.check_row) if latest else None,
-        "live": header.is_live,
+        "playing": playing,
+        "passed_over": passed_over,
+        "failures": open_failures(latest, playing),
+        "failing": failing_ids(filter(None, (latest, playing))),
+        "newest_card": NewestCard(latest, playing, passed_over) if latest and is_inactive else None,
+        "active_card": ActiveCard(playing, trial_progress(playing)) if playing else None,
+        "deadlines_card": _deadlines_card(deadlines, latest) if deadlines else None,
     }
+
+
+def _deadlines_card(deadlines: list[TeamDeadline], latest: Agent | None) -> DeadlinesCard:
+    has_penalty = any(one.extension and one.extension.is_penalised for one in deadlines)
+    penalties = penalties_of(latest) if latest and has_penalty else []
+    return DeadlinesCard(deadlines, latest, late_submission(deadlines, latest), penalties)
 
 
 @requires(Resource.ACCOUNT)
@@ -253,16 +263,19 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
     is_member_or_staff = allowed(request.user, Resource.LOGS, team)
     versions = comparable_versions(team) if is_member_or_staff else None
     lines, playing = leaderboard(course=team.course_id), selectors.playing_agent(team)
+    may_choose = allowed(request.user, Resource.UPLOAD, team)
     context = {
         "header": TeamHeader(team, lines, playing, is_public=not is_member_or_staff),
         "team": team,
-        "members": selectors.members(team),
-        "shows_names": may_see_members(request.user, team),
-        "playing": playing,
+        "members": MemberList(
+            selectors.members(team),
+            shows_names=may_see_members(request.user, team),
+            is_for_staff=may(request, Resource.STAFF),
+        ),
         "versions": versions,
+        "submission_rows": submission_rows(request, versions or [], playing, may_choose=may_choose),
         "may_debug": is_member_or_staff,
         "failing": failing_ids(versions or []),
-        "may_choose": allowed(request.user, Resource.UPLOAD, team),
         "give": InviteForm(),
         "rename": TeamForm(initial={"name": team.name}),
         "merge": MergeForm(team=team),

@@ -19,6 +19,8 @@ from tournament.results import forfeits
 from tournament.results.agent_status import failing_ids
 from tournament.web.agents.failures import from_forfeits
 from tournament.web.agents.forms import InviteForm
+from tournament.web.agents.member_lists import InvitationRow, teammate_rows
+from tournament.web.agents.submission_details import submission_rows
 from tournament.web.agents.team_header import TeamHeader, team_header
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
@@ -93,17 +95,17 @@ def members_page(
     """Render the *Members* tab. The form `invite` may contain errors to display."""
     course, people = course_of(request), list(selectors.members(team))
     path = team.join_token and reverse("agents:join", args=[team.slug, team.join_token])
+    invitations = selectors.open_invitations(team) if course.teams_are_open else []
     context = {
         "header": team_header(team),
         "team": team,
-        "members": people,
+        "members": teammate_rows(people, request.user.pk, teams_are_open=course.teams_are_open),
         "max_members": course.max_team_size,
         "is_full": len(people) >= course.max_team_size,
-        "is_lead": any(one.is_lead and one.user_id == request.user.pk for one in people),
         "is_free": course.teams_are_open,
         "closed": membership.closed_reason(course),
         "join_link": path and settings.SITE_URL + path,
-        "invitations": selectors.open_invitations(team),
+        "invitations": [InvitationRow(invitation) for invitation in invitations],
         "invite": invite,
     }
     return render(request, "agents/my_members.html", context, status=status)
@@ -117,7 +119,6 @@ def _submissions_context(request: HttpRequest, header: TeamHeader) -> dict[str, 
         "header": header,
         "page": page,
         "versions": page,
-        "playing": header.active,
+        "submission_rows": submission_rows(request, page, header.active, may_choose=True),
         "failing": failing_ids(page),
-        "may_choose": True,
     }

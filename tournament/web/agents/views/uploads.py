@@ -24,8 +24,10 @@ from tournament.results.agent_status import failing_ids
 from tournament.web.agents.check_progress import queue_position, steps_of
 from tournament.web.agents.failures import failures_of
 from tournament.web.agents.forms import UploadForm
+from tournament.web.agents.report_card import ReportCard
+from tournament.web.agents.submission_details import SubmissionDetails
 from tournament.web.agents.trial_progress import trial_progress
-from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
+from tournament.web.common.access import SignedInRequest, may, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.time_plot import TimeUse, time_plot
@@ -117,22 +119,17 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
     agent = get_submission_for(request, pk, Resource.LOGS)
     check = agent.check_row
     trial, playing = trial_progress(agent), selectors.playing_agent(agent.team)
+    card = ReportCard(agent, playing, trial, failures_of(agent), failing_ids([agent]))
     context = {
         "agent": agent,
         "previous": agent.team.agents.filter(version__lt=agent.version).first(),
-        "check": check,
-        "report": check.report,
-        "failing": failing_ids([agent]),
+        "report": card,
+        "details": SubmissionDetails(agent, may(request, Resource.STAFF)),
         "steps": steps_of(check),
-        "failures": failures_of(agent),
-        "trial": trial,
         "penalties": penalties_of(agent),
         "queued": queue_position(check),
-        "live": not check.is_over or (trial is not None and trial.live),
         "plot": time_plot(TimeUse.of_check(check.report.get("time"))),
         "own": current_access(request).team == agent.team_id,
-        "playing": playing,
-        "replaced_by": playing if playing and playing.version > agent.version else None,
         "gif_url": reverse("agents:film", args=[agent.pk]) if store.has(check.gif_sha256) else "",
     }
     return render(request, template, context)

@@ -1,0 +1,77 @@
+"""Display data for a team's deadlines in `agents/deadlines.html`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from tournament.classroom.grades.late_penalties import LatePenalty
+from tournament.domain.agents.models import Agent
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.team_deadlines import LateSubmission, TeamDeadline
+
+
+@dataclass(frozen=True)
+class ClosedDeadline:
+    """A tournament that no longer accepts submissions from the team.
+
+    `is_late` is true if the team's `newest` submission missed a deadline.
+    """
+
+    deadline: TeamDeadline
+    newest: Agent | None
+    is_late: bool
+
+    @property
+    def has_started(self) -> bool:
+        return self.deadline.entrant is None
+
+    @property
+    def participation(self) -> str:
+        """The rest of a sentence that begins with the name of a tournament that has started."""
+        verb = "was played" if self.deadline.tournament.has_ended else "is being played"
+        if self.deadline.played:
+            return f"{verb} with your submission v{self.deadline.played}."
+        needed = "on time" if self.is_late else "ready when the tournament started"
+        return f"{verb} without your team, because none of your submissions was {needed}."
+
+    @property
+    def imminent_start(self) -> str:
+        """The rest of a sentence that begins with the tournament's name, if it is starting."""
+        entrant = self.deadline.entrant
+        if entrant is None or self.deadline.tournament.state != TournamentState.STARTING:
+            return ""
+        if entrant.is_awaited and entrant.other == self.newest:
+            return "will start as soon as this check has finished."
+        return f"is about to start; {entrant.status_text}."
+
+
+@dataclass(frozen=True)
+class DeadlinesCard:
+    """`late` and `penalties` concern the team's `newest` submission."""
+
+    deadlines: Sequence[TeamDeadline]
+    newest: Agent | None
+    late: LateSubmission | None = None
+    penalties: Sequence[LatePenalty] = ()
+
+    @property
+    def closed(self) -> list[ClosedDeadline]:
+        is_late = self.late is not None
+        return [
+            ClosedDeadline(one, self.newest, is_late) for one in self.deadlines if not one.is_open
+        ]
+
+    @property
+    def upcoming(self) -> list[tuple[TeamDeadline, str]]:
+        """The open deadlines, each with a note on the submission that will play."""
+        return [
+            (one, one.entrant.status_text if self.newest and one.entrant else "")
+            for one in self.deadlines
+            if one.is_open
+        ]
+
+    @property
+    def awaits_check(self) -> bool:
+        return self.newest is not None and self.newest.state != AgentState.READY

@@ -1,0 +1,87 @@
+"""Display data for the cards of a team's newest and active submissions on *My team*."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from pacman_engine.trial_plan import Level
+from tournament.core.background.work import WorkState
+from tournament.domain.agents.models import Agent
+from tournament.domain.agents.states import AgentState
+
+from .trial_progress import TrialProgress
+
+if TYPE_CHECKING:
+    from tournament.domain.agents.active_version import AgentWithPriority
+
+
+@dataclass(frozen=True)
+class NewestCard:
+    """The newest submission, while it is not the `active` one.
+
+    `passed_over` is the newest submission that passed its check. It is set only if the team has
+    selected the active submission itself.
+    """
+
+    agent: AgentWithPriority
+    active: AgentWithPriority | None
+    passed_over: Agent | None = None
+
+    @property
+    def headline(self) -> str:
+        version, level = self.agent.version, self.agent.level
+        return f"v{version} {level}" if level else f"Submission v{version}"
+
+    @property
+    def is_being_checked(self) -> bool:
+        return self.agent.check_row.state == WorkState.RUNNING
+
+    @property
+    def active_note(self) -> str:
+        """A sentence about the submission that plays instead of this one, or ""."""
+        agent, active = self.agent, self.active
+        if agent.state == AgentState.REJECTED and not self.passed_over:
+            if active is None:
+                return "None of your submissions has passed its check yet."
+            return f"v{active.version} is still your active submission."
+        if agent.state == AgentState.CHECKING and active and agent.turn > active.turn:
+            return f"v{active.version} stays active until the new submission passes its check."
+        return ""
+
+
+@dataclass(frozen=True)
+class ActiveCard:
+    agent: Agent
+    trial: TrialProgress | None
+
+    @property
+    def next_to_beat(self) -> str:
+        """The weakest opponent that the submission does not beat, once that is certain."""
+        level = self._exact_level
+        return (level.next_opponent or "") if level else ""
+
+    @property
+    def headline(self) -> str:
+        """The headline of a card that has no `next_to_beat`."""
+        if self._exact_level:
+            return "You beat every opponent"
+        if self.trial and self.trial.live:
+            return f"Measuring the level of v{self.agent.version}"
+        return f"Submission v{self.agent.version}"
+
+    @property
+    def match_to_watch(self) -> str:
+        """The URL of a match against the next opponent to beat, or "".
+
+        A forfeited match is left out, because the card of its error links to it.
+        """
+        if not (self.trial and self.trial.level and self.trial.level.is_final):
+            return ""
+        loss = self.trial.first_loss
+        return loss.url if loss and not loss.match.get("fault") else ""
+
+    @property
+    def _exact_level(self) -> Level | None:
+        level = self.trial.level if self.trial else None
+        return level if level and level.is_final and not level.is_minimum else None
