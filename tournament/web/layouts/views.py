@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 import zipfile
-from dataclasses import dataclass
 from typing import Any
 
 from django.contrib import messages
@@ -14,7 +13,6 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from pacman_engine.layout import Layout
 from pacman_engine.teams.upload.unzip import Member
 from tournament.core.plurals import counted
 from tournament.domain.layouts import services
@@ -22,26 +20,13 @@ from tournament.domain.layouts.batches import add_layouts
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.layouts.selectors import built_in_layouts, listed_layouts, tournaments_using
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.layouts.forms import LayoutForm, batch_files
+from tournament.web.layouts.layout_card import LayoutCard
 from tournament.web.layouts.svg import Drawing
 
 _BATCH = "Each layout will be named after its file. Files that cannot be used will be skipped."
-
-
-@dataclass(frozen=True)
-class Card:
-    """A layout on the list page. `row` is None for a built-in layout."""
-
-    layout: Layout
-    row: CourseLayout | None = None
-    tournaments: tuple[Tournament, ...] = ()
-
-    @property
-    def drawing(self) -> Drawing:
-        return Drawing(self.layout.text)
 
 
 @require_safe
@@ -54,12 +39,12 @@ def index(request: HttpRequest) -> HttpResponse:
         [row.name for row in rows], drafts=may_manage, course=course_of(request)
     )
     cards = [
-        Card(row.layout, row, tuple(played[row.name]))
+        LayoutCard(row.layout, row, tuple(played[row.name]), may_manage)
         for row in listed_layouts(rows, retired=may_manage)
     ]
     context = {
         "own": cards,
-        "shipped": [Card(layout) for layout in built_in_layouts(rows)],
+        "shipped": [LayoutCard(layout) for layout in built_in_layouts(rows)],
         "may_manage": may_manage,
     }
     return render(request, "layouts/list.html", context)
