@@ -17,6 +17,7 @@ from tournament.web.common.access import sign_in_reason
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
 from tournament.web.common.missing_file import Pruned
 
+from .match_results import MatchResult
 from .views import PRIVATE_MESSAGE, get_visible_practice
 
 
@@ -35,7 +36,8 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
         "setup": setup,
     }
     if practice.pruned_after_days:
-        return render(request, "practice/pruned_match.html", {**context, "match": found})
+        context["result"] = MatchResult(found)
+        return render(request, "practice/pruned_match.html", context)
     context["viewer"] = viewer_for(request, _watchable(found), "practice:", pk, number)
     return render(request, "practice/match.html", context)
 

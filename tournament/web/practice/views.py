@@ -26,6 +26,9 @@ from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 
 from .forms import ComparisonForm, PracticeForm, PracticeLimitsForm
+from .match_results import with_results
+from .privacy_form import Privacy
+from .progress_card import ProgressCard
 
 PRIVATE_MESSAGE = "Only the teams involved can see these practice matches."
 PER_PAGE = 24
@@ -70,6 +73,7 @@ def index(request: SignedInRequest) -> HttpResponse:
         "team": team,
         "header": team_header(team),
         "versions": versions,
+        "can_compare": len(versions) > 1,
         "usual_matches": TYPICAL_MATCHES,
         "quota": selectors.quota_of(team),
         "practices": selectors.with_titles(
@@ -131,13 +135,12 @@ def team_practices(request: HttpRequest, slug: str) -> HttpResponse:
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
     practice = get_visible_practice(request, pk)
     own = _own_team(request, practice)
+    may_publish = own is not None and not course_of(request).archived_at
     context = {
         **_progress_context(request, practice),
         "title": selectors.with_titles([practice])[0][1],
         "own": own,
-        "publishes": practice.team_publishes
-        if own == practice.team
-        else practice.partner_publishes,
+        "privacy": Privacy(practice, is_requester=own == practice.team) if may_publish else None,
     }
     return render(request, "practice/detail.html", context)
 
@@ -196,11 +199,13 @@ def _progress_context(request: HttpRequest, practice: Practice) -> dict[str, Any
     matches = list(practice.matches.all())
     comparison = selectors.comparison_of(practice, matches)
     rows = Paginator(selectors.result_rows(practice, matches), PER_PAGE)
+    page = rows.get_page(request.GET.get("page"))
+    queue = selectors.queue_status(practice) if practice.is_open else None
     return {
         "practice": practice,
-        "wait": selectors.queue_status(practice) if practice.is_open else None,
+        "card": ProgressCard(practice, queue, selectors.tally_text(matches)),
         "comparison": comparison and comparison.document(),
-        "tally": selectors.tally_text(matches),
-        "page": rows.get_page(request.GET.get("page")),
+        "page": page,
+        "results": with_results(page),
         "may_stop": may(request, Resource.MANAGE) or is_member(request.user, practice.team),
     }
