@@ -21,7 +21,7 @@ from tournament.web.common.access import requires
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
 from tournament.web.common.tournament_lookups import get_match, get_match_with_replay
 from tournament.web.disputes.views import dispute_context
-from tournament.web.tournaments.views.job import match_card
+from tournament.web.tournaments.job_match_cards import MatchCard
 
 
 @with_sandbox
@@ -38,7 +38,7 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
     }
     if found.job.pruned_after_days:
         context |= {
-            "card": match_card(found.job, found),
+            "card": MatchCard(found, is_on_match_page=True),
             "is_reproducible": is_reproducible(found.job),
         }
         return render(request, "replays/pruned_match.html", context)

@@ -46,10 +46,24 @@ class HostDescription:
 
 
 @dataclass(frozen=True)
+class Attempt:
+    """One host's attempt at a job. `is_accepted` is true if its result decided the job."""
+
+    row: ResultRow
+    host: HostDescription
+    is_accepted: bool
+
+    @property
+    def note(self) -> str:
+        """The explanation of the status. One note above the list explains provisional results."""
+        return "" if self.row.phase == Phase.PROVISIONAL else self.row.description
+
+
+@dataclass(frozen=True)
 class JobAttempts:
     """The attempts by volunteers' hosts to compute a job since it was last requeued.
 
-    - `lines` has a (BOINC result, host) pair for each attempt.
+    - `lines` has the attempts, oldest first.
     - `canonical_result` is the primary key of the BOINC result that decided the job, or 0.
     - `waits_for` describes the computer that must still confirm a returned result, such as "a
       second computer". It is "" if no result needs confirmation.
@@ -58,7 +72,7 @@ class JobAttempts:
       after the job's BOINC records have been deleted.
     """
 
-    lines: list[tuple[ResultRow, HostDescription]] = field(default_factory=list)
+    lines: list[Attempt] = field(default_factory=list)
     waits_for: str = ""
     canonical_result: int = 0
     server_note: str = ""
@@ -72,8 +86,13 @@ def job_attempts(job: Job, viewer: Visitor | None) -> JobAttempts | None:
         return _from_recorded_hosts(job, viewer)
     rows = workunit.results.select_related("host", "user__volunteer").defer("stderr")
     shown = [row for row in rows.order_by("pk") if row.outcome != Outcome.DIDNT_NEED]
-    lines = [(build_result_row(row), describe_result_host(row, viewer)) for row in shown]
-    waits_for = "" if workunit.canonical else _waits_for([line for line, _ in lines])
+    lines = [
+        Attempt(
+            build_result_row(row), describe_result_host(row, viewer), row.pk == workunit.canonical
+        )
+        for row in shown
+    ]
+    waits_for = "" if workunit.canonical else _waits_for([line.row for line in lines])
     taken_back = workunit.error_mask and not workunit.canonical
     server_note = SERVER_NOTES.get(JobState(job.state), "") if taken_back else ""
     return JobAttempts(lines, "" if server_note else waits_for, workunit.canonical, server_note)
