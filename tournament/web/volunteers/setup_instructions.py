@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from tournament.core.plurals import counted
+
 YOUR_KEY = "YOUR_KEY"
 LINUX = "x86_64-pc-linux-gnu"
 PLATFORMS = {
@@ -83,6 +85,18 @@ class Platform:
     def warning(self) -> str:
         """A warning that the app may not work on this platform, or "" if it is known to work."""
         return "" if self.confirmed else UNTESTED_WARNINGS.get(self.name, "")
+
+    @property
+    def icon(self) -> str:
+        return "question" if self.warning else "check"
+
+    @property
+    def status_text(self) -> str:
+        if not self.confirmed:
+            return self.warning or "No confirmed results from this system yet."
+        computers = counted(self.confirmed, "computer")
+        verb = "has" if self.confirmed == 1 else "have"
+        return f"{computers} with this system {verb} returned confirmed results."
 
 
 def systems(*, url: str, key: str, platforms: Collection[Platform]) -> list[System]:

@@ -167,7 +167,7 @@ def test_a_job_can_be_aborted_or_reissued_only_while_in_progress(project_data, t
 
 def test_instructors_see_a_hosts_owner_and_controls(project_data, teacher, text_of, url_for):
     page = text_of(teacher, url_for("host", project_data.laptop.pk))
-    assert "<dt>Owner</dt><dd>bob</dd>" in page
+    assert "<dt>Owner</dt>\n<dd>bob</dd>" in page
     assert "Trust this host?" in page
     assert "Trust this host?" not in text_of(teacher, url_for("host", project_data.server.pk))
 

@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from django.db.models import Count, Q, QuerySet, Sum
+from django.utils.text import Truncator
 
+from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import AnyCourse
 from tournament.volunteers.models import Device, Host, Result, Volunteer
@@ -20,6 +22,7 @@ from tournament.web.volunteers.status_text import explain_trust
 from .result_rows import ResultRow, build_result_rows
 
 UNSETTLED = (ValidateState.INIT, ValidateState.INCONCLUSIVE)
+MAX_PROCESSOR_NAME = 50
 
 
 @dataclass(frozen=True)
@@ -48,6 +51,34 @@ class HostRow:
     @property
     def last_seen(self) -> datetime | None:
         return moment(self.host.last_rpc)
+
+    @property
+    def is_blocked(self) -> bool:
+        return self.trust == "distrusted"
+
+    @property
+    def is_key_revoked(self) -> bool:
+        return self.host.device is not None and self.host.device.revoked_at is not None
+
+    @property
+    def summary(self) -> str:
+        """The host's system and processor, after its account key if that has a different name."""
+        host, key = self.host, self.host.device
+        parts = [
+            key.label if key and key.name != host.domain_name else "",
+            host.os_name or "unknown system",
+            counted(host.ncpus, "core") if host.ncpus else "",
+            Truncator(host.cpu_model).chars(MAX_PROCESSOR_NAME),
+        ]
+        return " · ".join(filter(None, parts))
+
+    @property
+    def idle_text(self) -> str:
+        """The text that is shown while the host has no jobs in progress."""
+        if self.is_key_revoked:
+            return "This computer receives no work because its account key has been revoked."
+        is_available = self.state == "here" and self.admitted and not self.is_blocked
+        return "Waiting for work." if is_available else "No jobs in progress."
 
 
 def devices_of(user: User) -> list[Device]:

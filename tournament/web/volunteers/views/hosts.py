@@ -18,6 +18,7 @@ from tournament.volunteers.models import Host
 from tournament.volunteers.selectors import visible_to
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.volunteers.host_details import HostDetails
 from tournament.web.volunteers.queries import own_hosts
 from tournament.web.volunteers.queries.result_rows import build_result_rows
 
@@ -25,6 +26,10 @@ from .volunteer import ACCOUNT_REQUIRED, tabs
 
 HOSTS_PER_PAGE = 20
 RESULTS_PER_PAGE = 25
+NOT_CONNECTED = (
+    "None of your computers has connected yet. Run the attach command on a computer, and it will"
+    " appear here within a minute."
+)
 
 
 @require_safe
@@ -87,7 +92,7 @@ def _list_context(request: SignedInRequest) -> dict[str, Any]:
         "given": own_hosts.contribution_of(request.user),
         "admitted": is_admitted,
         "devices": devices,
-        "has_devices": bool(devices),
+        "not_connected": NOT_CONNECTED if devices else "",
     }
 
 
@@ -97,7 +102,8 @@ def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
         raise Http404("This computer was not found.")
     known = Host.objects.filter(visible_to(course_of(request)), pk=pk)
     manage = may(request, Resource.MANAGE) and known.exists()
-    if found.user_id != request.user.pk and not manage:
+    is_own = found.user_id == request.user.pk
+    if not is_own and not manage:
         raise PermissionDenied("This computer belongs to someone else.")
     page = Paginator(own_hosts.last_results(found), RESULTS_PER_PAGE).get_page(
         request.GET.get("page")
@@ -115,10 +121,10 @@ def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
         "page": page,
         "results": results,
         "lead": _host_summary(found),
-        "usual": format_duration(found.elapsed) if found.elapsed else "",
+        "details": HostDetails(found, is_own),
         "failures": found.errors + found.missed,
         "nothing": _no_results_message(found),
-        "is_own": found.user_id == request.user.pk,
+        "is_own": is_own,
         "may_manage": manage,
     }
 

@@ -27,6 +27,7 @@ from tournament.volunteers.services import workunits
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.volunteers.forms import ReasonForm
+from tournament.web.volunteers.people_rows import PersonRow
 from tournament.web.volunteers.queries import staff
 from tournament.web.volunteers.queries.public_stats import platform_details, platforms
 from tournament.web.volunteers.queries.result_rows import build_result_rows
@@ -51,7 +52,13 @@ def people(request: HttpRequest) -> HttpResponse:
     show = _choice(request, PEOPLE_FILTERS)
     page = _paginate(request, staff.people(show=show, course=course_of(request)))
     waiting = [str(one.pk) for one in page if not one.is_in]
-    context = {"page": page, "show": show, "waiting": ",".join(waiting), "count": len(waiting)}
+    context = {
+        "page": page,
+        "people": [PersonRow(one) for one in page],
+        "show": show,
+        "waiting": ",".join(waiting),
+        "count": len(waiting),
+    }
     return _render_tab(request, "people", filters=_filters(PEOPLE_FILTERS, show), **context)
 
 
