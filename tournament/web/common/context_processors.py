@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import partial
 from typing import Any
+from urllib.parse import quote
 
 from django.conf import settings
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils.functional import SimpleLazyObject
+from django.utils.functional import SimpleLazyObject, cached_property
 
 from tournament import __version__
 from tournament.domain.permissions import Resource, course_access, is_viewing_as_student
@@ -19,6 +19,8 @@ from tournament.results.notices.selectors import unread
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.learning_platform import connection_of, platform_names
+
+MAX_UNREAD_SHOWN = 9
 
 
 @dataclass(frozen=True)
@@ -36,13 +38,18 @@ class NavItem:
     apart: bool = False
     short: str = ""
 
+    @property
+    def word_class(self) -> str:
+        """The CSS classes of a `word` that `short` replaces on phones."""
+        return "nav-word-wide nav-name" if self.apart else "nav-word-wide"
+
 
 def navigation(request: HttpRequest) -> list[NavItem]:
     """Return the navigation bar's entries for the request's user."""
-    user = request.user
+    user, home = request.user, _home(request)
 
     def item(word: str, path: str, icon: str, **more: Any) -> NavItem:
-        url = path if more.get("apart") else _home(request) + path[1:]
+        url = path if more.get("apart") else home + path[1:]
         return NavItem(word, url, icon, request.path_info.startswith(path), **more)
 
     items = [
@@ -61,6 +68,92 @@ def navigation(request: HttpRequest) -> list[NavItem]:
     return items
 
 
+@dataclass
+class Frame:
+    """The data that `base.html` shows around the content. Each value is computed on first use."""
+
+    request: HttpRequest
+    version = __version__
+
+    @cached_property
+    def home(self) -> str:
+        return _home(self.request)
+
+    @property
+    def nav(self) -> list[NavItem]:
+        return navigation(self.request)
+
+    @property
+    def is_in_guide(self) -> bool:
+        return self.request.path.startswith("/guide/")
+
+    @property
+    def several(self) -> bool:
+        return len(course_access(self.request.user)) > 1
+
+    @property
+    def shows_course(self) -> bool:
+        access = current_access(self.request)
+        return access.is_visible and (self.several or bool(access.course.archived_at))
+
+    @cached_property
+    def unread(self) -> int | None:
+        """The number of unread notifications, or None if the user cannot open the course's list."""
+        user = self.request.user
+        if not (user.is_authenticated and current_access(self.request).is_visible):
+            return None
+        return unread(user.pk, course_of(self.request)).count()
+
+    @property
+    def shows_notifications(self) -> bool:
+        return self.unread is not None
+
+    @property
+    def unread_label(self) -> str:
+        count = self.unread or 0
+        return f"{MAX_UNREAD_SHOWN}+" if count > MAX_UNREAD_SHOWN else str(count)
+
+    @cached_property
+    def strip(self) -> LiveStrip | None:
+        is_visible = current_access(self.request).is_visible
+        return live_strip(course_of(self.request)) if is_visible else None
+
+    @property
+    def student_view(self) -> bool:
+        return is_viewing_as_student(self.request.user)
+
+    @property
+    def student_view_target(self) -> str:
+        """The URL at which "View as student" starts, quoted for a query string."""
+        if self.request.method != "GET" or self.request.path_info.startswith("/instructor/"):
+            return self.home
+        return quote(self.request.get_full_path())
+
+    @property
+    def light_isolation(self) -> bool:
+        return settings.SANDBOX == "process" and may(self.request, Resource.MANAGE)
+
+    @cached_property
+    def universities(self) -> list[tuple[str, str]]:
+        """The name and the sign-in URL of each single sign-on provider."""
+        return [
+            (provider["APP"]["name"], reverse(f"{kind}_login", args=["university"]))
+            for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
+        ]
+
+    @cached_property
+    def platforms(self) -> str:
+        return platform_names()
+
+    @property
+    def retention_days(self) -> int | None:
+        return settings.RETENTION_DAYS
+
+    @property
+    def uses_volunteers(self) -> bool:
+        return uses_volunteers()
+
+
 def frame(request: HttpRequest) -> dict[str, Any]:
     """Return the lazily evaluated context variables that every template receives.
 
@@ -69,7 +162,7 @@ def frame(request: HttpRequest) -> dict[str, Any]:
     access it. `lti` is the current course's connection to a learning platform, or None.
     """
     return {
-        "frame": SimpleLazyObject(lambda: _frame(request)),
+        "frame": Frame(request),
         "here": SimpleLazyObject(lambda: current_access(request)),
         "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
         "lti": SimpleLazyObject(lambda: connection_of(request)),
@@ -78,34 +171,3 @@ def frame(request: HttpRequest) -> dict[str, Any]:
 
 def _home(request: HttpRequest) -> str:
     return course_of(request).get_absolute_url() if len(course_access(request.user)) > 1 else "/"
-
-
-def _unread_count(request: HttpRequest) -> int | None:
-    """Count the unread notifications, or return None if the user cannot open the course's list."""
-    if not (request.user.is_authenticated and current_access(request).is_visible):
-        return None
-    return unread(request.user.pk, course_of(request)).count()
-
-
-def _strip(request: HttpRequest) -> LiveStrip | None:
-    return live_strip(course_of(request)) if current_access(request).is_visible else None
-
-
-def _frame(request: HttpRequest) -> dict[str, Any]:
-    return {
-        "home": _home(request),
-        "several": len(course_access(request.user)) > 1,
-        "universities": [
-            (provider["APP"]["name"], reverse(f"{kind}_login", args=["university"]))
-            for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
-        ],
-        "platforms": SimpleLazyObject(platform_names),
-        "unread": _unread_count(request),
-        "nav": navigation(request),
-        "strip": partial(_strip, request),
-        "student_view": is_viewing_as_student(request.user),
-        "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
-        "retention_days": settings.RETENTION_DAYS,
-        "uses_volunteers": uses_volunteers(),
-        "version": __version__,
-    }

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from itertools import groupby
 from typing import Any
 
 from django import forms, template
+from django.contrib.messages.storage.base import Message
 from django.forms.boundfield import BoundField
 from django.utils import timezone
 
@@ -27,7 +28,8 @@ register.filter("emblem", emblem)
 class StateStyle:
     """The colour class, icon and label with which a state is displayed.
 
-    `lasts` is true for a temporary state, which is shown with its duration so far.
+    `lasts` is true for a temporary state, which is shown with its duration so far. A state without
+    an icon has a pulsing dot instead.
     """
 
     tone: str
@@ -86,6 +88,11 @@ STATE_STYLES = {
     "admitted": StateStyle("good", "check", "Approved"),
     "unadmitted": StateStyle("warn", "clock", "Awaiting approval"),
 }
+TOAST_STYLES = {
+    "error": StateStyle("bad", "warning", ""),
+    "warning": StateStyle("warn", "warning", ""),
+    "success": StateStyle("good", "check", ""),
+}
 OUTCOME_MARKS = {
     "win": "W",
     "draw": "D",
@@ -102,19 +109,19 @@ register.filter("place_of", guide_link)
 
 
 @register.filter
-def tone(state: str) -> str:
-    """Return the CSS colour class for a status value: "good", "warn", "bad", "live" or "soft"."""
-    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).tone
-
-
-@register.filter
-def state_icon(state: str) -> str:
-    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).icon
+def state_style(state: str) -> StateStyle:
+    """Return a state's style. An unknown state is labelled with its own value."""
+    return STATE_STYLES.get(str(state)) or replace(UNKNOWN_STYLE, word=str(state))
 
 
 @register.filter
 def state_word(state: str) -> str:
-    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).word or str(state)
+    return state_style(state).word
+
+
+@register.filter
+def toast_style(message: Message) -> StateStyle:
+    return TOAST_STYLES.get(message.level_tag, TOAST_STYLES["success"])
 
 
 @register.filter
@@ -163,12 +170,6 @@ def plain(text: str | None) -> str:
     return plain_text(text or "")
 
 
-@register.filter
-def lasts(state: str) -> bool:
-    """Return True if the state is shown with a duration, as in "running for 3 min"."""
-    return STATE_STYLES.get(str(state), UNKNOWN_STYLE).lasts
-
-
 AGE_UNITS = (
     (timedelta(minutes=1), 1, "s"),
     (timedelta(hours=1), 60, "min"),
@@ -188,13 +189,18 @@ def ago(when: datetime | None) -> str:
     return f"{age} ago" if age else _day(when)
 
 
-@register.filter
 def since(when: datetime | None) -> str:
     """Format the time elapsed since `when` as "for 3 min", or as "since DATE" after 60 days."""
     if when is None:
         return ""
     age = _age(when)
     return f"for {age}" if age else f"since {_day(when)}"
+
+
+@register.filter
+def time_in(began: datetime, style: StateStyle) -> str:
+    """Format the start of a state as "for 3 min" if it is temporary, or else as "3 min ago"."""
+    return since(began) if style.lasts else ago(began)
 
 
 COUNTDOWN_UNITS = (
@@ -295,6 +301,15 @@ def last_own(frames: Iterable[dict[str, Any]] | None) -> dict[str, Any] | None:
 def join_id(prefix: str, number: int) -> str:
     """Concatenate a prefix and a number, which Django's `add` filter would try to add."""
     return f"{prefix}{number}"
+
+
+@register.simple_tag
+def page_url(number: int, name: str, query: str, anchor: str) -> str:
+    """Return the relative URL of one page of a list. See `components/pagination.html`."""
+    url = f"?{name or 'page'}={number}"
+    if query:
+        url += f"&{query}"
+    return f"{url}#{anchor}" if anchor else url
 
 
 @register.filter
