@@ -113,6 +113,11 @@ class FillForm(forms.Form):
         form.needs_confirmation = "most" in data
         return form
 
+    def options(self) -> list[forms.BoundField]:
+        """Return the radio buttons that apply to this export. Call this after validation."""
+        names = ["unit", "missing", "feedback"] if self.needs_unit() else ["missing", "feedback"]
+        return [self[name] for name in names if name in self.fields]
+
     def needs_unit(self) -> bool:
         """Return True if the user must choose between points and percentages.
 

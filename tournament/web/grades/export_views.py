@@ -29,6 +29,7 @@ from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 
 from .export_forms import FillForm, TotalFillForm, UploadForm
+from .export_preview import ExportPreview
 
 
 @never_cache
@@ -109,6 +110,7 @@ def _review(
 ) -> HttpResponseBase:
     sheet = form.export
     context: dict[str, Any] = {"form": form, "platform": sheet.platform, **breadcrumb}
+    context |= {"preview": None, "lines": []}
     if form.is_valid() and not form.needs_confirmation:
         source = load()
         export = prepare_export(source, sheet, form.cleaned_data)
@@ -122,9 +124,7 @@ def _review(
         context |= {
             "export": export,
             "lines": sorted(export.rows, key=lambda row: (row.value is not None, not row.note)),
-            "filled": len(export.filled),
-            "missing": export.missing,
-            "most": export.out_of,
+            "preview": ExportPreview(export),
             "seal": export.digest,
             "source_warnings": source.warnings,
         }

@@ -13,13 +13,16 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing, weights
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.table import load_rows
+from tournament.classroom.lti.transfers import Progress
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
-from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.learning_platform import sent_grades
+from tournament.web.common.learning_platform import connection_of, sent_grades
 
 from . import gradebook_display as display
+from .gradebook_chart import chart_of
+from .gradebook_columns import Column, ColumnLinks, TotalColumn
 from .weights_form import WeightsForm
 
 MIN_ROWS, MAX_ROWS = 10, 50
@@ -57,7 +60,8 @@ def _gradebook(
     course = course_of(request)
     columns = Columns.of(course)
     if not (schemes := columns.schemes):
-        return render(request, "grades/gradebook.html")
+        empty = {"columns": (), "total": None, "can_send_total": False, "is_editable": False}
+        return render(request, "grades/gradebook.html", empty)
     everyone = people = listing.find_students(course)
     summary = listing.summary_of(columns, everyone)
     book = summary.book
@@ -75,28 +79,53 @@ def _gradebook(
     per_page = max(MIN_ROWS, min(MAX_ROWS, CELLS_PER_PAGE // len(schemes)))
     page = Paginator(people, per_page).get_page(request.GET.get("page"))
     missing = listing.with_missing_grades(everyone, book)
-    headings = display.columns(summary, options, calculated.pending_schemes(course.pk))
-    for column in headings if refused else ():
-        column["field"] = refused and refused[f"weight_{column['key']}"]
     sent = sent_grades(request)
-    for column, scheme in zip(headings, schemes, strict=True):
-        column |= {"sent": sent.get(scheme.pk), "is_released": bool(scheme.published_at)}
+    headings = _columns(request, summary, options, sent, refused)
+    total = TotalColumn(book, options.heading(listing.TOTAL)) if book.weight_sum else None
     rows = load_rows(columns, book, list(page), has_left=has_left)
     context = {
-        "book": book,
         "options": options,
         "filters": options.filters(everyone=len(everyone), missing=len(missing)),
         "name_heading": options.heading(listing.NAME),
-        "total_heading": options.heading(listing.TOTAL),
+        "total": total,
+        "can_send_total": bool(total and connection_of(request)),
         "columns": headings,
-        "needs_release": any(column["needs_release"] for column in headings),
+        "needs_release": any(column.needs_release for column in headings),
         "sent": sent.get(None),
         "rows": rows,
+        "is_editable": bool(rows) and may(request, Resource.OVERRIDES),
         "rows_html": display.rows(book, rows),
         "refused": refused,
         "seen": weights.digest(schemes) if seen is None else seen,
         "page": page,
         "query": options.query(),
-        "chart": display.chart(summary, options, everyone),
+        "chart": chart_of(summary, options.chart, everyone),
     }
     return render(request, "grades/gradebook.html", context, status=422 if refused else 200)
+
+
+def _columns(
+    request: HttpRequest,
+    summary: listing.Summary,
+    options: display.Options,
+    sent: dict[int | None, Progress],
+    refused: WeightsForm | None,
+) -> list[Column]:
+    pending, connection = calculated.pending_schemes(course_of(request).pk), connection_of(request)
+    links = ColumnLinks(
+        may_manage=may(request, Resource.MANAGE),
+        platform=str(connection.platform) if connection else "",
+    )
+    return [
+        Column(
+            scheme,
+            summary.book,
+            summary.cells(scheme).values(),
+            options.heading(str(scheme.pk)),
+            links,
+            is_recalculating=scheme.pk in pending and not scheme.is_manual,
+            sent=sent.get(scheme.pk),
+            refused_field=refused[f"weight_{scheme.pk}"] if refused else None,
+        )
+        for scheme in summary.book.schemes
+    ]

@@ -15,16 +15,16 @@ from tournament.classroom.grades import (
 )
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.override_services import Target
-from tournament.classroom.grades.overrides import describe
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.plurals import listed
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import CourseRole, Enrolment
+from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource, require
-from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.access import SignedInRequest, may, requires
 
 from .gradebook_display import edited_cell
+from .override_cards import ChangeCard, OverrideCard, ReleaseOffer, can_have_override
 from .override_forms import OverrideForm
 
 _NEXT_STEP = "Students see the change when you release it."
@@ -92,23 +92,19 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
     else:
         its_team = rows[0].team if rows else team_of(target)
     issues = [one for one in selectors.team_issues(grading) if one.team == its_team]
+    blocker = selectors.publication_blocker(grading)
     context = {
         "grading": grading,
         "target": target,
         "is_team": is_team,
         "team": its_team,
-        "rows": rows,
-        "can_have_override": _can_have_override(target),
-        "differs": any(row.differs for row in rows),
-        "obstacle": selectors.publication_blocker(grading),
-        "issues": issues,
-        "is_blocked": any(one.blocks for one in issues),
+        "change_cards": [ChangeCard(row, is_team) for row in rows],
+        "expects_result": not (is_team or grading.is_manual),
+        "release": ReleaseOffer(rows, blocker, issues, may(request, Resource.MANAGE)),
         "sanction": disqualifications.warning(grading.course_id, preview.grades),
         "recipients": _recipients(grading, target, override) if isinstance(target, Team) else "",
         "preview": preview,
-        "override": override,
-        "summary": override and describe(override, grading.most),
-        "removal": f"Remove {_noun(grading, override)}" if override else "",
+        "override_card": OverrideCard(grading, target, override),
         "version": version,
         "conflict": conflict,
         "form": OverrideForm(data, grading=grading, override=override, is_team=is_team),
@@ -124,7 +120,7 @@ def _submit(request: SignedInRequest, grading: Grading, target: Target) -> bool:
         override_services.remove(grading=grading, target=target, seen=seen, actor=request.user)
         messages.success(request, f"Removed. {_NEXT_STEP}")
         return True
-    if not _can_have_override(target):
+    if not can_have_override(target):
         raise Refusal("Only students can be given a grade.")
     form = OverrideForm(
         request.POST, grading=grading, override=None, is_team=isinstance(target, Team)
@@ -146,13 +142,3 @@ def _recipients(grading: Grading, team: Team, override: Override | None) -> str:
             " another team. To include them, change their own grades."
         )
     return text
-
-
-def _noun(grading: Grading, override: Override) -> str:
-    if override.kind == Override.Kind.EXCUSE:
-        return "excuse"
-    return "grade" if grading.is_manual else "override"
-
-
-def _can_have_override(target: Target) -> bool:
-    return isinstance(target, Team) or target.role == CourseRole.STUDENT

@@ -22,7 +22,7 @@ from tournament.classroom.grades.manual import services
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.selectors import export_rows, preview_of
 from tournament.classroom.people.merge_plan import plan_merge
-from tournament.web.grades.gradebook_display import student_grades
+from tournament.web.grades.student_grades_card import student_grades
 
 BOOK = "/instructor/gradebook/"
 
@@ -141,7 +141,7 @@ def test_an_excuse_is_never_exported_or_charted_as_zero(staff, cup, report, eve,
     totals = exports.total_source(course, missing_as_zero=True).grades
     assert [one.value for one in totals] == [75, 100]
     for key, lowest in ((cup.pk, 100), ("total", 75)):
-        assert staff.get(BOOK, {"chart": key}).context["chart"]["histogram"].lowest == lowest
+        assert staff.get(BOOK, {"chart": key}).context["chart"].histogram.lowest == lowest
     url, text = f"/gradings/{cup.pk}/fill/", "Student ID,Student Name,Cup [100]\nbob,B,\neve,E,\n"
     page = staff.post(url, {"file": SimpleUploadedFile("a", text.encode())})
     assert [row.value for row in page.context["export"].rows] == [100, None]
@@ -193,5 +193,7 @@ def test_one_students_row_equals_the_gradebooks(staff, cup, report, rivals, ada,
     for person in course.enrolments.all():
         own, row = row_of(person)
         assert (own.graded, row.cells) == (book.graded, book.cells.get(person.pk, {}))
-    html = render_to_string("grades/_student_grades.html", student_grades(bob.enrolments.get()))
+    card = student_grades(bob.enrolments.get())
+    context = {"student_grades": card, "may": {"overrides": True}}
+    html = render_to_string("grades/_student_grades.html", context)
     assert all(text in html for text in ("100.00 of 100", "Missing", page_of(report, bob)))

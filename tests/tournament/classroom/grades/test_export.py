@@ -112,7 +112,7 @@ def test_extra_credit_is_filled_with_a_warning(upload):
     assert "extra credit" in page.above_the_button
     page = upload(CANVAS.format("Cup", "10.00", "")).answer(most=12)
     assert (page.download()[2][4], "extra credit" in page.above_the_button) == ("12.00", True)
-    assert upload(WORKSHEET.format("")).answer(most=20)["filled"] == 0
+    assert upload(WORKSHEET.format("")).answer(most=20)["export"].filled == []
 
 
 @pytest.mark.parametrize(

@@ -94,7 +94,7 @@ def totals(staff):
 
 def sorting_totals(staff):
     """Return the lowest and the highest of the totals that are used for sorting and the chart."""
-    histogram = staff.get(BOOK, {"chart": "total"}).context["chart"]["histogram"]
+    histogram = staff.get(BOOK, {"chart": "total"}).context["chart"].histogram
     return [histogram.lowest, histogram.highest]
 
 
@@ -184,7 +184,7 @@ def test_a_missing_grade_leaves_no_total_and_is_explained(staff, entry):
     assert totals(staff) == {"bob": "100.0", "eve": "40.0", "vic": ""}
     assert "Rank: no grade" in table(staff)["vic"]["notes"]
     chart = staff.get(BOOK).context["chart"]
-    assert (chart["histogram"].count, chart["without"]) == (2, 1)
+    assert (chart.histogram.count, chart.without) == (2, 1)
 
 
 def test_an_unplayed_scheme_is_left_out_of_everyones_total(staff, rank):
@@ -270,7 +270,7 @@ def test_three_equal_weights_give_three_equal_parts(staff, rank, entry, cup):
     save_weights(staff, {rank: 1, entry: 1, third: 1})
     assert totals(staff) == {"bob": "100.0", "eve": "66.67", "vic": ""}
     assert sorting_totals(staff) == [66.67, 100]
-    assert [one["share"] for one in staff.get(BOOK).context["columns"]] == ["33.33"] * 3
+    assert [one.share for one in staff.get(BOOK).context["columns"]] == ["33.33"] * 3
 
 
 def test_weights_are_saved_logged_and_removed(staff, rank, entry):

@@ -142,7 +142,7 @@ def test_the_downloaded_gradebook_matches_the_preview(grading, staff):
         "not in your file: <bdi>bob",
         "not been released",
     ):
-        assert expected in page.text
+        assert expected in " ".join(page.text.split())
     file = staff.post(url, form | {"download": page.context["seal"]}).getvalue()
     assert file.startswith(b"Email address,Cup (Real),Cup feedback\r\nEVE@uni.example,7.83,")
 

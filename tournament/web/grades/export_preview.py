@@ -1,0 +1,47 @@
+"""The summary of a grade export, above the button that downloads the file."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+from django.template.defaultfilters import floatformat
+
+from tournament.classroom.grades.platform_export.export import Export
+from tournament.classroom.grades.platform_export.fill import Row
+from tournament.core.plurals import counted
+from tournament.web.common.excerpt import Excerpt
+
+MAX_OVERWRITTEN = 5
+
+
+@dataclass(frozen=True)
+class ExportPreview:
+    export: Export
+
+    @property
+    def headline(self) -> str:
+        export = self.export
+        unit = (
+            "as a percentage" if export.as_percent else f"out of {floatformat(export.out_of, -2)}"
+        )
+        return f"{len(export.filled)} of {counted(len(export.rows), 'row')} will get a grade {unit}"
+
+    @property
+    def notes(self) -> str:
+        notes = [self.export.example]
+        if self.export.filled and not self.overwritten:
+            notes.append("No existing grades in your file will be overwritten.")
+        if kept := self.export.kept_comments:
+            notes.append(f"Existing comments are kept ({counted(kept, 'row')}).")
+        return " ".join(filter(None, notes))
+
+    @cached_property
+    def overwritten(self) -> Excerpt[Row]:
+        return Excerpt(self.export.overwritten, MAX_OVERWRITTEN)
+
+    @property
+    def overwritten_ending(self) -> str:
+        """The end of the sentence that lists the `overwritten` grades."""
+        omitted = self.overwritten.omitted
+        return f" and {omitted} more in the table below." if omitted else "."

@@ -1,0 +1,143 @@
+"""The gradebook's columns, as headings of its table and as rows of *Columns and weights*."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from django.forms import BoundField
+from django.template.defaultfilters import floatformat
+
+from tournament.classroom.grades.gradebook.cells import Cell
+from tournament.classroom.grades.gradebook.table import Gradebook
+from tournament.classroom.grades.gradebook.totals import share_of
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.lti.transfers import Progress
+from tournament.core.number_parsing import format_number
+
+from .gradebook_cells import url_pattern
+from .gradebook_display import Heading
+
+
+class Link(NamedTuple):
+    """`label` replaces `text` for screen readers."""
+
+    url: str
+    text: str
+    label: str
+
+
+@dataclass(frozen=True)
+class TotalColumn:
+    book: Gradebook
+    heading: Heading
+
+    @property
+    def name(self) -> str:
+        return "Total so far" if self.book.pending else "Total"
+
+    @property
+    def note(self) -> str:
+        if not self.book.counted:
+            return "nothing graded"
+        return f"of {floatformat(self.book.counted_share, -2)}"
+
+
+class ColumnLinks:
+    """Builds the links of all columns. `platform` names the connected learning platform, if any."""
+
+    def __init__(self, *, may_manage: bool, platform: str) -> None:
+        self._may_manage, self._platform = may_manage, platform
+        names = ("detail", "publish", "send", "fill", "column")
+        self._urls = {name: url_pattern(f"grades:{name}") for name in names}
+
+    def url(self, name: str, scheme: Grading) -> str:
+        return self._urls[name].format(scheme.pk)
+
+    def actions(self, column: Column) -> list[Link]:
+        scheme, links = column.scheme, []
+
+        def add(name: str, text: str, separator: str = " ") -> None:
+            links.append(Link(self.url(name, scheme), text, f"{text}{separator}{scheme.name}"))
+
+        if self._may_manage and column.needs_release:
+            add("publish", "Release")
+        if self._may_manage and scheme.published_at and self._platform:
+            add("send", f"Send to {self._platform}", ": ")
+        if column.cells:
+            add("fill", "Export")
+        if self._may_manage and scheme.is_manual:
+            add("column", "Edit or import")
+        return links
+
+
+@dataclass(frozen=True)
+class Column:
+    """`refused_field` is the column's weight in a form that could not be saved."""
+
+    scheme: Grading
+    book: Gradebook
+    cells: Collection[Cell]
+    heading: Heading
+    links: ColumnLinks
+    is_recalculating: bool = False
+    sent: Progress | None = None
+    refused_field: BoundField | None = None
+
+    @cached_property
+    def most(self) -> str:
+        return format_number(self.scheme.most)
+
+    @property
+    def weight(self) -> str:
+        return format_number(self.scheme.weight) if self.scheme.weight else ""
+
+    @cached_property
+    def share(self) -> str:
+        """The column's percentage of the total, or "" if it has no weight."""
+        share = share_of(self.scheme, self.book.schemes)
+        return "" if share is None else format_number(share)
+
+    @property
+    def is_provisional(self) -> bool:
+        return any(cell.is_provisional for cell in self.cells)
+
+    @property
+    def is_waiting(self) -> bool:
+        """True if the column has a weight, but too few grades to count towards the total."""
+        return bool(self.cells and self.share) and self.scheme.pk not in self.book.graded
+
+    @property
+    def needs_release(self) -> bool:
+        return bool(self._unreleased)
+
+    @property
+    def status(self) -> str:
+        return self._unreleased or ("Released" if self.cells else "No grades yet")
+
+    @property
+    def status_class(self) -> str:
+        if self.needs_release:
+            return "tone-warn"
+        return "tone-good" if self.cells else "soft"
+
+    @property
+    def url(self) -> str:
+        return self.links.url("detail", self.scheme)
+
+    @property
+    def actions(self) -> list[Link]:
+        return self.links.actions(self)
+
+    @cached_property
+    def _unreleased(self) -> str:
+        counts = {
+            "not released": len([cell for cell in self.cells if not cell.is_published]),
+            "changed since the release": len([cell for cell in self.cells if cell.is_outdated]),
+        }
+        text = ", ".join(f"{count} {label}" for label, count in counts.items() if count)
+        if self.scheme.has_unpublished_changes and not text:
+            return "Explanations changed since the release"
+        return text
