@@ -16,6 +16,7 @@ from tournament.web.agents.forms import BaselineForm
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
 
+from .baseline_rows import baseline_rows
 from .forms import CourseSettingsForm
 
 
@@ -32,7 +33,8 @@ def render_settings(
     context: dict[str, Any] = {
         "form": form,
         "baseline_form": baseline_form,
-        "lines": lines,
+        "is_baseline_form_open": bool(baseline_form.errors) or not lines,
+        "lines": baseline_rows(lines),
         "failing": failing_ids(one.latest for one in lines if one.latest),
     }
     if may(request, Resource.OWN_COURSE) and not course.archived_at:

@@ -26,7 +26,9 @@ def index(request: HttpRequest) -> HttpResponse:
     latest_first = [one for one in reversed(course_access(request.user).values()) if one.is_visible]
     parts = sorted(latest_first, key=lambda one: (bool(one.course.archived_at), not one.role))
     deleted = records_for(request.user.pk) if request.user.pk else []
-    return render(request, "courses/list.html", {"parts": parts, "deleted": deleted})
+    can_create = request.user.is_authenticated and request.user.is_instructor
+    context = {"parts": parts, "deleted": deleted, "can_create": can_create}
+    return render(request, "courses/list.html", context)
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

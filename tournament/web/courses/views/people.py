@@ -20,7 +20,7 @@ from tournament.domain.agents import enrolled_people as people_queries
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import CourseRole, role_with_article
 from tournament.domain.permissions import Resource, require
-from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.courses.person_forms import AddPersonForm, ChangeTeamForm, RoleForm
@@ -46,6 +46,7 @@ def index(request: HttpRequest) -> HttpResponse:
             for name, (label, _) in people_queries.FILTERS.items()
         ],
         "absent": counts["absent"],
+        "can_remind": counts["absent"] > 0 and may(request, Resource.TEAMS),
         "sends_mail": bool(settings.EMAIL_HOST),
         "undelivered": undelivered_mail.todo_items(course),
         "add": AddPersonForm(),
