@@ -5,23 +5,42 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Count, F, Q, QuerySet
 from django.utils.html import escape, format_html_join
 
+from pacman_engine.trial_plan import Level
 from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import Agent, Membership
+from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.results.agent_status import FAILING
 from tournament.web.grades.gradebook_cells import url_pattern
 
+from .filters import CRASHING, INACTIVE, MISSING
 from .progress import TeamStatus
 
 _NAME_FIELDS = (
     *("first_name", "last_name", "email", "login", "number"),
     *(f"user__{name}" for name in ("first_name", "last_name", "username", "is_placeholder")),
 )
+
+
+class Pill(NamedTuple):
+    """The parameters of `components/state_pill.html`."""
+
+    state: str
+    label: str = ""
+
+
+# The other team statuses are also states of a submission, and use their pills.
+_PILLS = {
+    MISSING: Pill("rejected", "No submission"),
+    INACTIVE: Pill("withdrawn", "Inactive"),
+    CRASHING: Pill(FAILING),
+}
 
 
 @dataclass(frozen=True)
@@ -34,6 +53,25 @@ class TeamRow:
     team: TeamStatus
     members: str
     agent: Agent | None
+
+    @property
+    def pill(self) -> Pill:
+        return _PILLS.get(self.team.status) or Pill(self.team.status)
+
+    @property
+    def is_crashing(self) -> bool:
+        return self.team.status == CRASHING
+
+    @property
+    def obstacle(self) -> str:
+        """The reason why `agent` does not count as a submission, or ""."""
+        if self.agent is None or self.team.status != MISSING:
+            return ""
+        return "native only" if self.agent.state == AgentState.READY else "rejected"
+
+    @property
+    def level(self) -> Level | None:
+        return self.agent.level if self.agent else None
 
 
 def team_rows(course: Course, teams: Sequence[TeamStatus]) -> list[TeamRow]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django.contrib import messages
-from django.core.paginator import Paginator
+from django.core.paginator import Page, Paginator
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.http import urlencode
@@ -16,6 +16,7 @@ from tournament.core.background import work
 from tournament.core.background.backlog import unfinished
 from tournament.core.plurals import counted
 from tournament.domain.agents.selectors import failed_checks, teams_matching
+from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource
 from tournament.pipeline.submissions import checks
 from tournament.web.agents.forms import RandomTeamsForm
@@ -27,8 +28,11 @@ from tournament.web.extensions.rows import rows_of_course
 from tournament.web.stalls.report import course_stalls
 
 from . import rows
+from .checklist_card import ChecklistCard
 from .filters import ALL, ALONE, EXTENDED, FILTERS
-from .progress import CourseProgress, course_progress
+from .list_card import ListCard
+from .progress import CourseProgress, TeamStatus, course_progress
+from .schedule_card import LastTournament, NextDeadline
 
 PER_PAGE = 12
 MAX_FAILED_CHECKS = 20
@@ -42,8 +46,11 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     alone, absent = rows.count_people(course)
     context = {
         "progress": progress,
+        "next_deadline": progress.upcoming and NextDeadline(progress.upcoming),
+        "last_tournament": progress.last and LastTournament(progress.last),
         "absent": absent,
         "tab": "overview",
+        "steps": None,
         **_list_context(request, progress, alone),
         **_attention_context(request),
     }
@@ -51,7 +58,11 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     if not has_tournament and may(request, Resource.MANAGE) and is_being_set_up(course):
         steps = checklist(course)
         initial = {"name": course.name, "access": steps.access}
-        context |= {"steps": steps, "form": NameAndAccessForm(initial=initial)}
+        context |= {
+            "steps": steps,
+            "checklist_card": ChecklistCard(course, steps),
+            "form": NameAndAccessForm(initial=initial),
+        }
     return render(request, "dashboard/dashboard.html", context)
 
 
@@ -63,27 +74,39 @@ def _list_context(request: HttpRequest, progress: CourseProgress, alone: int) ->
     context: dict[str, Any] = {
         "shown": shown,
         "counts": counts,
+        "extra_time": None,
         "filters": [
             (FILTERS[key], count)
             for key, count in counts.items()
             if count or key in (ALL, shown.key)
         ],
-        "words": search,
         "query": urlencode({"show": shown.key, "q": search}),
     }
+    page: Page[Any]
     if shown.key == ALONE:
         page = Paginator(rows.students_without_team(course, search), PER_PAGE).get_page(number)
         has_roster = course.enrolments.filter(on_roster=True).exists()
-        return context | {"page": page, "lot": RandomTeamsForm(initial={"roster_only": has_roster})}
-    if shown.key == EXTENDED and may(request, Resource.MANAGE):
+        context["lot"] = RandomTeamsForm(initial={"roster_only": has_roster})
+    else:
+        page = Paginator(_teams(course, progress, shown.key, search), PER_PAGE).get_page(number)
+        context["team_rows"] = rows.team_rows(course, list(page))
+    may_manage = may(request, Resource.MANAGE)
+    if shown.key == EXTENDED and may_manage:
         given = Paginator(rows_of_course(course), PER_PAGE)
         context["extra_time"] = given.get_page(request.GET.get("extra"))
-    teams = progress.teams_in(shown.key)
-    if search:  # a search of all teams also finds the inactive ones
-        found = set(teams_matching(search, course).values_list("pk", flat=True))
-        teams = [one for one in (progress.teams if shown.key == ALL else teams) if one.pk in found]
-    teams_page = Paginator(teams, PER_PAGE).get_page(number)
-    return context | {"page": teams_page, "rows": rows.team_rows(course, list(teams_page))}
+    card = ListCard(
+        shown, search, page, may_change_teams=may(request, Resource.TEAMS), may_manage=may_manage
+    )
+    return context | {"page": page, "list_card": card}
+
+
+def _teams(course: Course, progress: CourseProgress, key: str, search: str) -> list[TeamStatus]:
+    """Return the teams on one list. A search of all teams also finds the inactive ones."""
+    teams = progress.teams_in(key)
+    if not search:
+        return teams
+    found = set(teams_matching(search, course).values_list("pk", flat=True))
+    return [one for one in (progress.teams if key == ALL else teams) if one.pk in found]
 
 
 def _attention_context(request: HttpRequest) -> dict[str, Any]:
