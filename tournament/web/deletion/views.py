@@ -21,6 +21,7 @@ from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 
 from .forms import ConfirmNameForm
+from .tournament_effects import TournamentEffects
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -33,10 +34,12 @@ def delete_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
     ):
         messages.success(request, f"Deleted the tournament “{tournament}”.")
         return redirect("tournaments:list")
+    counts = contents.of_tournament(tournament)
     context = {
         "tournament": tournament,
+        "effects": TournamentEffects(tournament, has_contents=bool(counts)),
         "obstacles": tournaments.obstacles(tournament),
-        "contents": contents.of_tournament(tournament),
+        "contents": counts,
         "columns": tournaments.empty_columns(tournament),
         "open_disputes": Contest.objects.filter(job__tournament=tournament, is_open=True).count(),
     }
