@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import cast
+from typing import NamedTuple, cast
 
 from django.db.models import Q
+from django.template.defaultfilters import date
 from django.urls import reverse
+from django.utils.timezone import localtime
 
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.planned_deadlines import FutureRun, future_runs
+from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments import deadlines
@@ -27,6 +30,11 @@ from tournament.domain.tournaments.states import TournamentState
 NO_EFFECT = "No effect: the tournament's deadline is later."
 
 
+class Tag(NamedTuple):
+    label: str
+    css_class: str = "tag"
+
+
 @dataclass(frozen=True)
 class ExtraTimeRow:
     """Extra time of any kind. `until` is None if it applies to every deadline."""
@@ -40,6 +48,39 @@ class ExtraTimeRow:
     revoke_url: str = ""
     penalty_url: str = ""
     is_open: bool = True
+    is_for_this_tournament: bool = False  # the row is shown on its own tournament's page
+
+    @property
+    def duration(self) -> str:
+        hours = self.source.hours
+        more = f"{counted(hours or 0, 'hour')} more"
+        if self.until is None:
+            return more
+        until = f"Until {date(localtime(self.until), 'D j M, H:i T')}"
+        return f"{until} ({more})" if hours and not self._includes_accommodation else until
+
+    @property
+    def is_penalised(self) -> bool:
+        return not isinstance(self.source, Accommodation) and self.source.is_penalised
+
+    @property
+    def tags(self) -> list[Tag]:
+        if isinstance(self.source, Accommodation):
+            return []
+        tags = {
+            Tag("Late penalty", "tag tone-warn"): self.is_penalised,
+            Tag("Counts for all teams"): self.source.counts_for_all,
+            Tag("For every deadline"): self._includes_accommodation,
+        }
+        return [tag for tag, applies in tags.items() if applies]
+
+    @property
+    def has_buttons(self) -> bool:
+        return bool(self.revoke_url or self.penalty_url)
+
+    @property
+    def _includes_accommodation(self) -> bool:
+        return isinstance(self.source, Extension) and self.source.accommodated_until is not None
 
 
 def rows_of_course(course: Course) -> list[ExtraTimeRow]:
@@ -49,7 +90,9 @@ def rows_of_course(course: Course) -> list[ExtraTimeRow]:
 def rows_of_source(source: Tournament | Series) -> list[ExtraTimeRow]:
     """Return the extra time in a tournament or in its runs, and that for every deadline."""
     if isinstance(source, Tournament):
-        return _rows(source.course, Q(tournament=source), Q(pk=None), Q())
+        rows = _rows(source.course, Q(tournament=source), Q(pk=None), Q())
+        url = source.get_absolute_url()
+        return [replace(row, is_for_this_tournament=row.url == url) for row in rows]
     return _rows(source.course, Q(tournament__series=source), Q(series=source), Q())
 
 
