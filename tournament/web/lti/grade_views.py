@@ -21,7 +21,9 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.learning_platform import get_connection
 
-MAX_ROWS = 50  # for each list, which keeps the page under 150 kB
+from .send_preview import MAX_ROWS, SendPreview
+from .transfer_card import TransferCard
+
 REFRESH_SECONDS = 3
 
 
@@ -41,7 +43,7 @@ def send(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
             seen, ticked = request.POST.get("seen", ""), request.POST.getlist("tick")
             transfers.start(plan=plan, seen=seen, ticked=ticked, by=request.user)
             return redirect(context["sent_url"])
-    context |= {"plan": plan, "first": f":{MAX_ROWS}", "max_rows": MAX_ROWS}
+    context |= {"plan": plan, "preview": SendPreview(plan), "obstacle": ""}
     return render(request, "lti/send.html", context, status=422 if request.POST else 200)
 
 
@@ -57,7 +59,11 @@ def sent(request: HttpRequest, pk: int | None = None) -> HttpResponse:
     others = transfer.grades.exclude(state=transfers.State.CONFIRMED)
     others = others if transfer.is_over else others.filter(state=transfers.State.LEFT_OUT)
     page = Paginator(others.select_related("person__user").order_by("pk"), MAX_ROWS)
-    context |= {"sent": progress, "page": page.get_page(request.GET.get("page"))}
+    context |= {
+        "sent": progress,
+        "card": TransferCard(progress, context["send_url"]),
+        "page": page.get_page(request.GET.get("page")),
+    }
     response = render(request, "lti/sent.html", context)
     if not (transfer.is_over or transfer.failing_since):
         response["Refresh"] = REFRESH_SECONDS

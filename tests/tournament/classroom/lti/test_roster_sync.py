@@ -81,7 +81,7 @@ def test_a_shared_student_number_is_a_question(staff, moodle):
     moodle.people[moodle.lin].number = "0012345"
     page = sync(staff)
     assert (page.status_code, roster()) == (422, {})
-    [question] = page.context["questions"]
+    [question] = page.context["review"].questions
     page = submit(page, **{question.name: "take"})
     submit(page, **{"import": page.context["plan"].digest})
     assert roster() == {"amuller": moodle.anna, "lwei": moodle.lin}
