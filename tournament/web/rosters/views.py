@@ -12,8 +12,6 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.courses.checklist import is_being_set_up
-from tournament.classroom.rosters.column_detection import column_warnings
-from tournament.classroom.rosters.row_parser import LineAction
 from tournament.classroom.rosters.services import import_roster
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
@@ -23,9 +21,7 @@ from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.learning_platform import get_connection
 
 from .forms import ReviewForm, RosterUploadForm
-
-MAX_ROWS = 500
-"""Maximum number of rows in each list on the review page."""
+from .review_page import RosterReview
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -63,32 +59,9 @@ def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
             return _import(request, form)
         except Refusal as refusal:
             form.add_error(None, str(refusal))
-    plan = form.plan(course_of(request))
-    values = [question for question in plan.questions if question.is_value]
-    questions = [question for question in plan.questions if not question.is_value]
-    skipped = [line for line in plan.lines if line.action == LineAction.SKIP and not line.was_asked]
-    team_size = course_of(request).max_team_size
-    context = {
-        "form": form,
-        "plan": plan,
-        "notes": [
-            *form.sheet.notes,
-            *([] if form.lti_ids else column_warnings(form.sheet, form.meanings, team_size)),
-        ],
-        "odd": list(plan.notes.items())[:MAX_ROWS],
-        "steps": sorted(
-            plan.steps, key=lambda step: (not step.description, not step.line.is_staff)
-        )[:MAX_ROWS],
-        "questions": questions[:MAX_ROWS],
-        "too_many_questions": len(questions) > MAX_ROWS,
-        "values": values,
-        "values_are_doubtful": any(question.is_doubtful for question in values),
-        "overwritten": [step for step in plan.steps if step.overwrites],
-        "skipped": [line for line in skipped if not line.lacks_identifier],
-        "unidentified": [line for line in skipped if line.lacks_identifier],
-        "several_names": [step.line for step in plan.steps if step.line.has_several_names],
-        "lacks_addresses": any(not step.line.email for step in plan.steps),
-    }
+    course = course_of(request)
+    plan = form.plan(course)
+    context = {"form": form, "plan": plan, "review": RosterReview(form, plan, course.max_team_size)}
     return render(request, "rosters/review.html", context, status=422 if form.errors else 200)
 
 

@@ -151,4 +151,4 @@ def test_people_who_cannot_be_imported_are_listed_above_the_button(staff):
     page = review(staff, "Name,Email\nAl Ng & Bo Li,al@uni.example\nCy Wu,")
     warnings = text_of(page).partition('id="roster-plan"')[2].partition('id="import"')[0]
     assert "Bo Li" in warnings
-    assert [line.name for line in page.context["unidentified"]] == ["Cy Wu"]
+    assert [line.name for line in page.context["review"].unidentified] == ["Cy Wu"]
