@@ -14,7 +14,7 @@ from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.classroom.submission_import import staging
-from tournament.classroom.submission_import.import_plan import Outcome, Plan, plan_import
+from tournament.classroom.submission_import.import_plan import plan_import
 from tournament.classroom.submission_import.services import import_submissions
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
@@ -23,11 +23,10 @@ from tournament.web.common.current_course import course_of
 from tournament.web.common.upload_handler import upload_limit
 
 from .forms import AssignForm, DownloadForm
+from .review_page import ImportReview
 
 log = logging.getLogger(__name__)
 
-MAX_QUESTIONS = 500
-"""Maximum number of questions on the review page. Each one is a form field."""
 NOT_STORED = "The server could not store the files, and nothing was imported. Its disk may be full."
 _ANSWER_FIELDS = ("team-", "duplicate-", "newer", "unmatched", "deadline", "late", "names")
 _READ_LOCK = Lock()  # limits memory use to one download at a time
@@ -92,26 +91,15 @@ def review(request: SignedInRequest, token: str) -> HttpResponse:
             return redirect("agents:instructor")
         if staging.load(course, token) is None:  # a simultaneous request imported it
             return _gone(request)
+    plan = plan_import(course, staged.download, answers)
     context = {
-        **_plan_context(plan_import(course, staged.download, answers)),
+        "plan": plan,
+        "review": ImportReview(plan, staged.download),
         "staged": staged,
         "problem": problem,
         "is_numbered": answers.get("names") == "numbers",
     }
     return render(request, "submission_import/review.html", context, status=422 if problem else 200)
-
-
-def _plan_context(plan: Plan) -> dict[str, object]:
-    questions = plan.questions
-    if len(questions) > MAX_QUESTIONS:
-        questions = sorted(questions, key=lambda one: bool(one.answer))[:MAX_QUESTIONS]
-    order, counts = list(Outcome), plan.counts
-    return {
-        "plan": plan,
-        "questions": questions,
-        "steps": sorted(plan.steps, key=lambda step: order.index(step.outcome)),
-        "counts": {outcome.name.lower(): counts[outcome] for outcome in Outcome},
-    }
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
