@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from django.db.models import Count, F, Q, QuerySet
 from django.utils.html import escape, format_html_join
 
-from pacman_engine.trial_plan import Level
+from pacman_engine.trials.plan import Level
 from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import Agent, Membership
