@@ -15,7 +15,7 @@ from tournament.results import forfeits
 from tournament.results.fault_groups import cause_of_log
 from tournament.results.standings.aggregates import COUNTED_FAULTS
 from tournament.results.standings.selectors import entries_of, history
-from tournament.web.common.templatetags.components import last_own
+from tournament.web.common.failure_card import last_own
 
 from .check_progress import fault_of
 

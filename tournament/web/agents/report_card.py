@@ -10,8 +10,9 @@ from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
 from tournament.results.agent_status import display_status
+from tournament.web.common.failure_card import fault_title
 from tournament.web.common.output_streams import OutputStream, output_streams
-from tournament.web.common.templatetags.components import fault_title, state_word
+from tournament.web.common.templatetags.components import state_word
 
 from .failures import Failure
 from .trial_progress import TrialProgress, TrialRow

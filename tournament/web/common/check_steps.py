@@ -6,8 +6,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from tournament.web.common.templatetags.components import took
-
 _ICONS = {"passed": "check", "failed": "cross", "skipped": "dash"}
 _SUMMARY_VERBS = {"failed": "failed at", "running": "is at"}
 
@@ -29,7 +27,7 @@ class StepRow:
 
     @property
     def duration(self) -> str:
-        return took(self.seconds) if self.state in ("passed", "failed") else ""
+        return _format_seconds(self.seconds) if self.state in ("passed", "failed") else ""
 
 
 @dataclass(frozen=True)
@@ -57,3 +55,10 @@ class CheckSteps:
         if rows and rows[-1].state == "passed":
             parts.append(f"passed all {total} steps")
         return " ".join(["Check", *parts])
+
+
+def _format_seconds(seconds: float | None) -> str:
+    """Format a short duration, such as "0.4 s" or "under 0.1 s"."""
+    if seconds is None:
+        return ""
+    return f"{seconds:.1f} s" if seconds >= 0.1 else "under 0.1 s"

@@ -2,16 +2,38 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
 from django.utils.text import Truncator
 
 from tournament.results.fault_groups import LoggedFault
-from tournament.web.common.templatetags.components import fault_title, last_own
 
 MAX_HEADLINE = 200
 MAX_CODE = 160
+FAULT_TITLES = {
+    "load": "Your files could not be loaded",
+    "create_team": "createTeam failed",
+    "start": "An agent failed in registerInitialState",
+    "crash": "An agent crashed",
+    "illegal": "An agent chose an illegal action",
+    "move_time": "A move took too long",
+    "warnings": "Too many slow moves",
+    "total_time": "An agent used up its total time for the match",
+    "memory": "Your agents used too much memory",
+    "exit": "An agent's process exited unexpectedly",
+    "reply": "An agent sent an invalid reply",
+    "final": "An agent failed in its final() method",
+}
+
+
+def fault_title(kind: str) -> str:
+    return FAULT_TITLES.get(str(kind), "Your agent failed")
+
+
+def last_own(frames: Iterable[dict[str, Any]] | None) -> dict[str, Any] | None:
+    return next((frame for frame in reversed([*(frames or [])]) if frame.get("own")), None)
 
 
 @dataclass(frozen=True)

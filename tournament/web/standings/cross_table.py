@@ -23,7 +23,6 @@ from tournament.results.replays.models import Gif
 from tournament.results.standings.aggregates import job_result
 from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.selectors import StandingsLine
-from tournament.web.common.templatetags.components import outcome_mark
 
 BLOCK_SIZE = 16
 CACHED_CELLS = 8192
@@ -202,6 +201,16 @@ def blocks(teams: int) -> list[Block]:
 
 
 RESULT_LABELS = {"win": "won", "draw": "drew", "loss": "lost", "void": "void"}
+OUTCOME_MARKS = {
+    "win": "W",
+    "draw": "D",
+    "loss": "L",
+    "waiting": "·",
+    "running": "…",
+    "undecided": "?",
+    "void": "void",
+    "cancelled": "\N{EN DASH}",
+}
 STATE_LABELS = {
     "waiting": "waiting to be played",
     "running": "in progress",
@@ -234,7 +243,7 @@ class FormattedCell:
 
     @property
     def mark(self) -> str:
-        return outcome_mark(self.outcome)
+        return OUTCOME_MARKS.get(self.outcome, "·")
 
 
 @dataclass(frozen=True)

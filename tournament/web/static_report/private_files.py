@@ -20,7 +20,7 @@ from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.results.exports.tables import as_csv
 from tournament.results.timeout_locations import log_with_location, timeout_location
-from tournament.web.common.templatetags.components import fault_title
+from tournament.web.common.failure_card import fault_title
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
 from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
 from tournament.web.static_report.private_page import CheckedSubmission, PrivatePage

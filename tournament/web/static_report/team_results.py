@@ -14,8 +14,7 @@ from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Ruling
 from tournament.domain.tournaments.states import JobState
 from tournament.results.standings.selectors import StandingsLine
-from tournament.web.common.templatetags.components import OUTCOME_MARKS
-from tournament.web.standings.cross_table import STATE_LABELS, cell_of, format_cell
+from tournament.web.standings.cross_table import OUTCOME_MARKS, STATE_LABELS, cell_of, format_cell
 from tournament.web.standings.result_text import record_text
 from tournament.web.standings.team_pairings import (
     REPORT_COLUMNS,

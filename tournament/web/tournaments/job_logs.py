@@ -19,6 +19,7 @@ from tournament.results.fault_groups import LoggedFault
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.output_streams import OutputStream, output_streams
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
+from tournament.web.standings.team_pairings import side_played
 
 
 @dataclass(frozen=True)
@@ -134,7 +135,7 @@ def _replay(match: Match) -> tuple[Match, dict[str, Any]]:
 
 def _colour(match: Match, side: str) -> str:
     """Return the colour that the "first" or "second" team played in a match."""
-    return "red" if match.red_is_first == (side == "first") else "blue"
+    return side_played(match.red_is_first, is_first=side == "first")
 
 
 def _debug_url(match: Match, side: str) -> str:

@@ -18,7 +18,7 @@ from tournament.web.agents.check_progress import fault_of, queue_position, steps
 from tournament.web.agents.failures import Failure
 from tournament.web.agents.trial_progress import TrialProgress, TrialRow, trial_progress
 from tournament.web.api.schemas import absolute_url
-from tournament.web.common.templatetags.components import fault_title, last_own
+from tournament.web.common.failure_card import fault_title, last_own
 from tournament.web.guide.hint_links import guide_link
 
 from .submission_schemas import SubmissionLevel, SubmissionStatus, describe_level, status_of

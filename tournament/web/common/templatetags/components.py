@@ -16,7 +16,10 @@ from django.utils import timezone
 from tournament.core.sanitize import plain_text
 from tournament.domain.tournaments import deadlines
 from tournament.results.agent_status import CHECK_FAILED, FAILING, display_status
+from tournament.web.common.check_steps import CheckSteps
+from tournament.web.common.deadline_item import closing_words
 from tournament.web.common.emblems import emblem
+from tournament.web.common.failure_card import failure_card
 from tournament.web.common.table_columns import as_columns
 from tournament.web.guide.hint_links import guide_link
 from tournament.web.tournaments.hidden_results_note import hidden_results_note
@@ -24,8 +27,12 @@ from tournament.web.tournaments.hidden_results_note import hidden_results_note
 register = template.Library()
 register.filter("condition", display_status)
 register.filter("emblem", emblem)
+register.filter("place_of", guide_link)
+register.filter("check_steps", lambda steps: CheckSteps(steps))
+register.filter("closing_words", closing_words)
 register.filter("columns", as_columns)
 register.filter("hidden_results_note", hidden_results_note)
+register.simple_tag(failure_card)
 
 
 @dataclass(frozen=True)
@@ -97,19 +104,6 @@ TOAST_STYLES = {
     "warning": StateStyle("warn", "warning", ""),
     "success": StateStyle("good", "check", ""),
 }
-OUTCOME_MARKS = {
-    "win": "W",
-    "draw": "D",
-    "loss": "L",
-    "waiting": "·",
-    "running": "…",
-    "undecided": "?",
-    "void": "void",
-    "cancelled": "\N{EN DASH}",
-}
-
-
-register.filter("place_of", guide_link)
 
 
 @register.filter
@@ -129,12 +123,6 @@ def toast_style(message: Message) -> StateStyle:
 
 
 @register.filter
-def outcome_mark(outcome: str) -> str:
-    """Return the short symbol for a pairing's outcome in the table of all teams' results."""
-    return OUTCOME_MARKS.get(str(outcome), "·")
-
-
-@register.filter
 def signed(number: float | None) -> str:
     """Format a number with an explicit plus sign or typographic minus sign. Zero has no sign."""
     if number is None:
@@ -145,14 +133,6 @@ def signed(number: float | None) -> str:
 @register.filter
 def margin(score: int | None) -> int:
     return abs(score or 0)
-
-
-@register.filter
-def took(seconds: float | None) -> str:
-    """Format a short duration, such as "0.4 s" or "under 0.1 s"."""
-    if seconds is None:
-        return ""
-    return f"{seconds:.1f} s" if seconds >= 0.1 else "under 0.1 s"
 
 
 @register.filter
@@ -276,11 +256,6 @@ def frame_runs(frames: Iterable[dict[str, Any]] | None) -> list[dict[str, Any]]:
 
 
 @register.filter
-def last_own(frames: Iterable[dict[str, Any]] | None) -> dict[str, Any] | None:
-    return next((frame for frame in reversed([*(frames or [])]) if frame.get("own")), None)
-
-
-@register.filter
 def join_id(prefix: str, number: int) -> str:
     """Concatenate a prefix and a number, which Django's `add` filter would try to add."""
     return f"{prefix}{number}"
@@ -299,24 +274,3 @@ def page_url(number: int, name: str, query: str, anchor: str) -> str:
 def search_query(search: str) -> str:
     """Return the query string that keeps an already URL-encoded search in pagination links."""
     return f"q={search}" if search else ""
-
-
-FAULT_TITLES = {
-    "load": "Your files could not be loaded",
-    "create_team": "createTeam failed",
-    "start": "An agent failed in registerInitialState",
-    "crash": "An agent crashed",
-    "illegal": "An agent chose an illegal action",
-    "move_time": "A move took too long",
-    "warnings": "Too many slow moves",
-    "total_time": "An agent used up its total time for the match",
-    "memory": "Your agents used too much memory",
-    "exit": "An agent's process exited unexpectedly",
-    "reply": "An agent sent an invalid reply",
-    "final": "An agent failed in its final() method",
-}
-
-
-@register.filter
-def fault_title(kind: str) -> str:
-    return FAULT_TITLES.get(str(kind), "Your agent failed")
