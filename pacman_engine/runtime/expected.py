@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "aa48982c629f573f275e9b8b53fe42d7f5ce60b7d749bfc5b40dd25b6c40e155"
+IMAGE = "1b482adca24ea94c65065b5de9ad2d5590444abdba3a9cd763ad6e4ad2468bc4"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "ffc9589189a7edc1ab2039fac0b7bfc8d98541a0f146d0a5e961acf5ce0cde41"
+DEMO_FINGERPRINT = "9b87865b21c07def23ac421c033e66945bb26f3a0cd7698a50f97f1cac3ffa73"
 """The fingerprint that `make demo` prints."""
