@@ -19,7 +19,7 @@ up: ## Run the site (web server, background worker and master) until you press C
 	@scripts/setup.sh run
 	@$(PYTHON_BIN) manage.py up
 
-check: ## Run the linter, the type checker and the quick tests (needs only Python)
+check: ## Run the linters, the type checker and the quick tests
 	@scripts/setup.sh check
 	@scripts/test.sh check
 
@@ -51,6 +51,7 @@ test-all: test test-db ## Run all tests, including slow ones and those that need
 lint: ## Fix lint errors, format the code, and check imports and types
 	@scripts/setup.sh check
 	@.venv/bin/ruff check --fix . && .venv/bin/ruff format . && .venv/bin/lint-imports && .venv/bin/mypy
+	@$(PYTHON_BIN) -m scripts.front_end --fix
 
 bench: ## Run the benchmarks, print the results and save them to var/bench.json
 	@scripts/setup.sh test-all
@@ -74,6 +75,6 @@ expected: ## Record the runtime image's SHA-256 and the demo's fingerprint, afte
 	@scripts/setup.sh run
 	@$(PYTHON_BIN) -m scripts.expected
 
-pins: ## Update pinned packages to their latest patch releases (except the sandbox's packages)
+pins: ## Update pinned packages to their latest patch releases (except gunicorn and the sandbox's packages)
 	@scripts/setup.sh check
 	@$(PYTHON_BIN) scripts/raise_pins.py

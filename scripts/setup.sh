@@ -5,7 +5,7 @@
 # Usage:
 #     scripts/setup.sh run        everything the site needs
 #     scripts/setup.sh volunteers plus a BOINC client
-#     scripts/setup.sh check      everything the site needs, plus the Python packages for the quick tests
+#     scripts/setup.sh check      everything the site needs, plus the linters and the packages for the quick tests
 #     scripts/setup.sh test       plus a browser and a BOINC client
 #     scripts/setup.sh test-db    plus MariaDB
 #     scripts/setup.sh test-all   plus all other programs and services that tests use
@@ -87,6 +87,7 @@ if [ "$mode" = test-all ]; then
 fi
 # shellcheck disable=SC2086
 scripts/system-packages.sh $missing
+[ "$kind" = run ] || scripts/npm-packages.sh packaging/lint var/biome
 if [ "$mode" = test-all ]; then
     scripts/identity-providers.sh
     # Without these programs, scripts/test.sh lists the tests that it could not run.

@@ -56,6 +56,7 @@ check() {
     background=$!
     step "ruff check" $bin/ruff check .
     step "ruff format" $bin/ruff format --check .
+    step "templates, style sheets and scripts" $bin/python -m scripts.front_end
     step "import rules" $bin/lint-imports
     step "Django's checks" $bin/python manage.py check
     step "check for missing migrations" $bin/python manage.py makemigrations --check --dry-run

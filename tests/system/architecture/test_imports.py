@@ -115,6 +115,11 @@ def tracked_texts() -> list[Path]:
     return [ROOT / name for name in names if name and Path(name).suffix in kinds]
 
 
+def test_the_engine_has_at_most_25_entries_at_its_top_level():
+    paths = [path.relative_to(ROOT).parts for path in tracked_texts()]
+    assert len({"py.typed", *(parts[1] for parts in paths if parts[0] == "pacman_engine")}) <= 25
+
+
 def text_of(path: Path) -> str:
     """Read a file as UTF-8, or as UTF-16 if it has a byte order mark, as Blackboard exports do."""
     data = path.read_bytes()
