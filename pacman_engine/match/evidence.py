@@ -56,7 +56,7 @@ def build_evidence(
 ) -> Evidence:
     """Return the `evidence` section of a replay, with the data needed to re-run the match.
 
-    `pinned` is a result of `pinned_runtime.runtime_of`. `archives` and `options` each list red
+    `pinned` is a result of `runtime.pinned.runtime_of`. `archives` and `options` each list red
     first, then blue.
     """
     runtime = {"backend": backend, "engine_version": replay["engine_version"], **pinned}

@@ -1,7 +1,7 @@
 """Trial matches: full-length matches that follow a successful upload check.
 
 Trial matches measure a team's level, and find problems that appear only late in a match or on
-another layout. They never reject a team. `trial_plan` decides which matches are played.
+another layout. They never reject a team. `plan` decides which matches are played.
 """
 
 from __future__ import annotations

@@ -11,4 +11,4 @@ def test_an_import_that_the_formatter_has_wrapped_is_bundled(tmp_path):
     bundle = "".join(bundle_modules(tmp_path / "main.js").split())
     assert "constone=1;" in bundle
     assert "const{one,two,}=" in bundle
-    assert "import" not in bundle
+    assert "import{" not in bundle

@@ -1,8 +1,8 @@
 """A workaround for slow calls in deep Python stacks.
 
 CPython keeps frames in blocks of 16 kB, and frees a block as soon as it is empty. A loop that runs
-near the end of a block therefore maps and unmaps memory on every call. The stacks of pytest and
-Django together are deep enough for that to happen in most database tests.
+near the end of a block therefore maps and unmaps memory on every call. Django's stacks are deep
+enough for that to happen in ordinary requests.
 """
 
 from __future__ import annotations
