@@ -7,7 +7,7 @@ import gc
 import pytest
 from _pytest import runner
 
-from tests.frame_stack import call_in_one_block
+from tournament.core.frame_stack import call_in_one_block
 
 gc.disable()
 

@@ -51,7 +51,6 @@ from django.shortcuts import resolve_url
 from django.test import Client
 
 from pacman_engine.runtime import images_folder
-from tests.frame_stack import call_in_one_block
 from tests.system.released.api_access import api_responses, saved_login
 from tests.system.released.backup import backup_without_image
 from tests.system.released.comparison import (
@@ -65,6 +64,7 @@ from tests.system.released.dump import load_dump
 from tests.system.released.nightly import nightly_backups
 from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
+from tournament.core.frame_stack import call_in_one_block
 
 PASSWORD = "correct horse battery"
 
