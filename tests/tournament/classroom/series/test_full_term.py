@@ -57,7 +57,10 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
             play_to_completion(play_quickly)
         if number == 10:
             page = text_of(client_of(bob).get("/my-team/"))
-            assert "too late for Nightly, 15 Nov 2026. It will play in <strong>Nightly, 17" in page
+            assert (
+                "too late for Nightly, 15 Nov 2026. It will play in <strong>Nightly, 17"
+                in " ".join(page.split())
+            )
         if number == 30:
             client_of(ada).post(f"/people/{roster_entry('s2').pk}/team/", {"team": teams[59].pk})
 
