@@ -10,10 +10,13 @@ from __future__ import annotations
 import base64
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pacman_engine.check.report import STEPS, Report
 from pacman_engine.runtime.versions import METERED_BACKEND
+
+if TYPE_CHECKING:
+    from pacman_engine.match.game import Game
 
 __all__ = ["check", "draw", "play", "practise", "report_at"]
 
@@ -30,24 +33,24 @@ def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str
 def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[str, Any]:
     """Play a practice match and return its `replay`, `logs` and duration in `seconds`.
 
-    `match` has the keys described in `pacman_engine.trials.practice`. `files` names the archives
-    of the team and its opponent, in the current directory.
+    `match` has the keys described in `pacman_engine.trials.practice`, and those of a `Game`.
+    `files` names the archives of the team and its opponent. They are in the current directory, as
+    is the game's library, which is named `<sha256>.zip`.
     """
     from pacman_engine.match.rerun import with_evidence
     from pacman_engine.match.timeout_search import TeamTimeouts
     from pacman_engine.runtime import find_image
     from pacman_engine.teams.faults import Side
-    from pacman_engine.teams.limits import TimeLimits
     from pacman_engine.teams.upload.archive import read_archive
     from pacman_engine.trials.practice import play_without_updates
 
     team, opponent = (read_archive(Path(Path(file).name)) for file in files)
-    found = find_image(image)
-    record = play_without_updates(match, team, opponent, found)
+    found, game = find_image(image), _game(match)
+    record = play_without_updates(match, team, opponent, found, game)
     by_side = (team, opponent) if match["side"] == "red" else (opponent, team)
-    replay = with_evidence(record, by_side, found, TimeLimits.parse(match["limits"]))
+    replay = with_evidence(record, by_side, found, game.limits)
     for side, archive in zip(Side, by_side, strict=True):
-        TeamTimeouts(archive, found).update_log(record, side)
+        TeamTimeouts(archive, found, library=game.library).update_log(record, side)
     logs = {str(side): log for side, log in record.logs.items()}
     return {"replay": replay, "logs": logs, "seconds": record.seconds}
 
@@ -56,14 +59,15 @@ def check(
     file: str,
     image: str,
     boards: Sequence[Sequence[str]] = (),
+    game: dict[str, Any] | None = None,
     *,
     progress: Callable[[float], None],
 ) -> Report:
     """Check the team archive `file` in the current directory and return the report.
 
     `image` is the SHA-256 of the runtime image. `boards` has the name and text of each layout that
-    the team is expected to play on. `progress` is called with the fraction of the steps that the
-    team has passed.
+    the team is expected to play on, and `game` is as for `practise`. `progress` is called with the
+    fraction of the steps that the team has passed.
     """
     from pacman_engine.check import check_agent
     from pacman_engine.layout import Layout
@@ -79,8 +83,23 @@ def check(
     archive = read_archive(Path(Path(file).name))
     layouts = [Layout.stored(text, name) for name, text in boards]
     return check_agent(
-        archive, backend=METERED_BACKEND, image=found, layouts=layouts, on_step=on_step
+        archive,
+        backend=METERED_BACKEND,
+        image=found,
+        layouts=layouts,
+        on_step=on_step,
+        **_game(game or {}).arguments(),
     )
+
+
+def _game(document: dict[str, Any]) -> Game:
+    from pacman_engine.match.game import Game
+    from pacman_engine.teams.library import Library
+
+    if "library" not in document:
+        return Game.parse(document)
+    file = Path(Path(f"{document['library']}.zip").name)
+    return Game.parse(document, Library.parse(file.read_bytes()))
 
 
 def report_at(share: float) -> Report:

@@ -1,4 +1,4 @@
-"""An agent's partial view of the game: the enemies in sight, and noisy distances to all agents.
+"""An agent's partial view of the game: the enemies in sight, and its distance readings.
 
 Observations are computed in the referee's process, so hidden information never reaches the agent's
 sandbox.
@@ -23,7 +23,8 @@ class Observation:
     """One agent's view of the game.
 
     `state` hides the positions of enemies that are out of sight. `distances` has the Manhattan
-    distance from `agent` to each of the four agents, with random noise added.
+    distance from `agent` to each of the four agents. The rules decide whether noise is added,
+    and can also leave it empty.
     """
 
     state: State
@@ -35,15 +36,17 @@ def observe(state: State, agent: int, noise: Sequence[int]) -> Observation:
     """Return the view of `state` that `agent` is allowed to see.
 
     `noise` has one value from -6 to 6 per agent, which is added to the true Manhattan distance to
-    that agent, including teammates. An enemy is visible if it is within the sight range of the
-    agent or its teammate. Walls do not block sight.
+    that agent, including teammates, if the rules have noisy distances. An enemy is visible if it is
+    within the sight range of the agent or its teammate. Walls do not block sight.
     """
     agents = state.agents
     me = agents[agent]
+    if state.rules.distances != "noisy":
+        noise = (0,) * AGENTS if state.rules.distances == "exact" else ()
     distances = tuple(
         [
             abs(me.x - other.x) + abs(me.y - other.y) + error
-            for other, error in zip(agents, noise, strict=True)
+            for other, error in zip(agents, noise, strict=False)
         ]
     )
     seen = state.copy()

@@ -58,7 +58,7 @@ class State:
     - `capsules` lists the remaining capsules in the same order as `Layout.capsules`.
     - `score` is positive when red leads.
     - `timeleft` is the number of remaining moves. It may be negative in simulations.
-    - `over` is True only in the state right after a team has brought enough food home to win.
+    - `over` is True only in the state right after a team has collected enough food to end the game.
     - `food_eaten`, `food_added`, `capsule_eaten`, `score_change` and `agent_moved` describe only
       the last move.
     """

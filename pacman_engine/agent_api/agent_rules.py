@@ -67,16 +67,20 @@ class AgentRules(SnakeCaseAliases):
         capsules = state.getBlueCapsules() if isRed else state.getRedCapsules()
         if not isRed:
             team, enemies = enemies, team
+        rules = state.data.rules
         if state.data.food[x][y]:
-            _credit_food([state.getAgentState(mate) for mate in team], position)
+            if rules.food != "eaten-legacy":
+                _credit_food([state.getAgentState(mate) for mate in team], position)
             state.data.food = state.data.food.copy()
             state.data.food[x][y] = False
             state.data._foodEaten = position
+            if not rules.carries_food:
+                _score_food(state, isRed)
         if position in capsules:
             state.data.capsules.remove(position)
             state.data._capsuleEaten = position
             for enemy in enemies:
-                state.getAgentState(enemy).scaredTimer = state.data.rules.scared_time
+                state.getAgentState(enemy).scaredTimer = rules.scared_time
 
     @staticmethod
     def decrementTimer(state: AgentState) -> None:
@@ -91,8 +95,10 @@ class AgentRules(SnakeCaseAliases):
     def dumpFoodFromDeath(state: GameState, agentState: AgentState, agentIndex: int) -> None:
         """Scatter the food that a dying Pacman carries over the nearby cells.
 
-        Raises `Exception` if the agent is not a Pacman.
+        Raises `Exception` if the agent is not a Pacman. Does nothing if food scores when eaten.
         """
+        if not state.data.rules.carries_food:
+            return
         if not agentState.isPacman:
             raise Exception("something is seriously wrong, this agent isnt a pacman!")
         if agentState.numCarrying:
@@ -111,7 +117,9 @@ class AgentRules(SnakeCaseAliases):
             other = state.getAgentState(index)
             if bool(other.isPacman) != bool(as_pacman) and _collide(mover, other):
                 ghost, pacman = (other, mover) if as_pacman else (mover, other)
-                _resolve_collision(state, ghost, pacman, agentIndex)
+                victim = _resolve_collision(state, ghost, pacman, agentIndex)
+                points = state.data.rules.kill_points
+                state.data.scoreChange += -points if (victim is mover) == red else points
 
 
 def apply_move_in_place(state: GameState, agent: int, action: str) -> None:
@@ -136,9 +144,11 @@ def _arrive(state: GameState, agent: AgentState, index: int) -> bool:
     The rule option `credits_own_food` reproduces a quirk of the Berkeley contest. With that option,
     an agent that has just scored may eat if the agent with index 3 is a Pacman.
     """
-    red = state.isOnRedTeam(index)
+    red, was_pacman = state.isOnRedTeam(index), agent.isPacman
     agent.isPacman = red != state.isRed(agent.configuration)
-    if agent.numCarrying <= 0 or agent.isPacman:
+    if state.data.rules.food == "eaten-legacy":
+        return was_pacman
+    if agent.numCarrying <= 0 or agent.isPacman or not state.data.rules.carries_food:
         return agent.isPacman
     state.data.scoreChange += agent.numCarrying if red else -agent.numCarrying
     agent.numReturned += agent.numCarrying
@@ -155,6 +165,13 @@ def _enough_returned(state: GameState) -> bool:
     return any(sum(state.getAgentState(i).numReturned for i in team) >= needed for team in teams)
 
 
+def _score_food(state: GameState, is_red: bool) -> None:
+    state.data.scoreChange += 1 if is_red else -1
+    left = state.getBlueFood() if is_red else state.getRedFood()
+    if left.count() == state.data.rules.min_food:
+        state.data._win = True
+
+
 def _credit_food(team: list[AgentState], position: Cell) -> None:
     for agent in team:
         if agent.getPosition() == position:
@@ -169,13 +186,17 @@ def _collide(mover: AgentState, other: AgentState) -> bool:
     return bool(manhattanDistance(there, here) <= COLLISION_TOLERANCE)
 
 
-def _resolve_collision(state: GameState, ghost: AgentState, pacman: AgentState, mover: int) -> None:
+def _resolve_collision(
+    state: GameState, ghost: AgentState, pacman: AgentState, mover: int
+) -> AgentState:
+    """Send the loser back to its start, and return it."""
     victim = ghost if ghost.scaredTimer > 0 else pacman
     if victim is pacman:
         AgentRules.dumpFoodFromDeath(state, pacman, mover)
     victim.isPacman = False
     victim.configuration = victim.start
     victim.scaredTimer = 0
+    return victim
 
 
 def _scatter(state: GameState, victim: AgentState) -> list[Cell]:

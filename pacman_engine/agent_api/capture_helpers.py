@@ -1,4 +1,7 @@
-"""The rule constants and half-board helpers of the students' `capture` module."""
+"""The rule constants and half-board helpers of the students' `capture` module.
+
+`current_rules.use` replaces the constants that a course can change.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +9,7 @@ from pacman_engine import rules as core_rules
 from pacman_engine.agent_api.grid import Cell, Grid
 
 KILL_POINTS = 0
+CRASH_PENALTY = 1
 SIGHT_RANGE = core_rules.SIGHT_RANGE
 MIN_FOOD = core_rules.MIN_FOOD
 TOTAL_FOOD = 60

@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 from typing import Any
 
+from pacman_engine.agent_api import current_rules
 from pacman_engine.agent_api.agent_rules import apply_move_in_place
 from pacman_engine.agent_api.agent_states import AgentState
 from pacman_engine.agent_api.aliases import SnakeCaseAliases
@@ -28,6 +29,9 @@ _UNSEEN = "'NoneType' object has no attribute 'pos'"
 def noisyDistance(pos1: Cell, pos2: Cell) -> int:
     """Return the Manhattan distance plus random noise from -6 to 6. Calls `random.choice` once."""
     return int(manhattanDistance(pos1, pos2) + random.choice(SONAR_NOISE_VALUES))
+
+
+_DISTANCES = {"noisy": noisyDistance, "exact": manhattanDistance, "none": None}
 
 
 class GameState(SnakeCaseAliases):
@@ -72,7 +76,7 @@ class GameState(SnakeCaseAliases):
 
     def initialize(self, layout: Layout, numAgents: int) -> None:
         """Set this state to the start of a new game on `layout`."""
-        self.data.initialize(layout, numAgents)
+        self.data.initialize(layout, numAgents, current_rules.for_new_games())
         self._set_teams([self.isRed(cell) for _, cell in layout.agentPositions])
 
     def _set_teams(self, teams: list[bool]) -> None:
@@ -205,9 +209,9 @@ class GameState(SnakeCaseAliases):
     # -- distances ------------------------------------------------------------------------------
 
     def getAgentDistances(self) -> list[int]:
-        """Return the noisy distance to each agent, by index.
+        """Return the distance reading for each agent, by index, which is usually noisy.
 
-        The list is empty if none were observed.
+        The list is empty if none were observed, or if the rules give no readings.
         """
         return self.agentDistances
 
@@ -284,8 +288,7 @@ class GameState(SnakeCaseAliases):
         return walls._columns[x][y]  # type: ignore[no-any-return]
 
     def isOver(self) -> bool:
-        """Return True if the last move ended the game because a team has carried enough food back
-        to its own half.
+        """Return True if the last move ended the game because a team has collected enough food.
 
         Running out of moves does not make this method return True.
         """
@@ -305,10 +308,10 @@ class GameState(SnakeCaseAliases):
         return state
 
     def makeObservation(self, index: int) -> GameState:
-        """Return this state as agent `index` sees it, with hidden opponents and noisy distances.
+        """Return this state as agent `index` sees it, with the rules' sight and distances.
 
-        Generating the noise consumes four numbers from `random`. If this state is already the
-        referee's observation for that agent, a copy with the existing distances is returned
+        Generating noisy distances consumes four numbers from `random`. If this state is already
+        the referee's observation for that agent, a copy with the existing distances is returned
         instead. Any other state with out-of-sight agents raises `TypeError`, as in the Berkeley
         contest.
         """
@@ -318,7 +321,8 @@ class GameState(SnakeCaseAliases):
         state._delivered_to = None
         positions: list[Any] = [self.getAgentPosition(i) for i in range(self.getNumAgents())]
         mine = positions[index]
-        state.agentDistances = [noisyDistance(mine, position) for position in positions]
+        measure = _DISTANCES[self.data._core.rules.distances]
+        state.agentDistances = [measure(mine, one) for one in positions] if measure else []
         team = self.redTeam if index in self.redTeam else self.blueTeam
         for enemy, position in enumerate(positions):
             if enemy not in team and not self._in_sight(position, [positions[i] for i in team]):

@@ -120,12 +120,13 @@ class CaptureRules(SnakeCaseAliases):
     ) -> Game:
         """Return a new `Game` on `layout`, with all agents at their start positions.
 
-        One call to `random.randint` decides whether agent 0 or agent 1 moves first.
+        One call to `random.randint` decides whether agent 0 or agent 1 moves first, unless the
+        rules let red start.
         """
         state = GameState()
         state.initialize(layout, len(agents))
         state.data.timeleft = length
-        starter = random.randint(0, 1)
+        starter = random.randint(0, 1) if state.data.rules.starter == "random" else 0
         game = Game(agents, display, self, starter, muteAgents, catchExceptions)
         game.state, game.length = state, length
         return game

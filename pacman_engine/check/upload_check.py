@@ -39,6 +39,7 @@ from pacman_engine.check.supervisor import Supervisor
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.layout import Layout
 from pacman_engine.match.fault_text import describe_fault, own_move_number
+from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.match.log import LogDoc
 from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.match.replay import Replay
@@ -56,6 +57,7 @@ from pacman_engine.teams.diagnosis.native_only import native_modules
 from pacman_engine.teams.diagnosis.timeout_location import Location, with_location
 from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.helper_teams import IdleTeam, RecordingOpener, TimeUsage
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
@@ -70,8 +72,6 @@ MATCH_SECONDS = 20.0
 FULL_MATCH_SECONDS = 80.0
 MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
-LENGTH = 1200
-RULES = "modern"
 _MAX_DETAIL_LENGTH = 200
 Document = dict[str, Any]
 OnStep = Callable[[Report], None]
@@ -85,8 +85,9 @@ def check_agent(
     image: Image | None = None,
     native: bool = False,
     limits: TimeLimits | None = None,
-    length: int = LENGTH,
-    rules: str = RULES,
+    length: int = DEFAULT_GAME.length,
+    rules: str = DEFAULT_GAME.rules.name,
+    library: Library | None = None,
     layouts: Iterable[Layout] = (),
     on_step: OnStep | None = None,
 ) -> Report:
@@ -94,7 +95,7 @@ def check_agent(
 
     `layouts` are the layouts that the team is expected to play on. The team plays on the first
     layout and moves on to others only if it fails. It is rejected only if it fails on every layout
-    tried. `limits`, `length` and `rules` are those of the matches that it is expected to play.
+    tried. `limits`, `length`, `rules` and `library` are those of the matches that it will play.
 
     `image` is the WebAssembly build of Python that the sandbox runs. It defaults to the build for
     this version of the engine. If `native` is true, a team that imports a module missing from the
@@ -110,8 +111,8 @@ def check_agent(
     changes: SimpleQueue[Report | None] = SimpleQueue()
     reporter = Reporter(backend, changes.put, archive.main)
     teams = (archive, find_team(BASELINE))
-    limits, to_try = limits or TimeLimits(), layouts_to_try(layouts)
-    check = _Check(teams, backend, image, native, limits, to_try, reporter, length, rules)
+    game = Game(Rules.named(rules), length, limits or TimeLimits(), library)
+    check = _Check(teams, backend, image, native, game, layouts_to_try(layouts), reporter)
     notify = on_step or (lambda report: None)
     report = Supervisor(check, reporter, changes).wait_for_verdict(notify)
     if check.locate_timeout:
@@ -128,6 +129,7 @@ def check_in_turn(
     image: Image,
     layouts: Iterable[Layout],
     on_step: OnStep,
+    game: Game = DEFAULT_GAME,
 ) -> Report:
     """Check an uploaded team in the sandbox without starting a thread, and return the report.
 
@@ -137,7 +139,7 @@ def check_in_turn(
     """
     reporter = Reporter("wasm", on_step, archive.main)
     check = _Check(
-        (archive, baseline), "wasm", image, False, TimeLimits(), layouts_to_try(layouts), reporter
+        (archive, baseline), "wasm", image, False, game, layouts_to_try(layouts), reporter
     )
     check.run()
     location = check.locate_timeout() if check.locate_timeout else None
@@ -156,19 +158,16 @@ class _Check:
         backend: str,
         image: Image | None,
         native: bool,
-        limits: TimeLimits,
+        game: Game,
         layouts: list[Layout],
         reporter: Reporter,
-        length: int = LENGTH,
-        rules: str = RULES,
     ) -> None:
         self.archive, self.baseline = teams
         self.backend = backend
         self.image = image
         self.native = native
-        self.limits = limits
-        self.length = length
-        self.rules = Rules.named(rules)
+        self.limits, self.length = game.limits, game.length
+        self.rules, self.library = game.rules, game.library
         self.layouts = layouts
         self.report = reporter
         self.stopped = threading.Event()
@@ -255,7 +254,7 @@ class _Check:
 
     def _contestant(self, name: str, archive: TeamArchive) -> Contestant:
         opened = opener(self.backend, archive, self.image)
-        return Contestant(name, warn_about_written_files(opened, archive, self.report.warn), {})
+        return Contestant(name, warn_about_written_files(opened, self.report.warn), {})
 
     # The first verdict: load the team, call createTeam, and play a few moves against idle
     # opponents.
@@ -336,7 +335,9 @@ class _Check:
         self, contestants: Contestants, layout: Layout, cut: Callable[[int], bool]
     ) -> MatchRecord:
         seed = self.archive.sha256
-        spec = MatchSpec(layout, self.rules, seed, 0, self.length, version_of(self.image))
+        spec = MatchSpec(
+            layout, self.rules, seed, 0, self.length, version_of(self.image), self.library
+        )
         return play_match(spec, *contestants, limits=self.limits, cut=cut)
 
     def _record_outcome(self, record: MatchRecord, step: str, seconds: float) -> bool:
@@ -349,7 +350,9 @@ class _Check:
         if not log["fault"]:
             return True
         if is_timeout(log) and not self._failed_layouts:  # only the first fault is reported
-            search = TeamTimeouts(self.archive, resolve_image(self.backend, self.image))
+            search = TeamTimeouts(
+                self.archive, resolve_image(self.backend, self.image), library=self.library
+            )
             self.locate_timeout = partial(search.locate, record.replay, side, log)
         fault = readable_fault(log["fault"])
         self.report.step(step, "failed", seconds, detail=fault["message"][:_MAX_DETAIL_LENGTH])
@@ -373,5 +376,5 @@ class _Check:
 
 def _describe_match(replay: Replay) -> str:
     if replay["end"] == "returned":
-        return f"won by bringing the food home after {len(replay['moves'])} moves"
+        return f"ended with the food collected after {len(replay['moves'])} moves"
     return f"{len(replay['moves'])} moves"

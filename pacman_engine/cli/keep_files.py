@@ -49,8 +49,8 @@ class LocalTeam:
 
     def _handle_written_files(self, team: RpcTeam) -> None:
         if self._keeps:
-            self.keep(files_written(team, self.archive))
-        elif names := names_written(team, self.archive):
+            self.keep(files_written(team))
+        elif names := names_written(team):
             print(
                 f"{self._name} wrote {format_file_list(names)}. Files written during a match are "
                 "discarded unless you add --keep-files.",

@@ -1,6 +1,6 @@
 """Conformance test that compares this engine with recordings of the original Pacman engines.
 
-The recordings contain games, scenarios, observations or maze distances, as described in
+The recordings contain games, scenarios, observations, forfeits or maze distances, as described in
 `tests/data/golden/README.md`. Each file holds JSON Lines or a single JSON document and may be
 gzipped.
 """
@@ -16,6 +16,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from pacman_engine.agent_api.from_engine_state import observed_state
+from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.distances import UNREACHABLE, maze_distances
 from pacman_engine.layout import Cell, Layout, LayoutError
 from pacman_engine.observation import NOISE_VALUES, observe
@@ -24,10 +26,12 @@ from pacman_engine.rules import (
     MODERN,
     IllegalAction,
     Rules,
+    UnknownRules,
     legal_actions,
     successor,
 )
 from pacman_engine.state import AGENTS, State
+from pacman_engine.teams.faults import Fault, FaultKind, Side, score_after_faults
 
 CLASSIC_VARIANTS = frozenset({"classic", "unimelb"})
 MAX_BYTES = 64_000_000
@@ -73,6 +77,8 @@ def conform(path: Path) -> Report:
             report.kind = kind
             try:
                 check(documents, report)
+            except UnknownRules as error:
+                raise ConformError(f"{path}: {error}") from error
             except (KeyError, IndexError, TypeError, LayoutError) as error:
                 raise ConformError(f"{path}: the recording is damaged ({error!r}).") from error
             return report
@@ -85,8 +91,9 @@ def _read(path: Path) -> Iterator[Document]:
             data = file.read(MAX_BYTES)
         if data[:2] == b"\x1f\x8b":
             data = zlib.decompressobj(wbits=31).decompress(data, MAX_BYTES)
-        for line in data.decode().splitlines():
-            document = json.loads(line)
+        text = data.decode()
+        is_list = text.lstrip().startswith("[")
+        for document in json.loads(text) if is_list else map(json.loads, text.splitlines()):
             if isinstance(document, dict):
                 yield document
     except OSError as error:
@@ -97,6 +104,15 @@ def _read(path: Path) -> Iterator[Document]:
 
 def _layout(document: Document) -> Layout:
     return Layout.stored("\n".join(document["layout"]))
+
+
+def _with_options(rules: Rules, document: Document) -> Rules:
+    return rules.changed(document.get("options") or {})
+
+
+def _noise(source: random.Random, rules: Rules) -> list[int]:
+    """Draw the numbers that an original engine draws for one observation."""
+    return [source.choice(NOISE_VALUES) for _ in range(AGENTS if rules.distances == "noisy" else 0)]
 
 
 def _positions(state: State) -> list[list[float]]:
@@ -129,7 +145,8 @@ def _compare_all(report: Report, where: str, ours: Document, theirs: Document) -
 def _check_game(documents: Sequence[Document], report: Report) -> None:
     header, moves = documents[0], documents[1:]
     layout = _layout(header)
-    rules = CLASSIC if header["family"] == "A" else MODERN
+    rules = _with_options(CLASSIC if header["family"] == "A" else MODERN, header)
+    report.compare("start", "starter", rules.first_agent(header["starter"]), header["starter"])
     state = State.initial(layout, rules, header["length"])
     _compare_all(report, "start", _snapshot(state), header["initial"])
     food = [list(cell) for cell in sorted(layout.cells(state.food))]
@@ -139,6 +156,8 @@ def _check_game(documents: Sequence[Document], report: Report) -> None:
         where = f"move {number}"
         if "obs" in move:
             _compare_observations(report, where, state, number, move["obs"])
+        if "sim" in move:
+            _compare_simulations(report, where, state, move)
         report.compare(where, "legal", legal_actions(state, move["i"]), move["legal"])
         before, state = state, successor(state, move["i"], move["a"])
         _compare_move(report, where, before, state, move)
@@ -168,12 +187,28 @@ def _compare_observations(
     for key, recorded in observations.items():
         agent = int(key)
         source = random.Random(AGENTS * number + agent)  # noqa: S311 - the recording's generator
-        noise = [source.choice(NOISE_VALUES) for _ in range(AGENTS)]
-        seen = observe(state, agent, noise)
+        seen = observe(state, agent, _noise(source, state.rules))
         cells = [[a.x, a.y] if a.visible else None for a in seen.state.agents]
         theirs = [None if c is None else [int(c[0]), int(c[1])] for c in recorded["pos"]]
         report.compare(where, f"obs {key} pos", cells, theirs)
         report.compare(where, f"obs {key} noisy", list(seen.distances), recorded["noisy"])
+
+
+def _compare_simulations(report: Report, where: str, state: State, move: Document) -> None:
+    """Compare the successors that the mover can generate, on both code paths of the agent API."""
+    seen = observed_state(observe(state, move["i"], [0] * AGENTS))
+    visible = [agent for agent in range(AGENTS) if seen.getAgentPosition(agent)]
+    for name, simulate in (
+        ("sim", GameState.generateSuccessor),
+        ("slow sim", GameState._slow_successor),
+    ):
+        ours = [
+            [agent, action, after.getScore(), int(after.isOver())]
+            for agent in visible
+            for action in seen.getLegalActions(agent)
+            for after in [simulate(seen, agent, action)]
+        ]
+        report.compare(where, name, ours, move["sim"])
 
 
 # --- scenarios -----------------------------------------------------------------------------
@@ -182,7 +217,7 @@ def _compare_observations(
 def _check_scenarios(documents: Sequence[Document], report: Report) -> None:
     for scenario in documents:
         rules = CLASSIC if scenario["variant"] in CLASSIC_VARIANTS else MODERN
-        state = _set_up(scenario, rules)
+        state = _set_up(scenario, _with_options(rules, scenario))
         where = str(scenario["name"])
         _compare_all(report, where, _scenario_snapshot(state), scenario["initial"])
         for number, step in enumerate(scenario["steps"]):
@@ -238,7 +273,7 @@ def _scenario_snapshot(state: State) -> Document:
 
 def _check_observations(documents: Sequence[Document], report: Report) -> None:
     for number, document in enumerate(documents):
-        state = State.initial(_layout(document), MODERN, 1200)
+        state = State.initial(_layout(document), _with_options(MODERN, document), 1200)
         where = f"line {number + 1}"
         check = _check_random_numbers if document["kind"] == "rng" else _check_sight
         check(report, where, state, document)
@@ -247,12 +282,15 @@ def _check_observations(documents: Sequence[Document], report: Report) -> None:
 
 def _check_random_numbers(report: Report, where: str, state: State, document: Document) -> None:
     source = random.Random(document["seed"])  # noqa: S311 - the recording's generator
-    report.compare(where, "starter", source.randint(0, 1), document["starter_after_seed"])
+    starter = source.randint(0, 1) if state.rules.starter == "random" else 0
+    report.compare(where, "starter", starter, document["starter_after_seed"])
+    if "next_random_after_starter" in document:
+        recorded = document["next_random_after_starter"]
+        report.compare(where, "next_random_after_starter", source.random(), recorded)
     source.seed(document["seed"])
     noisy = []
     for agent in range(AGENTS):
-        noise = [source.choice(NOISE_VALUES) for _ in range(AGENTS)]
-        noisy.append(list(observe(state, agent, noise).distances))
+        noisy.append(list(observe(state, agent, _noise(source, state.rules)).distances))
     recorded = document["noisy_4_observations_in_index_order_after_seed"]
     report.compare(where, "noisy", noisy, recorded)
     report.compare(where, "next_random", source.random(), document["next_random"])
@@ -285,10 +323,25 @@ def _check_distances(documents: Sequence[Document], report: Report) -> None:
             report.moves += len(row)
 
 
+# --- forfeits ------------------------------------------------------------------------------
+
+
+def _check_forfeits(documents: Sequence[Document], report: Report) -> None:
+    """Expect the original's score, unless it is better than the score that the team had."""
+    for number, row in enumerate(documents, start=1):
+        side, before = Side.of(row["agent"]), row["score_before"]
+        fault = Fault(side, row["agent"], 0, FaultKind.CRASH)
+        ours = score_after_faults(before, [fault], _with_options(CLASSIC, row).forfeit_points)
+        worse = min if side is Side.RED else max
+        report.compare(f"row {number}", "score", ours, worse(row["final_score"], before))
+        report.moves += 1
+
+
 Check = Callable[[Sequence[Document], Report], None]
 _KINDS: tuple[tuple[str, str, Check], ...] = (
     ("game", "starter", _check_game),
     ("scenarios", "steps", _check_scenarios),
+    ("forfeits", "final_score", _check_forfeits),
     ("observations", "kind", _check_observations),
     ("distances", "dist", _check_distances),
 )

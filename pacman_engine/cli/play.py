@@ -42,8 +42,10 @@ from pacman_engine.match.evidence import (
     build_evidence,
 )
 from pacman_engine.match.fuel import FuelDoc
+from pacman_engine.match.game import Game
 from pacman_engine.match.referee import Contestant, MatchRecord, play_match
 from pacman_engine.match.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
+from pacman_engine.rules import Rules
 from pacman_engine.runtime.pinned import runtime_of
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.faults import Side
@@ -184,14 +186,14 @@ def _play(
         for name, team, given in zip(names, teams, passed, strict=True)
     )
     match = {"board": layout.name, "layout": layout.text, "seed": options.seed}
-    match |= {"rules": options.rules, "length": options.length}
+    game = Game(Rules.named(options.rules), options.length, options.limits)
     screen = Screen(layout, names, options.length, options.fps) if options.watch else None
     progress = Progress("Playing", delay=0.0)
     if screen is None:
         progress(0.0, STARTING)
     try:
         record = play_match(
-            spec_of(match, image),
+            spec_of(match, image, game),
             red,
             blue,
             limits=options.limits,

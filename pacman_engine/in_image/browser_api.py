@@ -4,17 +4,22 @@ A request is a JSON object whose `do` key is one of the names in `_HANDLERS`. Te
 passed as files. Responses and progress updates are also JSON. If a file is not a valid team, the
 response has a `refused` message. If a team that should play has a syntax error, the response also
 has that `fault`.
+
+A request that starts new matches has the course's `game`, as `Game.document` writes it. If the game
+or the replay names a library, that is in the file `library`.
 """
 
 from __future__ import annotations
 
 import base64
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from pacman_engine.check import check_in_turn
 from pacman_engine.layout import Layout
+from pacman_engine.match.evidence import library_of
+from pacman_engine.match.game import Game, WrongLibrary
 from pacman_engine.match.replay import unsupported_rules_error, verify
 from pacman_engine.match.rerun import (
     first_difference,
@@ -25,6 +30,7 @@ from pacman_engine.match.rerun import (
 from pacman_engine.runtime import find_image
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.faults import Side
+from pacman_engine.teams.library import Library, sha256_of
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_upload
 from pacman_engine.teams.upload.canonical_zip import parse_archive
 from pacman_engine.trials.comparison import Comparison, Plan, Result
@@ -61,6 +67,8 @@ def handle_request(request: Document, slot: RequestIO) -> Document:
         return _HANDLERS[request["do"]](request, slot)
     except ArchiveError as error:
         return {"refused": error.sentence, "choices": error.choices}
+    except WrongLibrary as error:
+        return {"refused": f"{error} Reload the page."}
     except _InvalidSource as error:
         return {"refused": str(error), "fault": error.fault}
 
@@ -90,6 +98,15 @@ def _team(request: Document, slot: RequestIO, file: str = "upload") -> TeamArchi
         raise ArchiveError("source_encoding", _NO_CODEC) from error
 
 
+def _library(sha256: str, slot: RequestIO) -> Library | None:
+    return Library.parse(slot.read("library")) if sha256 else None
+
+
+def _game(request: Document, slot: RequestIO) -> Game:
+    document = request.get("game", {})
+    return Game.parse(document, _library(document.get("library", ""), slot))
+
+
 def _open(request: Document, slot: RequestIO) -> Document:
     team = _team(request, slot)
     files = [[name, base64.b64encode(data).decode()] for name, data in sorted(team.files.items())]
@@ -99,9 +116,8 @@ def _open(request: Document, slot: RequestIO) -> Document:
 def _play(request: Document, slot: RequestIO) -> Document:
     stored = slot.read("opponent")
     team, opponent = _team(request, slot), parse_archive(stored) if stored else None
-    played = practise(
-        request["match"], team, opponent, find_image(request["image"]), slot.send_update
-    )
+    image, game = find_image(request["image"]), _game(request, slot)
+    played = practise(request["match"], team, opponent, image, slot.send_update, game)
     _reject_syntax_error(played["fault"])
     return played
 
@@ -116,6 +132,7 @@ def _debug(request: Document, slot: RequestIO) -> Document:
         parse_archive(slot.read("opponent")),
         find_image(request["image"]),
         slot.send_update,
+        _library(library_of(request["replay"]) or request.get("library", ""), slot),
     )
     _reject_syntax_error(played["fault"])
     return played
@@ -128,6 +145,7 @@ def _check(request: Document, slot: RequestIO) -> Document:
         image=find_image(request["image"]),
         layouts=[Layout.stored(text, name) for name, text in request["layouts"]],
         on_step=slot.send_update,
+        game=_game(request, slot),
     )
 
 
@@ -147,25 +165,25 @@ def _compare(request: Document, slot: RequestIO) -> Document:
     files = zip(request["versions"], ("old", "new"), strict=True)
     teams = [_team(version, slot, file) for version, file in files]
     image, until = find_image(request["image"]), len(comparison.pairs) + _PAIRS_PER_REQUEST
+    game = _game(request, slot)
 
-    def play_pair(**overrides: int) -> tuple[Result, Result]:
+    def play_pair(game: Game) -> tuple[Result, Result]:
         setup = plan[len(comparison.pairs)]
         board, layout = request["layouts"][setup.board]
         match = {"board": board, "layout": layout, "side": setup.side, "seed": setup.seed}
-        match |= request["conditions"] | overrides
         opponent = parse_archive(slot.read(f"opponent-{setup.opponent}"))
-        old, new = (play_without_updates(match, team, opponent, image) for team in teams)
+        old, new = (play_without_updates(match, team, opponent, image, game) for team in teams)
         old_name, new_name = request["names"]
         _reject_syntax_error(new.logs[setup.side]["fault"], new_name)
         _reject_syntax_error(old.logs[setup.side]["fault"], old_name, is_open=False)
         return Result.of(old.replay, setup.side), Result.of(new.replay, setup.side)
 
     if not comparison.pairs:
-        play_pair(length=AGENTS)  # one move per agent finds a syntax error without a full match
+        play_pair(replace(game, length=AGENTS))  # one move per agent finds a syntax error
     found = {**comparison.document(), "pairs": comparison.pairs}
     while not comparison.is_over and len(comparison.pairs) < until:
         slot.send_update(found)
-        comparison.add(play_pair())
+        comparison.add(play_pair(game))
         found = {**comparison.document(), "pairs": comparison.pairs}
     return found
 
@@ -188,14 +206,16 @@ def _verify(request: Document, slot: RequestIO) -> Document:
     if not request["agents"]:
         return {"difference": None}
     teams = [parse_archive(slot.read(side)) for side in ("red", "blue")]
-    if [team.sha256 for team in teams] != replay["evidence"]["archives"]:
+    library = _library(library_of(replay), slot)
+    found = [*(team.sha256 for team in teams), sha256_of(library)]
+    if found != [*replay["evidence"]["archives"], library_of(replay)]:
         return {
             "difference": (
                 "The code downloaded from the site does not match the code that played this match."
             )
         }
     image = find_image(replay["evidence"]["runtime"]["image"])
-    played = rerun_match(replay, teams, image, progress=slot.progress)
+    played = rerun_match(replay, teams, image, library=library, progress=slot.progress)
     note = fuel_note(replay["evidence"]["runtime"])
     return {"difference": first_difference(replay, played), **({"note": note} if note else {})}
 

@@ -7,7 +7,8 @@ from typing import Any
 
 from pacman_engine.match.fuel import FUEL_SCHEMA
 from pacman_engine.match.replay import MAX_LENGTH, MAX_NAME_LENGTH
-from pacman_engine.match.schema import ListOf, Nullable, Seconds, Text
+from pacman_engine.match.schema import ListOf, Nullable, Omissible, Seconds, Text
+from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
 from pacman_engine.teams.diagnosis.hint_codes import MAX_HINT_LENGTH
 
 SPEC_FORMAT = "pacman-job/2"
@@ -25,7 +26,7 @@ _RUNTIME = {"image": _HEX, "wasmtime": Text(20)}
 SPEC_SCHEMA = {
     "format": Text(20),
     "job": _NAME,
-    "rules": Text(20),
+    "rules": Text(MAX_RULES_NAME_LENGTH),
     "rules_version": Text(20),
     "engine_version": Text(20),
     "backend": Text(20),
@@ -33,6 +34,7 @@ SPEC_SCHEMA = {
     "length": int,
     "limits": dict,
     "teams": ListOf({"name": _NAME, "sha256": _HEX, "file": Text(100), "options": dict}, 2, 2),
+    "library": Omissible({"sha256": _HEX, "file": Text(100)}),
     "matches": ListOf(
         {
             "number": int,
@@ -114,6 +116,17 @@ RESULT_SCHEMAS = {
     for name, match in MATCH_SCHEMAS.items()
 }
 """The schema of a job result, for each result format."""
+
+
+def input_files(spec: Mapping[str, Any]) -> dict[str, str]:
+    """Return the SHA-256 of each file that a job reads, by its name in the working directory."""
+    archives = [*spec["teams"], *([spec["library"]] if "library" in spec else [])]
+    return {one["file"]: one["sha256"] for one in archives}
+
+
+def library_in(spec: Mapping[str, Any]) -> str:
+    """Return the SHA-256 of the job's library, or "" if it has none."""
+    return str(spec.get("library", {}).get("sha256", ""))
 
 
 def result_format(spec: Mapping[str, Any]) -> str:

@@ -30,8 +30,9 @@ from pacman_engine.runtime.pinned import RuntimeMissing, image_for
 from pacman_engine.runtime.versions import is_supported
 from pacman_engine.teams.backends import opener, require_backend
 from pacman_engine.teams.faults import Side
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.upload.canonical_zip import TeamArchive, read_archive
+from pacman_engine.teams.upload.canonical_zip import parse_archive
 
 
 class JobError(Exception):
@@ -46,8 +47,8 @@ def play_job(
 ) -> Document:
     """Play the three matches of a job and return the result document.
 
-    The team archives must be in the current directory. `progress` is called with the completed
-    fraction.
+    The team archives and the library must be in the current directory. `progress` is called with
+    the completed fraction.
 
     `checkpoint` is saved after each match. If it holds a checkpoint of the same spec, the job
     resumes after the last saved match and produces the same digests. Any other checkpoint is
@@ -58,9 +59,10 @@ def play_job(
     """
     _check_spec(spec)
     openers = _openers(spec)
+    library = Library.parse(_read(spec["library"], "the library")) if "library" in spec else None
     matches = [] if checkpoint is None else restore_matches(checkpoint.load(), spec)
     for index, match in list(enumerate(spec["matches"]))[len(matches) :]:
-        matches.append(_play(spec, match, openers, _match_progress(progress, index)))
+        matches.append(_play(spec, match, openers, library, _match_progress(progress, index)))
         if checkpoint is not None:
             checkpoint.save(build_checkpoint(matches, spec))
     outcome = job_outcome(matches)
@@ -91,19 +93,24 @@ def _check_spec(spec: Mapping[str, Any]) -> None:
     require_backend(spec["backend"])
     try:
         TimeLimits.parse(spec["limits"])
-        Rules.named(spec["rules"])
+        rules = Rules.named(spec["rules"])
         for match in spec["matches"]:
             Layout.stored(match["layout"])
     except ValueError as error:
         raise JobError(f"The job cannot be played: {error}") from error
     if not 1 <= spec["length"] <= MAX_LENGTH:
         raise JobError(f"The job's match length must be between 1 and {MAX_LENGTH} moves.")
-    _check_matches_and_options(spec)
+    if rules.name != spec["rules"]:
+        raise JobError(f"The job must name its rules {rules.name}.")
+    _check_matches_and_options(spec, rules)
 
 
-def _check_matches_and_options(spec: Mapping[str, Any]) -> None:
+def _check_matches_and_options(spec: Mapping[str, Any], rules: Rules) -> None:
+    starters = (0, rules.first_agent(1))
     for number, match in enumerate(spec["matches"], start=1):
-        if not (match["number"] == number and {match["red"], match["starter"]} <= {0, 1}):
+        if not (
+            match["number"] == number and match["red"] in (0, 1) and match["starter"] in starters
+        ):
             raise JobError(
                 f"Match {number} of the job has an invalid match number, side or starting team."
             )
@@ -126,23 +133,23 @@ def _openers(spec: Mapping[str, Any]) -> list[Opener]:
         image = image_for(spec["backend"], spec["engine_version"], spec["runtime"])
     except RuntimeMissing as error:
         raise JobError(f"The job cannot be played on this machine. {error}") from error
-    return [opener(spec["backend"], _archive(team), image) for team in spec["teams"]]
+    archives = [parse_archive(_read(team, team["name"])) for team in spec["teams"]]
+    return [opener(spec["backend"], archive, image) for archive in archives]
 
 
-def _archive(team: Mapping[str, Any]) -> TeamArchive:
-    name = team["file"]
+def _read(archive: Mapping[str, Any], owner: str) -> bytes:
+    name = archive["file"]
     if Path(name).name != name:
         raise JobError(f"The file name {name!r} must not contain a path.")
     try:
         data = Path(name).read_bytes()
     except OSError as error:
-        raise JobError(f"The archive {name} of {team['name']} cannot be read.") from error
-    if hashlib.sha256(data).hexdigest() != team["sha256"]:
+        raise JobError(f"The archive {name} of {owner} cannot be read.") from error
+    if hashlib.sha256(data).hexdigest() != archive["sha256"]:
         raise JobError(
-            f"The archive {name} of {team['name']} does not have the SHA-256 that the job "
-            "specifies."
+            f"The archive {name} of {owner} does not have the SHA-256 that the job specifies."
         )
-    return read_archive(Path(name))
+    return data
 
 
 def _match_progress(
@@ -157,6 +164,7 @@ def _play(
     spec: Mapping[str, Any],
     match: Mapping[str, Any],
     openers: Sequence[Opener],
+    library: Library | None,
     progress: Callable[[float], None] | None,
 ) -> Document:
     red, blue = (
@@ -171,6 +179,7 @@ def _play(
             starter=match["starter"],
             length=spec["length"],
             engine_version=spec["engine_version"],
+            library=library,
         ),
         red,
         blue,

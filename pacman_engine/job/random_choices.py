@@ -11,6 +11,7 @@ import json
 from collections.abc import Sequence
 
 from pacman_engine.layout import MAX_MAZE_SEED, RANDOM_PREFIX, Layout, load_layout
+from pacman_engine.rules import Rules
 
 
 class JobRandom:
@@ -32,21 +33,25 @@ class JobRandom:
         """Return the seed of a match as 64 hexadecimal digits."""
         return self._digest("seed", match)
 
-    def starter(self, match: int) -> int:
+    def starter(self, match: int, rules: Rules) -> int:
         """Return the agent that moves first in a match: 0 (red) or 1 (blue)."""
-        return self.number(2, "starter", match)
+        return rules.first_agent(self.number(2, "starter", match))
 
-    def boards(self, layouts: Sequence[Layout | str]) -> tuple[Layout, Layout]:
+    def boards(
+        self, layouts: Sequence[Layout | str], *, repeat: bool = False
+    ) -> tuple[Layout, Layout]:
         """Pick two different layouts from `layouts`, which may contain `Layout` objects or names.
 
-        The name "RANDOM" selects a random maze. A random maze is also the second layout if there is
-        no other to choose from.
+        The name "RANDOM" selects a random maze. If there is no other layout to choose from, the
+        second one is a random maze, or else the first one again if `repeat` is true.
         """
         if not layouts:
             raise ValueError("A job needs at least one layout.")
         choice = [self._board(layout, index) for index, layout in enumerate(layouts)]
         first = choice[self.number(len(choice), "board", 1)]
-        others = [board for board in choice if board != first] or [self._maze("other")]
+        others = [board for board in choice if board != first] or [
+            first if repeat else self._maze("other")
+        ]
         return first, others[self.number(len(others), "board", 2)]
 
     def _board(self, layout: Layout | str, index: int) -> Layout:

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from pacman_engine.job.documents import MATCH_SCHEMAS, RESULT_SCHEMAS, result_format
+from pacman_engine.job.documents import MATCH_SCHEMAS, RESULT_SCHEMAS, library_in, result_format
 from pacman_engine.job.outcome import job_outcome, representative
 from pacman_engine.match.digests import canonical_json
 from pacman_engine.match.evidence import Evidence, build_evidence
@@ -66,6 +66,7 @@ def evidence_of(spec: Doc, match: Doc, replay: Doc, fuel: FuelDoc | None) -> Evi
         options=[team["options"] for team in teams],
         limits=TimeLimits.parse(spec["limits"]),
         fuel=fuel,
+        library=library_in(spec),
     )
 
 

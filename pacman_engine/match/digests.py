@@ -1,8 +1,8 @@
 """The two SHA-256 hashes of a match.
 
 - `digest` covers the match's settings, moves and result.
-- `evidence_digest` also covers how the match was computed: the runtime, the teams' code and the
-  instruction counts.
+- `evidence_digest` also covers how the match was computed: the runtime, the teams' code, the
+  course's library and the instruction counts.
 """
 
 from __future__ import annotations
@@ -41,17 +41,20 @@ def evidence_digest(
     runtime: Mapping[str, str],
     archives: Sequence[str],
     fuel: Sequence[int],
+    library: str = "",
 ) -> str:
     """Return the SHA-256 hex digest of a match and of how it was computed.
 
     Results from different hosts are compared by this digest. `runtime` names the backend, engine
     version, image and wasmtime version. `archives` are the SHA-256 digests of the red and blue team
     archives. `fuel` has one number per completed move, and is empty if fuel was not counted.
+    `library` is the SHA-256 of the course's library, if there was one.
     """
     evidence = {
         "digest": digest(replay),
         "runtime": dict(runtime),
         "archives": list(archives),
         "fuel": list(fuel),
+        **({"library": library} if library else {}),
     }
     return hashlib.sha256(canonical_json(evidence)).hexdigest()

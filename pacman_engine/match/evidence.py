@@ -3,6 +3,7 @@
 The section contains:
 
 - The runtime, the team archives' hashes, the teams' options and the time limits.
+- The hash of the course's library, if there was one.
 - The fuel (WebAssembly instructions) used, if it was counted.
 - `evidence_digest`, a hash of the match and of how it was computed. Any two honest machines must
   compute the same value.
@@ -23,7 +24,7 @@ from pacman_engine.match.fuel import (
     fuel_inconsistencies,
     fuel_limit_violations,
 )
-from pacman_engine.match.schema import Hex, ListOf, Nullable, Text, schema_errors
+from pacman_engine.match.schema import Hex, ListOf, Nullable, Omissible, Text, schema_errors
 from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.limits import TimeLimits
 
@@ -37,6 +38,7 @@ _SCHEMA = {
         "wasmtime": Text(20),
     },
     "archives": ListOf(Hex(64), 2, 2),
+    "library": Omissible(Hex(64)),
     "options": ListOf(dict, 2, 2),
     "limits": dict,
     "fuel": Nullable(FUEL_SCHEMA),
@@ -53,22 +55,31 @@ def build_evidence(
     options: Sequence[Mapping[str, str | int]],
     limits: TimeLimits,
     fuel: FuelDoc | None,
+    library: str = "",
 ) -> Evidence:
     """Return the `evidence` section of a replay, with the data needed to re-run the match.
 
     `pinned` is a result of `runtime.pinned.runtime_of`. `archives` and `options` each list red
-    first, then blue.
+    first, then blue. `library` is a SHA-256, or empty.
     """
     runtime = {"backend": backend, "engine_version": replay["engine_version"], **pinned}
     moves = fuel["moves"] if fuel is not None else []
     return {
         "runtime": runtime,
         "archives": list(archives),
+        **({"library": library} if library else {}),
         "options": [dict(one) for one in options],
         "limits": limits.document(),
         "fuel": fuel,
-        "evidence_digest": evidence_digest(replay, runtime=runtime, archives=archives, fuel=moves),
+        "evidence_digest": evidence_digest(
+            replay, runtime=runtime, archives=archives, fuel=moves, library=library
+        ),
     }
+
+
+def library_of(replay: Mapping[str, Any]) -> str:
+    """Return the SHA-256 of the library that a replay's evidence names, or ""."""
+    return str(replay.get("evidence", {}).get("library", ""))
 
 
 def evidence_schema_errors(evidence: object) -> Iterator[str]:
@@ -121,7 +132,13 @@ def evidence_mismatches(evidence: Evidence, replay: Mapping[str, Any]) -> Iterat
         errors = list(fuel_limit_violations(fuel, starter=starter, limits=limits))
     yield from (f"The evidence is inconsistent: {problem}" for problem in errors)
     moves = fuel["moves"] if fuel is not None else []
-    expected = evidence_digest(replay, runtime=runtime, archives=evidence["archives"], fuel=moves)
+    expected = evidence_digest(
+        replay,
+        runtime=runtime,
+        archives=evidence["archives"],
+        fuel=moves,
+        library=evidence.get("library", ""),
+    )
     if expected != evidence["evidence_digest"]:
         yield (
             f"The computed evidence digest is {expected}, but the replay records a different one."

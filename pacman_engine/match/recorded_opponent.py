@@ -20,6 +20,7 @@ from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.faults import AT_ANY_TIME, Fault, FaultKind, Side
 from pacman_engine.teams.helper_teams import IdleTeam
 from pacman_engine.teams.interface import Team, TeamFault, TeamSetup
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
 
 _FORFEIT = "The opponent forfeited here in the recorded match."
@@ -71,9 +72,12 @@ class RecordedMatch:
         open_team: Opener,
         open_substitute: Opener,
         engine_version: str,
+        library: Library | None = None,
     ) -> None:
         evidence = replay.get("evidence", {})
-        self.spec: MatchSpec = replace(spec_of_replay(replay), engine_version=engine_version)
+        self.spec: MatchSpec = replace(
+            spec_of_replay(replay, library), engine_version=engine_version
+        )
         self.limits = TimeLimits.parse(evidence.get("limits", {}))
         options = evidence.get("options", [{}, {}])[list(Side).index(side)]
         recording = _Recording(replay)

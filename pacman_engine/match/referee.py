@@ -4,9 +4,9 @@ Only the referee has the true game state. Teams receive filtered observations an
 strings. The referee calls them through the `Team` protocol, and they cannot call the referee.
 
 A fault occurs at the same point of a game as in the original engines, with two deliberate
-differences. First, a forfeit scores the team's current score or -1, whichever is lower, so that
-crashing is never better than losing. Second, time limits are enforced from outside the agent. An
-agent that catches the timeout exception forfeits, whereas the original engines only warned it.
+differences. First, a forfeit scores at most the team's current score, so that crashing is
+never better than losing. Second, time limits are enforced from outside the agent. An agent that
+catches the timeout exception forfeits, whereas the original engines only warned it.
 """
 
 from __future__ import annotations
@@ -29,6 +29,7 @@ from pacman_engine.rules import Rules, legal_actions, successor
 from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.faults import Fault, FaultKind, Side, score_after_faults
 from pacman_engine.teams.interface import HostFault, Team, TeamFault, TeamSetup
+from pacman_engine.teams.library import Library, sha256_of
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.errors import WallClock
 from pymw_bridge.interpreter.guest_thread import in_calling_thread, in_guest_thread
@@ -58,6 +59,11 @@ class MatchSpec:
     starter: int
     length: int
     engine_version: str = ENGINE_VERSION
+    library: Library | None = None
+
+    def __post_init__(self) -> None:
+        if self.starter != self.rules.first_agent(self.starter):
+            raise ValueError("These rules let red move first.")
 
 
 @dataclass(frozen=True)
@@ -74,13 +80,14 @@ class MatchRecord:
     """A finished match: its replay, the teams' private logs, and its wall-clock seconds.
 
     `fuel` is the fuel record (see `pacman_engine.match.fuel`), or None if the backend does not
-    count fuel.
+    count fuel. `library` is the SHA-256 of the course's library, or empty.
     """
 
     replay: Replay
     logs: dict[Side, LogDoc]
     seconds: float
     fuel: FuelDoc | None = None
+    library: str = ""
 
     @property
     def winner(self) -> Winner:
@@ -224,6 +231,7 @@ class _Match:
             random_key=random_key(self.spec.seed, side),
             options=self.contestants[side].options,
             seconds=self.clock.limits.team,
+            library=self.spec.library,
         )
 
     def _start(self, agent: int) -> None:
@@ -336,7 +344,7 @@ class _Match:
             names=(self.contestants[Side.RED].name, self.contestants[Side.BLUE].name),
             actions=self.actions,
             end=self._end(),
-            score=score_after_faults(self.state.score, self.faults),
+            score=score_after_faults(self.state.score, self.faults, self.spec.rules.forfeit_points),
             faults=self.faults,
             engine_version=self.spec.engine_version,
         )
@@ -344,7 +352,9 @@ class _Match:
     def record(self) -> MatchRecord:
         logs = {side: log.document() for side, log in self.team_logs.items()}
         fuel = self.fuel.document(self.spec.starter)
-        return MatchRecord(self.replay(), logs, monotonic() - self.began, fuel)
+        return MatchRecord(
+            self.replay(), logs, monotonic() - self.began, fuel, sha256_of(self.spec.library)
+        )
 
 
 def _first_agent(side: Side) -> int:

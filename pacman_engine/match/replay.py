@@ -21,6 +21,7 @@ from pacman_engine.match.digests import digest
 from pacman_engine.match.evidence import evidence_mismatches, evidence_schema_errors
 from pacman_engine.match.schema import is_valid_unicode
 from pacman_engine.rules import RULES_VERSION, IllegalAction, Rules, UnknownRules, successor
+from pacman_engine.rules.options import MAX_POINTS
 from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.faults import (
     AT_ANY_TIME,
@@ -35,6 +36,7 @@ FORMAT = "pacman-replay/1"
 MAX_LENGTH = 20_000
 MAX_BYTES = 1_500_000
 MAX_NAME_LENGTH = 200
+_MAX_SCORE = MAX_LENGTH * (2 * MAX_POINTS + 1)  # two kills and a dot in every move
 Replay = dict[str, Any]
 
 LETTERS = {"North": "N", "South": "S", "East": "E", "West": "W", "Stop": "-"}
@@ -46,7 +48,7 @@ class ReplayError(ValueError):
 
 
 class End(StrEnum):
-    """The reason why a match ended. `RETURNED` means that a team brought enough food home."""
+    """The reason why a match ended. `RETURNED` means that a team collected enough food."""
 
     RETURNED = "returned"
     LENGTH = "length"
@@ -74,7 +76,7 @@ class MatchOutcome:
     """The result of a match.
 
     `score` is red's lead over blue. If one team forfeits, the score is adjusted so that this team
-    loses by at least 1 point. If both teams forfeit, the score is 0.
+    loses by at least the rules' `forfeit_points`. If both teams forfeit, the score is 0.
     """
 
     score: int
@@ -230,7 +232,7 @@ def _check_limits(replay: Replay) -> None:
         len(replay[field]) > MAX_NAME_LENGTH for field in ("red", "blue", "layout_name", "seed")
     ):
         raise ReplayError(f"A name in the replay is longer than {MAX_NAME_LENGTH} characters.")
-    if abs(replay["score"]) > MAX_LENGTH:
+    if abs(replay["score"]) > _MAX_SCORE:
         raise ReplayError("The replay's score is out of range.")
 
 
@@ -309,6 +311,8 @@ def resimulate(replay: Mapping[str, Any]) -> MatchOutcome:
     if message := unsupported_rules_error(replay):
         raise ReplayError(message)
     state = initial_state(replay)
+    if replay["starter"] != state.rules.first_agent(replay["starter"]):
+        raise ReplayError("The replay's rules let red move first, but blue did.")
     for state in play_through(replay):  # noqa: B007 - only the last state is needed
         pass
     faults = faults_of(replay)
@@ -317,7 +321,7 @@ def resimulate(replay: Mapping[str, Any]) -> MatchOutcome:
     _check_end(end, state, moves, replay)
     for fault in faults:
         _check_fault(fault, state, moves, replay)
-    score = score_after_faults(state.score, faults)
+    score = score_after_faults(state.score, faults, state.rules.forfeit_points)
     return MatchOutcome(score, end, moves, Winner.by_score(score))
 
 

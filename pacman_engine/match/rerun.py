@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Any
 
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.layout import Layout
-from pacman_engine.match.evidence import build_evidence
+from pacman_engine.match.evidence import build_evidence, library_of
+from pacman_engine.match.game import require_library
 from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.match.replay import Replay
 from pacman_engine.rules import RULES_VERSION, Rules
@@ -19,6 +20,7 @@ from pacman_engine.runtime.pinned import runtime_of, with_own_fuel_table
 from pacman_engine.runtime.versions import METERED_BACKEND, is_supported
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive
 
@@ -44,12 +46,14 @@ def rerun_match(
     teams: Sequence[TeamArchive],
     image: Image | None,
     *,
+    library: Library | None = None,
     progress: Callable[[float], None] | None = None,
 ) -> Replay:
     """Re-run a match with `teams` (red, blue), and return the new replay with its evidence.
 
     `replay` must already be verified and contain evidence. Raises `HostFault` or
-    `BackendUnavailable` if this machine cannot play the match.
+    `BackendUnavailable` if this machine cannot play the match, and `WrongLibrary` unless `library`
+    is the one that the evidence names.
     """
     evidence = replay["evidence"]
     backend = evidence["runtime"]["backend"]
@@ -58,11 +62,16 @@ def rerun_match(
         Contestant(replay[side], opener(backend, team, image), options)
         for side, team, options in zip(("red", "blue"), teams, evidence["options"], strict=True)
     )
-    record = play_match(spec_of_replay(replay), red, blue, limits=limits, progress=progress)
+    record = play_match(
+        spec_of_replay(replay, library), red, blue, limits=limits, progress=progress
+    )
     return _attach_evidence(record, evidence)
 
 
-def spec_of_replay(replay: Replay) -> MatchSpec:
+def spec_of_replay(replay: Replay, library: Library | None = None) -> MatchSpec:
+    """Raises `WrongLibrary` if the replay has evidence, and that names another library."""
+    if "evidence" in replay:
+        require_library(library_of(replay), library)
     return MatchSpec(
         layout=Layout.stored(replay["layout"], replay["layout_name"]),
         rules=Rules.named(replay["rules"]),
@@ -70,6 +79,7 @@ def spec_of_replay(replay: Replay) -> MatchSpec:
         starter=replay["starter"],
         length=replay["length"],
         engine_version=replay["engine_version"],
+        library=library,
     )
 
 
@@ -83,6 +93,7 @@ def _attach_evidence(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay
         options=recorded["options"],
         limits=TimeLimits.parse(recorded["limits"]),
         fuel=record.fuel,
+        library=record.library,
     )
     return {**record.replay, "evidence": evidence}
 

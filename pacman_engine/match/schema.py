@@ -47,6 +47,13 @@ class Nullable:
 
 
 @dataclass(frozen=True)
+class Omissible:
+    """Schema for a key that an object may lack."""
+
+    shape: Shape
+
+
+@dataclass(frozen=True)
 class Seconds:
     """Schema for a finite, non-negative number."""
 
@@ -68,6 +75,11 @@ def _object_errors(document: object, shape: Mapping[str, Shape], where: str) -> 
     if not isinstance(document, dict):
         yield f"{where} is not an object."
         return
+    shape = {
+        name: inner.shape if isinstance(inner, Omissible) else inner
+        for name, inner in shape.items()
+        if name in document or not isinstance(inner, Omissible)
+    }
     odd = set(document) ^ set(shape)
     if odd:
         names = ", ".join(sorted(ascii(name)[:40] for name in list(odd)[:5]))

@@ -13,6 +13,7 @@ from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from typing import Any
 
+from pacman_engine.agent_api import current_rules
 from pacman_engine.agent_api.agent_adapter import AgentAdapter, make_team
 from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.agent_api.game_state import GameState
@@ -75,10 +76,12 @@ class SharedRngGame:
         An agent's fault ends the game. Exceptions from loading or from `createTeam` propagate.
         """
         self._contexts = contexts
+        current_rules.use(self.rules)
         random.seed(self.seed)
         agents = self._load((red, blue), options)
         random.seed(f"{self.seed}/game")
-        self.starter = random.randint(0, 1)  # noqa: S311
+        if self.rules.starter == "random":
+            self.starter = random.randint(0, 1)  # noqa: S311
         self._call_all(agents, AgentAdapter.start, FaultKind.START)
         self._play_moves(agents)
         self._call_all(agents, AgentAdapter.final, FaultKind.FINAL)
@@ -150,7 +153,7 @@ class SharedRngGame:
             names=names,
             actions=self.actions,
             end=self._end(),
-            score=score_after_faults(self.state.score, self.faults),
+            score=score_after_faults(self.state.score, self.faults, self.rules.forfeit_points),
             faults=self.faults,
         )
 

@@ -22,6 +22,7 @@ from pacman_engine.state import AGENTS
 from pacman_engine.teams.diagnosis.timeout_location import Location, location_in, with_location
 from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pymw_bridge.interpreter.errors import WallClock
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
@@ -67,12 +68,13 @@ class TeamTimeouts:
     """The search for the lines at which the team in `archive` timed out.
 
     `image` is the match's runtime image, or None if the match was played with another backend.
-    `options` are the arguments for the team's `createTeam`.
+    `options` are the arguments for the team's `createTeam`, and `library` is the match's.
     """
 
     archive: TeamArchive
     image: Image | None
     options: Mapping[str, str | int] = field(default_factory=dict)
+    library: Library | None = None
 
     def update_log(self, record: MatchRecord, side: Side) -> None:
         """Add the line to the fault in the log of `side`, if the team timed out.
@@ -99,8 +101,16 @@ class TeamTimeouts:
     def _run(self, image: Image, replay: Replay, side: Side, log: LogDoc) -> Location | None:
         from pacman_engine.teams.runners.wasm import WasmTeam  # lazy, as in `backends`
 
-        spec, key = spec_of_replay(replay), random_key(replay["seed"], side)
-        setup = TeamSetup(side is Side.RED, spec.layout, spec.rules, spec.length, key, self.options)
+        spec, key = spec_of_replay(replay, self.library), random_key(replay["seed"], side)
+        setup = TeamSetup(
+            side is Side.RED,
+            spec.layout,
+            spec.rules,
+            spec.length,
+            key,
+            self.options,
+            library=self.library,
+        )
         team = WasmTeam(image, self.archive, setup)
         try:
             *earlier, failing = _calls(team, setup, replay, log)

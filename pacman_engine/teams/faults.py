@@ -1,8 +1,9 @@
 """Faults, the errors by which a team forfeits a match, and their effect on the score.
 
 A fault ends the match and the other team wins. From the forfeiting team's point of view, the final
-score is its current score or -1, whichever is lower. Crashing is therefore never better than
-losing. The original engines always recorded -1, even if the team was far behind.
+score is its current score or minus the rules' `forfeit_points`, whichever is lower. Crashing is
+therefore never better than losing. The original engines ignored the current score, even if the team
+was far behind.
 """
 
 from __future__ import annotations
@@ -70,14 +71,14 @@ class Fault:
         }
 
 
-def score_after_faults(board_score: int, faults: Sequence[Fault]) -> int:
+def score_after_faults(board_score: int, faults: Sequence[Fault], forfeit_points: int = 1) -> int:
     """Return the final score from red's point of view, adjusted for forfeits.
 
     If both teams forfeit, the match is void and the score is 0.
     """
     forfeiting = {fault.team for fault in faults}
     if forfeiting == {Side.RED}:
-        return min(board_score, -1)
+        return min(board_score, -forfeit_points)
     if forfeiting == {Side.BLUE}:
-        return max(board_score, 1)
+        return max(board_score, forfeit_points)
     return 0 if forfeiting else board_score

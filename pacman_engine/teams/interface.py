@@ -11,6 +11,7 @@ from pacman_engine.observation import Observation
 from pacman_engine.rules import Rules
 from pacman_engine.state import State
 from pacman_engine.teams.faults import FaultKind
+from pacman_engine.teams.library import Library
 
 
 class BackendUnavailable(Exception):
@@ -116,6 +117,7 @@ class TeamSetup:
     options: Mapping[str, str | int] = field(default_factory=dict)
     seconds: float = 2_000.0
     patient: bool = True
+    library: Library | None = None
 
     @property
     def agents(self) -> tuple[int, int]:

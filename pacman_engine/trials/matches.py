@@ -15,6 +15,7 @@ from pacman_engine.check.background_call import BackgroundCall
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.match.fault_text import describe_fault, own_move_number
+from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.match.log import LogDoc
 from pacman_engine.match.referee import Contestant, MatchRecord, play_match
 from pacman_engine.match.replay import End, Replay
@@ -25,7 +26,6 @@ from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 from pacman_engine.trials.plan import Document
 from pacman_engine.trials.standalone_match import spec_of
@@ -34,7 +34,6 @@ from pacman_engine.trials.text import GIVEN_UP, STOPPED, idle_warnings, opponent
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-LENGTH = 1200
 MAX_TEAM_SECONDS = 60.0
 """Maximum total seconds for either team's moves in one trial match, as the backend measures."""
 MAX_MATCH_SECONDS = 900.0
@@ -59,7 +58,7 @@ def play(
     backend: str,
     opponent: TeamArchive | None = None,
     image: Image | None = None,
-    limits: TimeLimits | None = None,
+    game: Game = DEFAULT_GAME,
     nice: int = 0,
     watch: ProgressCallback | None = None,
     keep: StoreCallback | None = None,
@@ -77,15 +76,15 @@ def play(
     """
     if opponent is None:
         opponent = archive if match["opponent"] == "self" else builtin_team(match["opponent"])
-    game = _Game(match, archive, opponent, backend, image, limits or TimeLimits())
-    record = game.play(nice, watch or (lambda share: None))
+    run = _TrialMatch(match, archive, opponent, backend, image, game)
+    record = run.play(nice, watch or (lambda share: None))
     if record is None:
         return {**match, "state": "played", "end": GIVEN_UP}
-    kept = keep(game.replay(record), game.own_logs(record)) if keep else {}
-    return {**match, "state": "played", **game.outcome(record), **kept}
+    kept = keep(run.replay(record), run.own_logs(record)) if keep else {}
+    return {**match, "state": "played", **run.outcome(record), **kept}
 
 
-class _Game:
+class _TrialMatch:
     """One trial match, in a background thread because a call into a team cannot be interrupted."""
 
     def __init__(
@@ -95,15 +94,15 @@ class _Game:
         opponent: TeamArchive,
         backend: str,
         image: Image | None,
-        limits: TimeLimits,
+        game: Game,
     ) -> None:
-        self._limits = limits
+        self._limits, self._length = game.limits, game.length
         self._image = image
         self._backend = backend
-        self._spec = spec_of({**match, "layout": _layout(match).text, "length": LENGTH}, image)
+        self._spec = spec_of({**match, "layout": _layout(match).text}, image, game)
         side = Side(match["side"])
         team = opener(backend, archive, image)
-        self._search = TeamTimeouts(archive, resolve_image(backend, image))
+        self._search = TeamTimeouts(archive, resolve_image(backend, image), library=game.library)
         self._own = {side: RecordingOpener(team)}
         self._opponent = RecordingOpener(opener(backend, opponent, image))
         self._archives = [archive if one is side else opponent for one in Side]
@@ -124,7 +123,7 @@ class _Game:
         """Play the match and return its record, or None if it exceeds `MAX_MATCH_SECONDS`."""
 
         def show_progress() -> None:
-            watch(self._moves / LENGTH)
+            watch(self._moves / self._length)
 
         match = BackgroundCall(self._run, nice)
         try:
@@ -166,7 +165,7 @@ class _Game:
         A match that was stopped early cannot be re-run. Its agents saw the full match length, but a
         re-run would give them the shorter, recorded length.
         """
-        if self._image is None or record.fuel is None or record.replay["length"] < LENGTH:
+        if self._image is None or record.fuel is None or record.replay["length"] < self._length:
             return record.replay
         return with_evidence(record, self._archives, self._image, self._limits)
 
@@ -185,7 +184,7 @@ class _Game:
             if forfeiting
             else None
         )
-        stopped = replay["end"] == End.LENGTH and replay["length"] < LENGTH
+        stopped = replay["end"] == End.LENGTH and replay["length"] < self._length
         return {
             "end": STOPPED if stopped else replay["end"],
             "moves": len(replay["moves"]),
@@ -201,7 +200,9 @@ class _Game:
 
     def _warnings(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:
         account = max((team.account for team in self._own.values()), key=_total_seconds)
-        yield from time_limit_warnings(summarise_times(account, self._limits, LENGTH), self._limits)
+        yield from time_limit_warnings(
+            summarise_times(account, self._limits, self._length), self._limits
+        )
         slow = sorted(move["move"] for log in logs.values() for move in log["warnings"])
         if slow:
             yield slow_moves_warning(slow, "practice", self._limits)

@@ -12,6 +12,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
+from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.match.playback import build_debug_log, build_playback
 from pacman_engine.match.recorded_opponent import (
     RecordedMatch,
@@ -29,6 +30,7 @@ from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.missing_modules import unused_imports_note
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import RecordingOpener
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
@@ -39,7 +41,6 @@ if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 OWN_NAME = "Your team"
-_LIMITS = TimeLimits()
 _MIN_UPDATE_INTERVAL = 0.3  # minimum seconds between two live updates
 _MAX_UPDATE_FRACTION = 0.05  # maximum fraction of the time spent on live updates
 _IN_PROGRESS = {
@@ -55,6 +56,7 @@ def practise(
     opponent: TeamArchive | None,
     image: Image,
     show: Callable[[Document], None],
+    game: Game = DEFAULT_GAME,
 ) -> Document:
     """Play a practice match with live updates, and return its playback, logs and warnings.
 
@@ -70,7 +72,7 @@ def practise(
     run = _LiveMatch(team, opponent, side, image, show)
     other = Contestant(match["opponent"], opener(METERED_BACKEND, opponent or team, image), {})
     red, blue = (Contestant(OWN_NAME, run.open_team, {}) if one is side else other for one in Side)
-    return run.play(spec_of(match, image), red, blue, _LIMITS)
+    return run.play(spec_of(match, image, game), red, blue, game.limits)
 
 
 def practise_against_recording(
@@ -80,6 +82,7 @@ def practise_against_recording(
     substitute: TeamArchive,
     image: Image,
     show: Callable[[Document], None],
+    library: Library | None = None,
 ) -> Document:
     """Like `practise`, but play `team` on `side` against the opponent's moves in `replay`.
 
@@ -93,7 +96,7 @@ def practise_against_recording(
 
     run = _LiveMatch(team, substitute, side, image, lambda update: show(compared(update)))
     open_substitute = opener(METERED_BACKEND, substitute, image)
-    match = RecordedMatch(replay, side, run.open_team, open_substitute, version_of(image))
+    match = RecordedMatch(replay, side, run.open_team, open_substitute, version_of(image), library)
     played = compared(run.play(match.spec, match.red, match.blue, match.limits))
     return {
         **played,
@@ -124,9 +127,7 @@ class _LiveMatch:
         self._messages = list(team.notes)
         self._next_update = 0.0
         self.open_team = RecordingOpener(
-            warn_about_written_files(
-                opener(METERED_BACKEND, team, image), team, self._messages.append
-            )
+            warn_about_written_files(opener(METERED_BACKEND, team, image), self._messages.append)
         )
 
     def play(
@@ -135,7 +136,9 @@ class _LiveMatch:
         record = play_match(spec, red, blue, limits=limits, follow=partial(self._update, limits))
         for side, contestant in zip(Side, (red, blue), strict=True):
             if side in self._own_sides:
-                TeamTimeouts(self._team, self._image, contestant.options).update_log(record, side)
+                TeamTimeouts(self._team, self._image, contestant.options, spec.library).update_log(
+                    record, side
+                )
         account = self.open_team.account
         slow = [move["move"] for move in record.logs[self._side]["warnings"]]
         messages = [
@@ -169,17 +172,19 @@ class _LiveMatch:
 
 
 def play_without_updates(
-    match: Mapping[str, Any], team: TeamArchive, opponent: TeamArchive, image: Image
+    match: Mapping[str, Any],
+    team: TeamArchive,
+    opponent: TeamArchive,
+    image: Image,
+    game: Game = DEFAULT_GAME,
 ) -> MatchRecord:
     """Play a practice match without live updates and return its record.
 
-    `match` has the same keys as for `practise`, and optionally the team's `name` and the time
-    `limits`.
+    `match` has the same keys as for `practise`, and optionally the team's `name`.
     """
     own = Contestant(match.get("name", OWN_NAME), opener(METERED_BACKEND, team, image), {})
     other = Contestant(
         match.get("opponent", "Opponent"), opener(METERED_BACKEND, opponent, image), {}
     )
     red, blue = (own, other) if match["side"] == Side.RED else (other, own)
-    limits = TimeLimits.parse(match.get("limits", {}))
-    return play_match(spec_of(match, image), red, blue, limits=limits)
+    return play_match(spec_of(match, image, game), red, blue, limits=game.limits)

@@ -12,7 +12,7 @@ from tests.affected import TESTS, files_for
         ("templates/grades/gradebook.html", "tournament/classroom/grades/test_gradebook.py"),
         ("templates/base.html", "tournament/web/test_links.py"),
         ("docs/rules.md", "system/architecture/test_documentation.py"),
-        ("pacman_engine/rules.py", "pacman_engine/test_rules.py"),
+        ("pacman_engine/rules/moves.py", "pacman_engine/test_rules.py"),
         ("pacman_engine/layouts/meadow.lay", "pacman_engine/layouts/test_builtin_layouts.py"),
         ("pymw_bridge/interpreter/guest/files.py", "pymw_bridge/interpreter/test_guest_stdlib.py"),
     ],

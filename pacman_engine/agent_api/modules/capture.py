@@ -10,6 +10,7 @@ from pacman_engine.agent_api.agent_states import AgentState, Configuration
 from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.capture_agent import Agent
 from pacman_engine.agent_api.capture_helpers import (
+    CRASH_PENALTY,
     DUMP_FOOD_ON_DEATH,
     KILL_POINTS,
     MIN_FOOD,

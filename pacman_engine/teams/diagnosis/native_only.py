@@ -8,6 +8,7 @@ from importlib.machinery import PathFinder
 
 from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
 from pacman_engine.teams.interface import TeamFault
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.teams.upload.import_graph import imported_files
 
@@ -36,24 +37,28 @@ def _exists_natively(name: str, archive: TeamArchive) -> bool:
     return name in COMMON_PACKAGES or name in sys.stdlib_module_names or _is_installed(name)
 
 
-def imports(archive: TeamArchive, package: str) -> bool:
+def imports(archive: TeamArchive, package: str, library: Library | None = None) -> bool:
     """Return True if the main file, or a file that it can import, imports `package`.
 
-    The import may be unused. Other files, such as a script that plots results, do not count.
+    The import may be unused. Other files, such as a script that plots results, do not count. In
+    the course's `library`, neither do indented imports, which packages use for optional features.
     """
-    line = rb"^[ \t]*(?:from[ \t]+|import[ \t]+(?:[^#\n]*,[ \t]*)?)%s\b" % package.encode()
+    line = rb"^([ \t]*)(?:from[ \t]+|import[ \t]+(?:[^#\n]*,[ \t]*)?)%s\b" % package.encode()
     pattern = re.compile(line, re.MULTILINE)
-    files = archive.files
-    users = {name for name in files if name.endswith(".py") and pattern.search(files[name])}
+    files = library.beside(archive.files, archive.main) if library else archive.files
+    indents = {name: pattern.findall(data) for name, data in files.items() if name.endswith(".py")}
+    users = {
+        name for name, found in indents.items() if b"" in found or (found and name in archive.files)
+    }
     return bool(users) and not users.isdisjoint(imported_files(files, archive.main))
 
 
-def may_use(archive: TeamArchive, package: str) -> bool:
-    """Return True if any file in the archive mentions `package` or is binary.
+def may_use(archive: TeamArchive, package: str, library: Library | None = None) -> bool:
+    """Return True if any file in the archive or the library mentions `package` or is binary.
 
     A binary file counts because loading it may import the package, as with pickled data.
     """
-    files = archive.files.values()
+    files = [*archive.files.values(), *(library.files.values() if library else ())]
     return any(package.encode() in data or b"\0" in data for data in files)
 
 

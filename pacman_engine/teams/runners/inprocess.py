@@ -49,7 +49,7 @@ class InProcessTeam(RpcTeam):
     def __init__(self, archive: TeamArchive, setup: TeamSetup) -> None:
         super().__init__(setup, archive.main, archive.files)
         self._folder = workdir.make()
-        archive.extract(self._folder)
+        TeamArchive(self.files, archive.main).extract(self._folder)
         _names.enter()
         self._home = ProcessState(self._folder)
         self._guest = TeamServer(str(self._folder))

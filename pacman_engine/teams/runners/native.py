@@ -57,7 +57,7 @@ class JailedTeam(RpcTeam):
         try:
             self.cell = JailClient(
                 _PROGRAM,
-                archive.files,
+                self.files,
                 replace(limits, cpu_seconds=ceil(setup.seconds) + _SPARE_SECONDS),
                 packages=packages_folder(),
                 exclude_cpu_wait=setup.patient,

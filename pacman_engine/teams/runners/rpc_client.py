@@ -133,7 +133,10 @@ _NAMES = {
 
 
 class RpcTeam(ABC):
-    """Base class for a `Team` that turns each call into one request and one reply."""
+    """Base class for a `Team` that turns each call into one request and one reply.
+
+    `files` is the content of the team's folder, including the course's library.
+    """
 
     _python: tuple[int, int] | None = sys.version_info[:2]
 
@@ -143,6 +146,7 @@ class RpcTeam(ABC):
         self._setup = setup
         self._main = main
         self._files = files or {}
+        self.files = setup.library.beside(self._files, main) if setup.library else self._files
         self._output = OutputByCall(setup.length)
         self._spared: tuple[MissingModule, ...] = ()
 
@@ -219,6 +223,9 @@ class RpcTeam(ABC):
         fault = fault_in(reply, KIND_OF_CALL[request[0]], taken)
         if fault is not None:
             fault.files, fault.main, fault.python = self._files, self._main, self._python
+            for frame in fault.traceback:
+                if frame["file"] in self.files and frame["file"] not in self._files:
+                    frame["own"] = False  # the student cannot change the library
             raise fault
         return reply, taken
 

@@ -10,6 +10,7 @@ from importlib.util import module_from_spec, spec_from_file_location
 from types import ModuleType
 from typing import Any
 
+from pacman_engine.agent_api import current_rules
 from pacman_engine.agent_api.agent_adapter import make_team
 from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.layout import Layout
@@ -59,11 +60,15 @@ class TeamServer:
         finally:
             _flush_output()
 
+    def _supports(self, rules: str) -> bool:
+        return Rules.named(rules).name == rules
+
     def _load(self, setup: Mapping[str, Any]) -> list[MissingModule]:
         self.reserve = self.reserve or bytearray(RESERVE)
         self._setup = setup
         self._layout = Layout.stored(setup["layout"], setup["layout_name"])
         self._rules = Rules.named(setup["rules"])
+        current_rules.use(self._rules)
         while True:
             seed_all(setup["random_key"])
             try:

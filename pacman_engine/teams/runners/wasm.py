@@ -43,7 +43,6 @@ class WasmTeam(RpcTeam):
 
     def __init__(self, image: Image, archive: TeamArchive, setup: TeamSetup) -> None:
         super().__init__(setup, archive.main, archive.files)
-        self._archive = archive
         try:
             self._guest = self._start_guest(image)
         except ImageError as error:
@@ -68,6 +67,15 @@ class WasmTeam(RpcTeam):
         if guest.call('["hello"]', FUEL_PER_SECOND) != f'{{"ok": {version.protocol}}}':
             guest.close()
             raise _incompatible_image(image)
+        # An older image would fail while it loads the team, which would count as the team's fault.
+        rules = self._setup.rules
+        question = _text(["supports", rules.name])
+        if rules.changes and guest.call(question, FUEL_PER_SECOND) != '{"ok": true}':
+            guest.close()
+            raise ImageError(
+                f"The runtime image {image.sha256[:12]} is too old for the rules {rules.name}. Use "
+                "the image of a newer release."
+            )
         return guest
 
     @property
@@ -94,7 +102,7 @@ class WasmTeam(RpcTeam):
     def load(self, seconds: float) -> float:
         """Send the team's files, import the main file, and return the seconds taken."""
         # Sorted by name, because a zip and a folder with the same files may list them differently.
-        content = sorted(self._archive.files.items())
+        content = sorted(self.files.items())
         files = {name: base64.b64encode(data).decode() for name, data in content}
         return self._load([files], seconds)
 

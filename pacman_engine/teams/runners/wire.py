@@ -46,13 +46,13 @@ def read_state(message: Message, layout: Layout, rules: Rules) -> State:
 
 
 def observation_message(observation: Observation) -> Message:
-    """Encode an observation as text: its state, followed by the noisy distances."""
+    """Encode an observation as text: its state, followed by the distance readings."""
     return f"{state_message(observation.state)};{','.join(map(str, observation.distances))}"
 
 
 def read_observation(message: Message, agent: int, layout: Layout, rules: Rules) -> Observation:
     *parts, distances = message.split(";")
-    seen = tuple(map(int, distances.split(",")))
+    seen = tuple(map(int, distances.split(","))) if distances else ()
     return Observation(_state(parts, layout, rules), agent, seen)
 
 

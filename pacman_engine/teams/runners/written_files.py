@@ -15,7 +15,6 @@ from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode, format_hint
 from pacman_engine.teams.interface import HostFault, Team, TeamFault, TeamSetup
 from pacman_engine.teams.runners.rpc_client import RpcTeam
 from pacman_engine.teams.runners.written_files_guest import MAX_FILES, digest
-from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.safe_paths import check_name
 
@@ -60,19 +59,19 @@ class _BeforeCloseTeam:
             self._team.close()
 
 
-def names_written(team: RpcTeam, archive: TeamArchive) -> list[str]:
+def names_written(team: RpcTeam) -> list[str]:
     """Return the paths that a team created or changed, or [] if it no longer responds."""
-    known = {name: digest(data) for name, data in archive.files.items()}
+    known = {name: digest(data) for name, data in team.files.items()}
     found = _try_request(team, ["written", known])
     names = found[:MAX_FILES] if isinstance(found, list) else []
     return [name for name in names if isinstance(name, str) and _is_safe_path(name)]
 
 
-def files_written(team: RpcTeam, archive: TeamArchive) -> dict[str, bytes]:
+def files_written(team: RpcTeam) -> dict[str, bytes]:
     """Return the files that a team created or changed, by path, up to `MAX_BYTES`."""
     found: dict[str, bytes] = {}
     left = MAX_BYTES
-    for name in names_written(team, archive):
+    for name in names_written(team):
         data = bytearray()
         while left >= 0 and (part := _try_request(team, ["piece", name, len(data)])):
             data += base64.b64decode(str(part))
@@ -102,13 +101,11 @@ def _is_safe_path(name: str) -> bool:
     return not any(part.startswith(".") for part in name.split("/"))
 
 
-def warn_about_written_files(
-    open_team: Open, archive: TeamArchive, notify: Callable[[str], None]
-) -> Open:
+def warn_about_written_files(open_team: Open, notify: Callable[[str], None]) -> Open:
     """Wrap `open_team` so that `notify` gets a hint if a team writes files that will be lost."""
 
     def visit(team: RpcTeam) -> None:
-        names = names_written(team, archive)
+        names = names_written(team)
         if names:
             text = (
                 f"Your agent writes to {format_file_list(names)}. On the site, everything that an "

@@ -10,7 +10,12 @@ from pathlib import Path
 
 from pacman_engine.agents import team_names, team_path
 from pacman_engine.teams.upload import trim
-from pacman_engine.teams.upload.canonical_zip import TeamArchive, parse_archive, read_archive
+from pacman_engine.teams.upload.canonical_zip import (
+    TeamArchive,
+    looks_canonical,
+    parse_archive,
+    read_archive,
+)
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import cleaned, contents
 from pacman_engine.teams.upload.ignored_files import Repository, repository_around, without_ignored
@@ -41,7 +46,6 @@ __all__ = [
 
 _MODULE_NAME = re.compile(r"[A-Za-z_]\w*\.py", re.ASCII)
 _SOURCE = re.compile(r"\.pyw?(\.txt)?$", re.IGNORECASE)
-_STORED_IN_1980 = bytes((0, 0, 0, 0, 0x21, 0))  # A canonical zip's first method, time and date.
 _ZIP = (b"PK\x03\x04", b"PK\x05\x06")
 _NOTEBOOK = (
     "is a Jupyter notebook, not a Python file. Export it with File > Save and Export Notebook As "
@@ -123,7 +127,7 @@ def _read_canonical(data: bytes, limits: Limits, main: str) -> TeamArchive | Non
     The files are left unchanged, so a submission downloaded from the site has the same SHA-256 when
     it is uploaded again.
     """
-    if data[8:14] != _STORED_IN_1980:
+    if not looks_canonical(data):
         return None
     try:
         team = parse_archive(data)
@@ -218,10 +222,10 @@ def _normalise_sources(
 def read_files(folder: Path, limits: Limits | None = None, main: str = "") -> TeamArchive:
     """Return the team in a local folder, applying the same rules as for uploads."""
     limits = limits or Limits()
-    return _build_team(_members_of(folder, limits), limits, main, repository_around(folder))
+    return _build_team(folder_members(folder, limits), limits, main, repository_around(folder))
 
 
-def _members_of(folder: Path, limits: Limits) -> list[Member]:
+def folder_members(folder: Path, limits: Limits) -> list[Member]:
     """Return the files under `folder`, sorted by path, skipping junk folders such as `.git`.
 
     Raises `ArchiveError` early if the folder has far too many entries to be a team.

@@ -35,21 +35,8 @@ class TeamArchive:
     remarks: tuple[str, ...] = field(default=(), compare=False)
 
     def to_zip(self) -> bytes:
-        """Return the canonical zip, whose bytes are identical on every machine.
-
-        Entries are sorted, uncompressed and have a fixed timestamp. The zip comment names the main
-        file, unless `main_file` would pick that file anyway.
-        """
-        buffer = io.BytesIO()
-        with zipfile.ZipFile(buffer, "w", zipfile.ZIP_STORED) as archive:
-            for name in sorted(self.files):
-                info = zipfile.ZipInfo(name, date_time=_EPOCH)
-                info.create_system = 3
-                info.external_attr = 0o100644 << 16
-                archive.writestr(info, self.files[name])
-            if self.main != _default_main(self.files):
-                archive.comment = self.main.encode()
-        return buffer.getvalue()
+        """Return the canonical zip. Its comment names the main file, unless that is the default."""
+        return pack(self.files, "" if self.main == _default_main(self.files) else self.main)
 
     @cached_property
     def sha256(self) -> str:
@@ -90,9 +77,36 @@ def read_archive(path: Path) -> TeamArchive:
 
 def parse_archive(data: bytes) -> TeamArchive:
     """Read a team from the bytes of a canonical zip. Raises `ArchiveError` for any other data."""
+    files, comment = unpack(data)
+    team = TeamArchive(files, comment or main_file(files))
+    if team.main not in files or team.to_zip() != data:
+        raise not_canonical()
+    return team
+
+
+def looks_canonical(data: bytes) -> bool:
+    """Return True if a zip's first entry has the method, time and date that `pack` writes."""
+    return data[8:14] == bytes((0, 0, 0, 0, 0x21, 0))
+
+
+def pack(files: Mapping[str, bytes], comment: str = "") -> bytes:
+    """Return a zip whose entries are sorted, uncompressed and have a fixed timestamp."""
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_STORED) as archive:
+        for name in sorted(files):
+            info = zipfile.ZipInfo(name, date_time=_EPOCH)
+            info.create_system = 3
+            info.external_attr = 0o100644 << 16
+            archive.writestr(info, files[name])
+        archive.comment = comment.encode()
+    return buffer.getvalue()
+
+
+def unpack(data: bytes) -> tuple[dict[str, bytes], str]:
+    """Return the files and the comment of an uncompressed zip. Raises `ArchiveError`."""
     found = members(data, _LIMITS)
     if sum(member.size for member in found) > len(data):  # The entries are compressed.
-        raise _not_canonical()
+        raise not_canonical()
     for member in found:
         check_name(member.path, _LIMITS.depth)
         if member.fault:
@@ -100,14 +114,10 @@ def parse_archive(data: bytes) -> TeamArchive:
     check_clashes(member.path for member in found)
     files = {member.path: member.read() for member in found}
     with zipfile.ZipFile(io.BytesIO(data)) as archive:
-        main = archive.comment.decode("utf-8", "replace") or main_file(files)
-    team = TeamArchive(files, main)
-    if main not in files or team.to_zip() != data:
-        raise _not_canonical()
-    return team
+        return files, archive.comment.decode("utf-8", "replace")
 
 
-def _not_canonical() -> ArchiveError:
+def not_canonical() -> ArchiveError:
     return ArchiveError(
         "not_canonical",
         "This zip file is not in the format that the site uses to store submissions.",

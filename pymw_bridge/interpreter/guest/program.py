@@ -12,6 +12,7 @@ from __future__ import annotations
 from pymw_bridge.interpreter.guest import build_imports, stdlib
 
 MISSING = stdlib.import_all()
+stdlib.add_bz2()
 
 import guest_entry  # type: ignore[import-not-found]  # noqa: E402
 import wit_world  # type: ignore[import-not-found]  # noqa: E402

@@ -8,7 +8,10 @@ servers, compilers and modules that need an operating system are deliberately le
 
 from __future__ import annotations
 
+import sys
 from importlib import import_module
+from types import ModuleType
+from typing import NoReturn
 
 from pymw_bridge.interpreter.guest import numpy_support
 
@@ -196,3 +199,17 @@ def import_all() -> list[str]:
         except ImportError:
             missing.append(name)
     return missing
+
+
+def add_bz2() -> None:
+    """Make `bz2` importable without its C library, for packages such as networkx that only name it.
+
+    Call this after `import_all`, so that `shutil` and `zipfile` do not offer the format.
+    """
+
+    def unavailable(*arguments: object) -> NoReturn:
+        raise NotImplementedError("bz2 compression is not available in the sandbox. Use gzip.")
+
+    stub = sys.modules["_bz2"] = ModuleType("_bz2")
+    vars(stub).update(BZ2Compressor=unavailable, BZ2Decompressor=unavailable)
+    import_module("bz2")

@@ -56,7 +56,7 @@ export async function compare(teams, urls, request, options) {
   const image = imageFor(teams, opponents), [old, recent] = await Promise.all(teams.map(async (team) => bytesOf(await zipOf(team))));
   const files = { old, new: recent, ...Object.fromEntries(opponents.map((bytes, index) => [`opponent-${index}`, bytes])) };
   const versions = teams.map(({ main }) => ({ name: "agent.zip", main }));
-  return callEngine([image], { ...request, do: "compare", image, conditions: config.conditions, versions, opponents: opponents.length, layouts: Object.entries(config.boards) }, files, options);
+  return callEngine([image], { ...request, do: "compare", image, game: config.conditions, versions, opponents: opponents.length, layouts: Object.entries(config.boards) }, files, options);
 }
 
 // Read a team from a file in the same way as the server does. The result also includes `warnings`.

@@ -13,10 +13,12 @@ from pacman_engine.cli.original_recordings import ConformError, conform
 
 GOLDEN = Path(__file__).parents[2] / "data" / "golden"
 RECORDINGS = sorted(GOLDEN.glob("*.gz"))
+COURSES = sorted((GOLDEN / "courses").iterdir())
 
 
 def test_recordings_cover_every_kind_and_both_original_engines():
-    assert {conform(path).kind for path in RECORDINGS} == {kind for kind, _, _ in room._KINDS}
+    kinds = {conform(path).kind for path in (*RECORDINGS, GOLDEN / "courses/forfeits.json")}
+    assert kinds == {kind for kind, _, _ in room._KINDS}
     assert any("classic" in path.name for path in RECORDINGS)
     assert any("rmit" in path.name for path in RECORDINGS)
 
@@ -26,6 +28,37 @@ def test_the_recording_replays_without_a_mismatch(path):
     report = conform(path)
     assert report.mismatches == []
     assert report.moves > 40
+
+
+def test_the_recordings_of_courses_own_rules_replay_without_a_mismatch():
+    reports = [conform(path) for path in COURSES]
+    assert {report.path.name: report.mismatches for report in reports if report.mismatches} == {}
+    assert len(reports) == 33
+    assert all(report.moves >= 18 for report in reports)
+
+
+@pytest.mark.parametrize(
+    ("name", "options", "expected"),
+    [
+        ("game_sight-all-noisy_yard37", {}, "sim"),
+        ("game_points-for-kills_yard35", {"food": "eaten", "starter": "red"}, "slow sim"),
+        ("observation_points-for-kills", {}, "next_random_after_starter"),
+    ],
+)
+def test_a_recording_of_other_options_is_reported(tmp_path, name, options, expected):
+    lines = gzip.decompress((GOLDEN / f"courses/{name}.json.gz").read_bytes()).splitlines()
+    changed = tmp_path / "recording.json"
+    changed.write_text(
+        "\n".join(json.dumps(json.loads(one) | {"options": options}) for one in lines)
+    )
+    assert any(f": {expected} is" in text for text in conform(changed).mismatches)
+
+
+def test_a_recording_with_an_unknown_option_is_refused(tmp_path):
+    rows = json.loads((GOLDEN / "courses/forfeits.json").read_bytes())
+    (tmp_path / "rows.json").write_text(json.dumps([rows[0] | {"options": {"flags": 2}}]))
+    with pytest.raises(ConformError, match="no rule option named 'flags'"):
+        conform(tmp_path / "rows.json")
 
 
 @pytest.mark.parametrize(

@@ -91,7 +91,7 @@ def test_a_comparison_names_the_broken_version_and_marks_only_the_open_one(broke
         layouts=[[BOARD.name, BOARD.text]],
         seed="1",
         pairs=[],
-        conditions={"length": 1200},
+        game={"length": 1200},
     )
     assert name in response["refused"]
     assert "myTeam.py" in response["refused"]

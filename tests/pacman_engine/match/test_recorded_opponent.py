@@ -11,6 +11,7 @@ import pytest
 
 from pacman_engine.agents import good_team_names
 from pacman_engine.layout import layout_names, load_layout
+from pacman_engine.match.game import Game
 from pacman_engine.match.recorded_opponent import RecordedMatch, error_status, find_divergence
 from pacman_engine.match.referee import Contestant, play_match
 from pacman_engine.match.replay import verify
@@ -62,9 +63,9 @@ def team(**changes):
 
 def record(red, blue, *, backend="none", seed="1", layout="glowworm", length=40, limits=None):
     image = current_image() if backend == "wasm" else None
-    match = {"board": layout, "layout": load_layout(layout).text, "seed": seed, "length": length}
+    match = {"board": layout, "layout": load_layout(layout).text, "seed": seed}
     teams = (Contestant("Team", opener(backend, one, image), {}) for one in (red, blue))
-    return play_match(spec_of(match, image), *teams, limits=limits).replay
+    return play_match(spec_of(match, image, Game(length=length)), *teams, limits=limits).replay
 
 
 def repeat(replay, side, code, backend="none"):

@@ -146,7 +146,7 @@ def test_a_changed_move_never_passes_unnoticed(data, seed):
         ({"end": "fault"}, "ended"),
         ({"red": "x" * 1000}, "name"),
         ({"extra": 1}, "extra"),
-        ({"score": 10**7}, "score"),
+        ({"score": 10**9}, "score"),
     ],
 )
 def test_a_malformed_replay_is_refused_with_the_reason(change, expected):

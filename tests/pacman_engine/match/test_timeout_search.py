@@ -9,6 +9,7 @@ import pytest
 
 from pacman_engine.layout import load_layout
 from pacman_engine.match import timeout_search
+from pacman_engine.match.game import Game
 from pacman_engine.match.referee import Contestant, play_match
 from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime import current_image
@@ -121,9 +122,11 @@ CASES = {
 def play(archive, limits=LIMITS, options=None):
     """Play `archive` as blue against an idle team."""
     board, image = load_layout("glowworm"), current_image()
-    match = {"board": board.name, "layout": board.text, "seed": "1", "length": 24}
+    match = {"board": board.name, "layout": board.text, "seed": "1"}
     own = Contestant("Mine", opener("wasm", archive, image), options or {})
-    return play_match(spec_of(match, image), Contestant("Idle", IdleTeam, {}), own, limits=limits)
+    return play_match(
+        spec_of(match, image, Game(length=24)), Contestant("Idle", IdleTeam, {}), own, limits=limits
+    )
 
 
 def locate(archive, record, options=None):

@@ -14,6 +14,7 @@ import pytest
 from pacman_engine.check import background_call
 from pacman_engine.cli import main
 from pacman_engine.match.fault_text import describe_fault
+from pacman_engine.match.game import Game
 from pacman_engine.match.rerun import rerun_match
 from pacman_engine.match.text import ordinal
 from pacman_engine.teams.faults import FaultKind, Side
@@ -44,7 +45,9 @@ def match(opponent="baseline", board="glowworm"):
 
 def play_trial(body, opponent="baseline", board="glowworm", **options):
     team = body if not isinstance(body, str) else attacker(body)
-    return play(match(opponent, board), team, backend="none", limits=GENEROUS_LIMITS, **options)
+    return play(
+        match(opponent, board), team, backend="none", game=Game(limits=GENEROUS_LIMITS), **options
+    )
 
 
 def test_a_late_crash_is_reported_with_move_line_and_error():

@@ -16,7 +16,6 @@ from .guests import result_of, run_in_guest
 
 LEFT_OUT = {
     "asyncio.run": "needs a socket to wake itself",
-    "bz2": "a C library that is not in the build",
     "cProfile": "measures time, of which there is only one kind here",
     "ctypes": "reaches memory by address",
     "curses": "there is no terminal",

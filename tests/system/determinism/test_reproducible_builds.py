@@ -37,7 +37,7 @@ def test_another_folder_environment_and_wording_give_the_same_image(tmp_path):
     copy = tmp_path / "a copy – elsewhere"  # noqa: RUF001
     for package in ("pacman_engine", "pymw_bridge"):
         shutil.copytree(ROOT / package, copy / package)
-    for name in ("pacman_engine/rules.py", "pymw_bridge/interpreter/guest/files.py"):
+    for name in ("pacman_engine/rules/moves.py", "pymw_bridge/interpreter/guest/files.py"):
         text = (copy / name).read_text("utf-8").replace('"""', '"""Other\nwords. ', 1)
         (copy / name).write_text(f"# A new comment.\n\n{text}", "utf-8", newline="\r\n")
     variables = {"TMPDIR": str(copy), "IMAGES_DIR": str(copy / "images"), "TZ": "Asia/Tokyo"}

@@ -1,28 +1,12 @@
-"""The game rules: legal actions and the effect of a move, for the two rule sets.
-
-All rules were derived from the behaviour of the original Pacman engines, which fall into two
-families. The `classic` rule set reproduces family A, including its quirks, and `modern` reproduces
-family F. `tests/data/golden/README.md` lists the engines in each family.
-"""
+"""Legal actions, and the effect of a move."""
 
 from __future__ import annotations
 
 from collections import deque
-from dataclasses import dataclass
 from itertools import product
 
 from pacman_engine.layout import STEPS, Cell
 from pacman_engine.state import AgentState, State, is_red_agent, new_agent
-
-RULES_VERSION = "1"
-"""The version of the rules, stored in every spec, replay and digest.
-
-Change it whenever a rule changes.
-"""
-
-SCARED_TIME = 40
-MIN_FOOD = 2
-SIGHT_RANGE = 5
 
 
 class IllegalAction(Exception):
@@ -34,47 +18,6 @@ class IllegalAction(Exception):
 
 class UnknownPosition(Exception):
     """Raised on an attempt to move an agent whose position is hidden in an observation."""
-
-
-class UnknownRules(ValueError):
-    """Raised when no rule set has the given name."""
-
-
-@dataclass(frozen=True, slots=True)
-class Rules:
-    """A rule set, with the parameters that a course can change.
-
-    These flags distinguish the rule sets `classic` and `modern`:
-
-    - `credits_own_food` (classic): an agent that has just brought food home also eats any food on
-      its current cell, but only if agent 3 is a Pacman. This is a quirk of the original engine.
-    - `middle_capsule_is_red` (classic): a capsule in column `width / 2` belongs to red but lies in
-      blue's half. Neither team can eat it: red owns it, and blue's agents are ghosts in that half.
-    - `keeps_all_added` (modern): `State.food_added` lists the food dropped by every agent eaten in
-      a move, not only by the last.
-    - `registers_team` (modern): agents receive the indices of their team before the game.
-    """
-
-    name: str
-    credits_own_food: bool
-    middle_capsule_is_red: bool
-    keeps_all_added: bool
-    registers_team: bool
-    scared_time: int = SCARED_TIME
-    min_food: int = MIN_FOOD
-    sight_range: int = SIGHT_RANGE
-
-    @staticmethod
-    def named(name: str) -> Rules:
-        """Return the "classic" or "modern" rule set. Raises `UnknownRules` for other names."""
-        for rules in (CLASSIC, MODERN):
-            if rules.name == name:
-                return rules
-        raise UnknownRules(f"There is no rule set named {name!r}. Choose classic or modern.")
-
-
-CLASSIC = Rules("classic", True, True, False, False)
-MODERN = Rules("modern", False, False, True, True)
 
 
 def legal_actions(state: State, agent: int) -> list[str]:
@@ -102,8 +45,8 @@ def successor(state: State, agent: int, action: str) -> State:
     Raises `IllegalAction` if the action is not legal, or `UnknownPosition` if the agent is hidden.
     """
     # The common case is inlined, because every simulation calls this function very often.
-    layout = state.layout
-    x, y, direction, _, scared, carrying, returned, _, visible = state.agents[agent]
+    layout, rules = state.layout, state.rules
+    x, y, direction, was_pacman, scared, carrying, returned, _, visible = state.agents[agent]
     if not visible:
         raise UnknownPosition(_unknown(agent))
     if action not in layout.legal[x * layout.height + y]:
@@ -114,10 +57,14 @@ def successor(state: State, agent: int, action: str) -> State:
         direction = action
     new = state.fresh_copy()
     agents = new.agents
-    red_columns = (layout.width + state.rules.middle_capsule_is_red) // 2
+    red_columns = (layout.width + rules.middle_capsule_is_red) // 2
     is_pacman = (x < red_columns) != (agent % 2 == 0)
     agents[agent] = new_agent((x, y, direction, is_pacman, scared, carrying, returned, True, True))
-    if _bring_home(new, agent) if carrying > 0 and not is_pacman else is_pacman:
+    if rules.food == "returned":
+        eats = _bring_home(new, agent) if carrying > 0 and not is_pacman else is_pacman
+    else:
+        eats = is_pacman if rules.food == "eaten" else was_pacman
+    if eats:
         _eat(new, agent)
     for enemy in _ENEMIES[agent % 2]:
         other = agents[enemy]
@@ -171,7 +118,10 @@ def _eat(state: State, agent: int) -> None:
     if state.food & here:
         state.food ^= here
         state.food_eaten = cell
-        _credit_food(state, agent)
+        if state.rules.food != "eaten-legacy":
+            _credit_food(state, agent)
+        if not state.rules.carries_food:
+            _score_food(state, agent)
     if cell in state.capsules and _is_enemy_capsule(state, cell[0], agent):
         state.capsules = tuple(c for c in state.capsules if c != cell)
         state.capsule_eaten = cell
@@ -190,6 +140,17 @@ def _credit_food(state: State, agent: int) -> None:
         if other.visible and other.cell == cell:
             state.agents[mate] = other._replace(carrying=other.carrying + 1)
             return
+
+
+def _score_food(state: State, agent: int) -> None:
+    """Score a dot at once. The game ends only if exactly the minimum is left in the enemy's half.
+
+    Under the legacy rules, the dot may have come from the agent's own half.
+    """
+    is_red = is_red_agent(agent)
+    state.score_change += 1 if is_red else -1
+    left = state.food & (state.layout.blue_cells if is_red else state.layout.red_cells)
+    state.over = left.bit_count() == state.rules.min_food
 
 
 def _is_enemy_capsule(state: State, x: int, agent: int) -> bool:
@@ -214,11 +175,12 @@ def _collide(state: State, agent: int) -> None:
 
 def _fight(state: State, ghost: int, pacman: int) -> None:
     """Resolve a collision between a ghost and a Pacman, which dies unless the ghost is scared."""
-    if state.agents[ghost].scared > 0:
-        _respawn(state, ghost)
-    else:
+    rules = state.rules
+    victim = ghost if state.agents[ghost].scared > 0 else pacman
+    if victim == pacman and rules.carries_food:
         _drop_food(state, pacman)
-        _respawn(state, pacman)
+    state.score_change += -rules.kill_points if is_red_agent(victim) else rules.kill_points
+    _respawn(state, victim)
 
 
 def _respawn(state: State, agent: int) -> None:
