@@ -9,6 +9,7 @@ from typing import Any
 from pacman_engine.job import job_spec
 from pacman_engine.job.random_choices import JobRandom
 from pacman_engine.layout import Layout, LayoutError
+from pacman_engine.rules import Rules
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -59,6 +60,8 @@ def spec_of(
         limits=tournament.limits,
         backend=tournament.backend,
         image=first.image or second.image or tournament.image,
+        library=tournament.library,
+        repeat_layout=True,
     )
     if tournament.system == System.BASELINES:
         for match, shared in zip(
@@ -79,13 +82,18 @@ def _draw_of_round(
     """
     order = JobRandom(tournament.secret, "", "layouts")
     shuffled = sorted(layouts, key=lambda layout: order.number(2**64, layout.name))
-    rng = JobRandom(tournament.secret, "", f"round {number}")
+    rng, rules = JobRandom(tournament.secret, "", f"round {number}"), Rules.named(tournament.rules)
     first, other = (shuffled[at % len(shuffled)] for at in (2 * number - 2, 2 * number - 1))
     if first == other:
-        first, other = rng.boards([first])
+        first, other = rng.boards([first], repeat=True)
     draw = [(0, first), (1, first), (rng.number(2, "sides"), other)]
     return [
-        {"red": red, "layout_name": layout.name, "layout": layout.text, "starter": rng.starter(at)}
+        {
+            "red": red,
+            "layout_name": layout.name,
+            "layout": layout.text,
+            "starter": rng.starter(at, rules),
+        }
         for at, (red, layout) in enumerate(draw, start=1)
     ]
 
@@ -100,8 +108,9 @@ def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> d
     To get new values, pass a `name` that this tournament has not used before.
     """
     rng = JobRandom(tournament.secret, tournament.slug, name)
+    rules = Rules.named(spec["rules"])
     matches = [
-        {**match, "seed": rng.seed(match["number"]), "starter": rng.starter(match["number"])}
+        {**match, "seed": rng.seed(match["number"]), "starter": rng.starter(match["number"], rules)}
         for match in spec["matches"]
     ]
     return {**spec, "matches": matches}

@@ -93,6 +93,8 @@ TEAMS: Tables = {
     "tournaments.PlannedExtension": "series__course",
     "agents.Team": "course",
     "series.Series": "course",
+    "games.CourseGame": "course",
+    "games.CourseLibrary": "course",
     "layouts.CourseLayout": "course",
     "volunteers.Volunteer_courses": "course",
 }

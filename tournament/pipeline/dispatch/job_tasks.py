@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Protocol
 
-from pacman_engine.job.documents import MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB, input_files
 from pymw_bridge.interpreter.wasm import WALL_FACTOR
 from tournament.core.files import store
 
@@ -49,9 +49,8 @@ def submit(pymw: PymwMaster, spec: dict[str, Any], key: str, task_name: str = ""
 
 
 def _data_files(spec: dict[str, Any]) -> list[tuple[str, str]]:
-    """Return the teams' archives as (path in the file store, file name in the spec) pairs."""
-    wanted = {team["file"]: team["sha256"] for team in spec["teams"]}
-    return [(str(store.path(sha256)), name) for name, sha256 in wanted.items()]
+    """Return the job's archives as (path in the file store, file name in the spec) pairs."""
+    return [(str(store.path(sha256)), name) for name, sha256 in input_files(spec).items()]
 
 
 def job_timeout(spec: dict[str, Any], matches: int = MATCHES_PER_JOB) -> float:

@@ -11,13 +11,12 @@ from django.conf import settings
 from django.core.management.base import CommandError
 from django.db import transaction
 
-from pacman_engine.check.upload_check import LENGTH, RULES
 from pacman_engine.match.fault_text import describe_fault
+from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.numpy_image import Phase, standing
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.native_only import imports
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import read_archive
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.classroom.teams.membership import create_empty_teams
@@ -83,7 +82,7 @@ def check_teams(
 
 def _match_settings(tournament: Mapping[str, Any]) -> dict[str, Any] | None:
     """Return the settings that affect a check, or None if they are the check's defaults."""
-    defaults = {"length": LENGTH, "rules": RULES, "limits": TimeLimits().document()}
+    defaults = DEFAULT_GAME.document()
     match = {name: tournament[name] for name in defaults}
     return None if match == defaults else match
 

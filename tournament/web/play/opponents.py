@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from pacman_engine.match.game import DEFAULT_LENGTH
 from pacman_engine.observation import NOISE_VALUES
 from pacman_engine.rules import MIN_FOOD, SCARED_TIME, SIGHT_RANGE
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trials.comparison import OPPONENTS, TYPICAL_MATCHES
 from pacman_engine.trials.ladder import LADDER, label
-from pacman_engine.trials.standalone_match import LENGTH
 from tournament.domain.agents import public_sources
 from tournament.domain.courses.models import AnyCourse
 
@@ -44,8 +44,8 @@ def page_context(course: AnyCourse) -> dict[str, Any]:
         "usual_opponents": OPPONENTS,
         "usual_matches": TYPICAL_MATCHES,
         "rules": {
-            "length": LENGTH,
-            "agent_moves": LENGTH // AGENTS,
+            "length": DEFAULT_LENGTH,
+            "agent_moves": DEFAULT_LENGTH // AGENTS,
             "min_food": MIN_FOOD,
             "scared_time": SCARED_TIME,
             "sight_range": SIGHT_RANGE,

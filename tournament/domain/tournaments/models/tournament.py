@@ -13,6 +13,8 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils import timezone
 
+from pacman_engine.rules import MODERN
+from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
 from tournament.core.database.fields import ExactField
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.actions import Action
@@ -26,7 +28,6 @@ from tournament.domain.tournaments.settings_table import (
     MIN_LENGTH,
     Backend,
     ComputedBy,
-    RulesName,
 )
 from tournament.domain.tournaments.states import (
     ENTRY_TRANSITIONS,
@@ -65,7 +66,9 @@ class Tournament(models.Model):
     # that are not retired.
     baselines = models.JSONField(null=True, blank=True, default=None)
     counts = models.BooleanField(default=True)
-    rules = models.CharField(max_length=10, choices=RulesName.choices, default=RulesName.MODERN)
+    rules = models.CharField(max_length=MAX_RULES_NAME_LENGTH, default=MODERN.name)
+    # The SHA-256 of the course's library at the start, or empty.
+    library = models.CharField(max_length=64, blank=True, default="", db_default="", editable=False)
     limits = models.JSONField(default=dict, blank=True)
     backend = models.CharField(max_length=10, choices=Backend.choices)
     computed_by = models.CharField(

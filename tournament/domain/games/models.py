@@ -1,0 +1,60 @@
+"""Models for a course's game and its libraries."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.db import models
+from django.utils import timezone
+
+from pacman_engine.match.game import DEFAULT_GAME
+from pacman_engine.rules import Rules
+from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
+from pacman_engine.teams.limits import TimeLimits
+from tournament.domain.courses.models import Course
+
+
+class CourseGame(models.Model):
+    """The game that a course plays. A course without a row plays the defaults."""
+
+    course = models.OneToOneField(Course, on_delete=models.PROTECT, related_name="game")
+    rules = models.CharField(max_length=MAX_RULES_NAME_LENGTH, default=DEFAULT_GAME.rules.name)
+    length = models.PositiveIntegerField(default=DEFAULT_GAME.length)
+    limits = models.JSONField(default=dict, blank=True)
+    # Names of layouts and mazes, as in `Tournament.layouts`. Empty means every offered layout.
+    layouts = models.JSONField(default=list, blank=True)
+    # The SHA-256 of one of the course's `libraries`, or empty.
+    library = models.CharField(max_length=64, blank=True, default="")
+
+    def __str__(self) -> str:
+        return f"game of {self.course}"
+
+    @property
+    def rule_set(self) -> Rules:
+        return Rules.named(self.rules)
+
+    def document(self) -> dict[str, Any]:
+        """Return what the engine's `Game.document` would, without reading the library."""
+        return {
+            "rules": self.rules,
+            "length": self.length,
+            "limits": TimeLimits.parse(self.limits).document(),
+            **({"library": self.library} if self.library else {}),
+        }
+
+
+class CourseLibrary(models.Model):
+    """A library that a course has or has had. It is kept, because replays name it."""
+
+    course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="libraries")
+    sha256 = models.CharField(max_length=64)
+    added_at = models.DateTimeField(default=timezone.now, editable=False)
+
+    class Meta:
+        ordering = ["-added_at", "-pk"]
+        constraints = [
+            models.UniqueConstraint(fields=["course", "sha256"], name="library_stored_once")
+        ]
+
+    def __str__(self) -> str:
+        return f"library {self.sha256[:12]} of {self.course}"
