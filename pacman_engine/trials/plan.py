@@ -16,6 +16,7 @@ from enum import StrEnum
 from typing import Any
 
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
+from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.teams.faults import Side
 from pacman_engine.trials.ladder import LADDER, label
 from pacman_engine.trials.text import GIVEN_UP, STOPPED
@@ -68,11 +69,13 @@ class Level:
         return f"beats {count}" if self.is_final else f"beats {count} so far"
 
 
-def new_trial(layouts: Sequence[Layout] = (), ladder: Sequence[Document] = ()) -> Document:
+def new_trial(
+    layouts: Sequence[Layout] = (), ladder: Sequence[Document] = (), game: Document | None = None
+) -> Document:
     """Return a trial's document, with its first match planned.
 
     Each item of `ladder` has a unique `opponent` and a `label`, and is copied into its matches.
-    The default is the built-in ladder.
+    The default is the built-in ladder. `game` is a `Game`'s document, kept for all matches.
     """
     fields = [_layout_fields(layout) for layout in layouts[:MAX_LAYOUTS]]
     builtin = dict.fromkeys((*FIRST_LAYOUTS, *layout_names()))
@@ -81,8 +84,14 @@ def new_trial(layouts: Sequence[Layout] = (), ladder: Sequence[Document] = ()) -
         "ladder": list(ladder) or [{"opponent": name, "label": label(name)} for name in LADDER],
         "layouts": fields or [{"board": name} for name in builtin],
         "level": None,
+        **({"game": game} if game and game != DEFAULT_GAME.document() else {}),
     }
     return {**trial, "matches": [_planned(trial, 0, 0)]}
+
+
+def game_document(trial: Mapping[str, Any]) -> Document:
+    """Return the document of the trial's `Game`. Trials of the default game do not store it."""
+    return trial.get("game") or DEFAULT_GAME.document()
 
 
 def next_match(trial: Mapping[str, Any]) -> Document | None:

@@ -10,6 +10,7 @@ from pacman_engine.runtime.versions import VERSIONS
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.diagnosis.native_only import may_use
 from pacman_engine.teams.interface import BackendUnavailable
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.errors import InterpreterError
 from pymw_bridge.interpreter.images import Image
@@ -91,13 +92,13 @@ def current_image_or_none(*, numpy: bool = True) -> Image | None:
         return None
 
 
-def image_for_team(archive: TeamArchive) -> Image | None:
+def image_for_team(archive: TeamArchive, library: Library | None = None) -> Image | None:
     """Return the runtime image for a team's new matches, or None if no image has been built.
 
-    There is one image with numpy and one without. The choice depends only on this team's code, so a
+    There is one image with numpy and one without. The choice ignores other teams' code, so a
     match against an opponent that uses numpy may need a different image.
     """
-    return current_image_or_none(numpy=may_use(archive, "numpy"))
+    return current_image_or_none(numpy=may_use(archive, "numpy", library))
 
 
 def request_numpy() -> str:

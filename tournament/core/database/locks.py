@@ -87,6 +87,8 @@ GUARDED = {
     "agents.MergedAccount": "courses.Course",
     "notices.Announcement": "courses.Course",
     "notices.StaffMessage": "courses.Course",
+    "games.CourseGame": "courses.Course",
+    "games.CourseLibrary": "courses.Course",
     "series.Series": "courses.Course",
     "grades.Grading": "courses.Course",
     "grades.Grade": "courses.Course",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from pacman_engine.layout import Layout
+from pacman_engine.layout import RANDOM_PREFIX, Layout, layout_names
 from pacman_engine.match.game import Game
 from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.games.libraries import load_library
@@ -23,6 +23,23 @@ def game_layouts(game: CourseGame) -> list[Layout]:
     if game.layouts:
         return layouts_named(game.layouts, game.course_id)
     return offered_layouts(course=game.course_id)
+
+
+def game_layout_names(game: CourseGame) -> list[str]:
+    return game.layouts or [layout.name for layout in offered_layouts(course=game.course_id)]
+
+
+def check_layouts(game: CourseGame) -> list[Layout]:
+    """Return the layouts for checks and trial matches, with the course's own first.
+
+    The list is empty for exactly the built-in layouts, which the engine puts in its own order.
+    """
+    layouts, built_in = game_layouts(game), set(layout_names())
+    if {layout.name for layout in layouts} == built_in:
+        return []
+    return sorted(
+        layouts, key=lambda one: one.name in built_in or one.name.startswith(RANDOM_PREFIX)
+    )
 
 
 def load_game(document: Mapping[str, Any]) -> Game:

@@ -42,8 +42,7 @@ def clean_name(text: str, course: AnyCourse) -> str:
 def reject_duplicate(layout: Layout, course: AnyCourse) -> None:
     """Raise ValidationError if an identical layout already exists under another name.
 
-    Each pairing of two teams needs two different layouts. With duplicates, a tournament could list
-    two names and still have only one layout.
+    With duplicates, a tournament could list two names and still have only one layout.
     """
     duplicate = next(
         (other.name for other in offered_layouts(retired=True, course=course) if other == layout),

@@ -14,6 +14,7 @@ from typing import Any
 
 from django.db import models
 
+from pacman_engine.rules.options import MODERN, OPTIONS, PRESETS
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS
 from tournament.domain.tournaments.formats import MAX_TEAMS, Schedule, System, max_teams
@@ -23,6 +24,10 @@ MAX_ROUNDS = 10
 MAX_NAME = 60
 MAX_MAZES = 20
 MAX_SEED = 10**9
+MAZE_SEEDS_NOTE = (
+    "These are not the mazes that the original Berkeley generator makes for the same seeds. To"
+    " play your course's own mazes, upload them as layouts."
+)
 
 
 class Backend(models.TextChoices):
@@ -45,11 +50,6 @@ class ComputedBy(models.TextChoices):
     PROJECT = "project", "Hosts of an official BOINC project"
 
 
-class RulesName(models.TextChoices):
-    MODERN = "modern", "Modern"
-    CLASSIC = "classic", "Classic"
-
-
 class Kind(Enum):
     """The type of a setting's value. The last three are lists."""
 
@@ -58,6 +58,7 @@ class Kind(Enum):
     SECONDS = auto()
     SWITCH = auto()
     CHOICE = auto()
+    RULES = auto()
     TIME = auto()
     DEADLINE = auto()
     TOURNAMENT = auto()
@@ -229,19 +230,24 @@ _TABLE = (
         flag=Flag("third_place", "the losers of the semi-finals play for third place"),
     ),
     Setting(
-        "rules", Kind.CHOICE, Section.FORMAT, "Rules",
-        default=RulesName.MODERN,
-        choices={
-            RulesName.MODERN: "Modern: the current Berkeley contest rules",
-            RulesName.CLASSIC: "Classic: the rules of earlier Berkeley contests",
-        },
-        api=ApiKey("rules", "The rules of the game."),
-        flag=Flag("rules", "game rules"),
+        "rules", Kind.RULES, Section.FORMAT, "Rules",
+        default=MODERN.name,
+        api=ApiKey(
+            "rules",
+            f"A preset ({', '.join(f'`{name}`' for name in PRESETS)}), optionally followed by"
+            " changes to single options, as in `classic,sight=all,kill_points=3`. The options are"
+            f" {', '.join(f'`{name}`' for name in OPTIONS)}.",
+        ),
+        flag=Flag(
+            "rules",
+            f"{', '.join(PRESETS)}; or one of these with changes, such as classic,sight=all",
+            "RULES",
+        ),
     ),
     Setting(
         "layouts", Kind.LAYOUT_NAMES, Section.FORMAT, "Layouts",
-        "Each pairing uses two of these layouts, picked at random. Against baselines only, all"
-        " teams get the same two in each round.",
+        "Each pairing uses up to two of these layouts, picked at random. Against baselines only,"
+        " all teams get the same ones in each round.",
         api=ApiKey(
             "layouts", "Names of layouts. The default is all layouts that the course offers."
         ),
@@ -249,8 +255,8 @@ _TABLE = (
     ),
     Setting(
         "mazes", Kind.SEEDS, Section.FORMAT, "Random mazes",
-        "Each seed generates one extra layout. Separate seeds with commas: 7, 42",
-        api=ApiKey("maze_seeds", "Each seed generates one extra layout."),
+        f"Each seed generates one extra layout, such as 7, 42. {MAZE_SEEDS_NOTE}",
+        api=ApiKey("maze_seeds", f"Each seed generates one extra layout. {MAZE_SEEDS_NOTE}"),
         flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS"),
     ),
     Setting(
@@ -356,3 +362,5 @@ _TABLE = (
 SETTINGS = {setting.name: setting for setting in _TABLE}
 KNOCKOUT = tuple(setting.name for setting in _TABLE if setting.section is Section.KNOCKOUT)
 LIMITS = tuple(setting.name for setting in _TABLE if setting.is_limit)
+GAME = ("rules", "length", *LIMITS, "layouts", "mazes")
+"""The settings that a course's game has too. Their defaults come from the game."""

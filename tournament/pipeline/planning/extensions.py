@@ -198,7 +198,7 @@ def settle(extension: Extension) -> Outcome | None:
         try:
             if agent is None:
                 raise Refusal(f"{entrant.explanation}.")
-            image = pins_for(row.backend, [agent]).image if lacks_numpy else ""
+            image = pins_for(row.backend, [agent], row.library).image if lacks_numpy else ""
             outcome = late_entry.enter(
                 row,
                 agent,

@@ -10,11 +10,15 @@ from django.conf import settings
 from django.db.models import Count, Exists, OuterRef, Q
 
 from pacman_engine.layout import RANDOM_PREFIX, Layout
+from pacman_engine.rules.options import PRESETS, Rules
+from pacman_engine.rules.text import PRESET_SUMMARIES, title
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import BackendStatus, offered_backends
 from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import AnyCourse
+from tournament.domain.games.models import CourseGame
+from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import Tournament
@@ -34,11 +38,17 @@ class SettingChoices:
         self.course, self.earlier = course, earlier or {}
 
     @cached_property
+    def game(self) -> CourseGame:
+        return game_of(self.course)
+
+    @cached_property
     def offered(self) -> dict[str, Mapping[Any, str]]:
         """The label of each choice, by the name of the setting."""
         backends = SETTINGS["backend"].choices
+        rules = [*PRESETS, self.game.rules, self.earlier.get("rules") or self.game.rules]
         return {
             **{name: one.choices for name, one in SETTINGS.items() if one.choices},
+            "rules": {name: rules_label(name) for name in rules},
             "teams": {key: name for key, name, _ in self._teams},
             "baselines": {key: name for key, name, is_baseline in self._teams if is_baseline},
             "seeded_from": {"": "The leaderboard", **self._seeding_sources},
@@ -120,6 +130,11 @@ def stored_settings(tournament: Tournament) -> dict[str, Any]:
 def _is_usable(status: BackendStatus) -> bool:
     # The sandbox can be chosen before its image is built. The image is needed only at the start.
     return status.complete or status.name == Backend.WASM
+
+
+def rules_label(name: str) -> str:
+    summary = f": {PRESET_SUMMARIES[name]}" if name in PRESET_SUMMARIES else ""
+    return title(Rules.named(name)) + summary
 
 
 def _layout_label(layout: Layout) -> str:

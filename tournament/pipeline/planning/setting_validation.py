@@ -12,6 +12,7 @@ from django.core.validators import MaxValueValidator, MinValueValidator
 from django.utils import timezone
 
 from pacman_engine.layout import RANDOM_PREFIX
+from pacman_engine.rules.options import Rules, UnknownRules
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import PLAYS, Team
@@ -86,6 +87,8 @@ class _Proposal:
     def clean(self, setting: Setting, value: Any) -> Any:
         if setting.name == "name":
             return self._clean_name(value or "")
+        if setting.name == "rules":
+            return clean_rules(value)
         if setting.name == "mazes":
             return _clean_seeds(value)
         if setting.range and value is not None:
@@ -137,8 +140,8 @@ class _Proposal:
                 )
 
     def check_layouts(self) -> Errors:
-        if len({*self.values["layouts"], *self.values["mazes"]}) < 2:
-            yield "layouts", "Select at least two layouts or random mazes."
+        if not (self.values["layouts"] or self.values["mazes"]):
+            yield "layouts", "Select at least one layout or random maze."
 
     def check_warning(self) -> Errors:
         if self.values["warning"] > self.values["move"]:
@@ -212,6 +215,14 @@ _RULES: tuple[tuple[Callable[[_Proposal], Errors], tuple[str, ...]], ...] = (
     (_Proposal.check_size, (*SCHEDULE, "teams", "baselines", "starts_itself")),
 )
 """Each rule, with the settings that it reads."""
+
+
+def clean_rules(text: str) -> str:
+    """Return the canonical name of the rules. Raises ValidationError."""
+    try:
+        return Rules.named(text).name
+    except UnknownRules as error:
+        raise ValidationError(str(error)) from error
 
 
 def _clean_seeds(seeds: list[int]) -> list[int]:

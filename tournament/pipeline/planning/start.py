@@ -26,6 +26,7 @@ from tournament.core.sentences import (
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Membership
+from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
@@ -111,11 +112,18 @@ def _try_to_start(
     problem = plan.problem if waits else plan.problem_now
     if problem:
         raise CannotStart(problem)
-    pins = _pins(tournament, plan)
+    library = _library(tournament)
+    pins = _pins(tournament, plan, library)
     layouts_of(tournament)
     if waits:
         return _wait_for_checks(tournament, plan, actor)
-    started = _commit_start(tournament, plan, pins, actor, is_current=lambda: count() == seen)
+    started = _commit_start(
+        tournament,
+        plan,
+        {"library": library, **asdict(pins)},
+        actor,
+        is_current=lambda: count() == seen,
+    )
     retried(partial(add_jobs, started))
     started.refresh_from_db()
     return started
@@ -134,7 +142,9 @@ def request_auto_start(tournament: Tournament) -> None:
     `start_ready_tournaments` completes the start later.
     """
     for draft in drafts_due_to_start().select_for_update().filter(pk=tournament.pk):
-        move(draft, TournamentState.STARTING, start_asked_at=timezone.now())
+        move(
+            draft, TournamentState.STARTING, start_asked_at=timezone.now(), library=_library(draft)
+        )
         record(tournament=draft, action=Action.WAIT, sentence="The submission deadline passed.")
 
 
@@ -147,7 +157,7 @@ def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> N
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if row.state != TournamentState.STARTING:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.DRAFT)
-        move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False)
+        move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False, library="")
         message = "The tournament could not start. " + why if why else "Reverted to draft."
         action = Action.START_FAILED if why else Action.REVERT_TO_DRAFT
         record(tournament=row, actor=actor, action=action, sentence=message)
@@ -225,9 +235,15 @@ def has_pending_start() -> bool:
     )
 
 
-def _pins(tournament: Tournament, plan: Plan) -> Pins:
+def _library(tournament: Tournament) -> str:
+    """Return the course's library. Like the other settings, it stays fixed while a start waits."""
+    is_fixed = tournament.state == TournamentState.STARTING
+    return tournament.library if is_fixed else game_of(tournament.course_id).library
+
+
+def _pins(tournament: Tournament, plan: Plan, library: str) -> Pins:
     try:
-        return pins_for(tournament.backend, plan.agents)
+        return pins_for(tournament.backend, plan.agents, library)
     except InterpreterError as error:
         raise CannotStart(str(error)) from error
 
@@ -237,7 +253,9 @@ def _wait_for_checks(tournament: Tournament, plan: Plan, actor: Actor) -> Tourna
         return tournament
     with transaction.atomic():
         draft = _lock_if_unchanged(tournament)
-        move(draft, TournamentState.STARTING, start_asked_at=arrival_time())
+        move(
+            draft, TournamentState.STARTING, start_asked_at=arrival_time(), library=_library(draft)
+        )
         message = "Asked to start the tournament. Waiting for the checks of "
         for entrant in plan.awaited:
             message += mention(entrant.team) + f" v{entrant.other and entrant.other.version}"
@@ -247,7 +265,12 @@ def _wait_for_checks(tournament: Tournament, plan: Plan, actor: Actor) -> Tourna
 
 
 def _commit_start(
-    tournament: Tournament, plan: Plan, pins: Pins, actor: Actor, *, is_current: Callable[[], bool]
+    tournament: Tournament,
+    plan: Plan,
+    pinned: dict[str, str],
+    actor: Actor,
+    *,
+    is_current: Callable[[], bool],
 ) -> Tournament:
     groups = assign_groups(tournament, [agent.team for agent in plan.agents])
     with transaction.atomic():
@@ -257,7 +280,7 @@ def _commit_start(
             raise _OutdatedPlan
         if draft.submissions_close_at:
             accommodations.apply(draft)
-        fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **asdict(pins)}
+        fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **pinned}
         move(draft, TournamentState.RUNNING, **fields)
         if draft.submissions_close_at is None:
             recalculate_extensions(draft)

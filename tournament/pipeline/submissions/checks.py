@@ -15,8 +15,8 @@ from django.db import transaction
 from pacman_engine.check.report import Report
 from pacman_engine.errands import report_at
 from pacman_engine.layout import Layout
+from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from tournament import __version__
 from tournament.core import lab_workers
@@ -33,7 +33,7 @@ from tournament.core.sandbox_backends import (
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AGENT_TRANSITIONS, AgentState
-from tournament.domain.layouts.selectors import upcoming_layouts
+from tournament.domain.games.selectors import check_layouts, game_of, load_game
 from tournament.results.ratings import queue as rating_queue
 
 from . import trials
@@ -56,6 +56,8 @@ Its value is the current step of the numpy runtime image build that the check is
 """
 CONDITIONS = "conditions"
 """Key in the check's report. Its value is the result of `conditions_digest` when the check ran."""
+GAME = "game"
+"""Key in the check's report. Its value is the document of the game that the check played."""
 MATCH = "match"
 """Key in the check's report. Its value is the `match` argument of `run_check`, if there was one."""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
@@ -79,21 +81,23 @@ def run_check(
     The student's code runs only in child processes. Raise `work.LeaseLost` if another worker has
     taken over the check. Server errors propagate, and the check is then retried.
 
-    `layouts` defaults to the layouts of the course's upcoming tournaments. `match` has the
-    `length`, `rules` and `limits` to use instead of the defaults. Pass `gif=False` to skip the GIF
-    of the check's match.
+    The check plays the course's game, unless `layouts` or `match` replace parts of it. Pass
+    `gif=False` to skip the GIF of the check's match.
     """
     agent = check.agent
     archive = read_archive(store.path(agent.sha256))
-    uses_numpy = settings.SANDBOX == "wasm" and imports(archive, "numpy")
+    row = game_of(agent.team.course_id)
+    game = load_game({**row.document(), **(match or {})})
+    uses_numpy = settings.SANDBOX == "wasm" and imports(archive, "numpy", game.library)
     step = request_numpy() if uses_numpy else ""
     if step:
         work.postpone(check, report={**check.report, WAITS_FOR_NUMPY: step})
         return
     has_numpy = uses_numpy and not missing_numpy()
-    layouts = layouts or upcoming_layouts(agent.team.course_id)
+    layouts = layouts or check_layouts(row)
     notes = {
-        CONDITIONS: conditions_digest(layouts),
+        CONDITIONS: conditions_digest(game.document(), layouts),
+        GAME: game.document(),
         "warnings": check.report.get("warnings", []),
         HAD_NUMPY: has_numpy,
         WITHOUT_NUMPY: not may_use(archive, "numpy"),
@@ -104,7 +108,7 @@ def run_check(
         agent,
         lambda report: _save_progress(check, _storable_report(report, notes)),
         layouts,
-        match,
+        game,
     )
     gif_sha256 = _store_gif(result.get("replay"), check) if gif else ""
     with transaction.atomic():
@@ -117,41 +121,44 @@ def run_check(
         transaction.on_commit(trials.wake_next, robust=True)
 
 
-def conditions_digest(layouts: Sequence[Layout]) -> str:
-    """Return a digest of the inputs of a check on `layouts`, other than the submission's code."""
+def conditions_digest(game: Mapping[str, Any], layouts: Sequence[Layout]) -> str:
+    """Return a digest of the inputs of a check, other than the submission's code."""
     conditions = [__version__, settings.SANDBOX, missing_numpy(), [one.text for one in layouts]]
-    return hashlib.sha256(json.dumps(conditions).encode()).hexdigest()
+    return hashlib.sha256(json.dumps([*conditions, game], sort_keys=True).encode()).hexdigest()
 
 
 def _run_engine_check(
     archive: TeamArchive,
     agent: Agent,
     on_step: Callable[[Report], None],
-    layouts: Sequence[Layout] = (),
-    match: Mapping[str, Any] | None = None,
+    layouts: Sequence[Layout],
+    game: Game,
 ) -> Report:
     """Run the game engine's check of a submission and return the report.
 
     The check runs on a remote worker machine (see `lab_workers`) if one is free, and otherwise
-    locally. Those machines know only the default match settings.
+    locally. A machine with an older release refuses the argument for a game, so that it never
+    checks with other rules.
     """
-    image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
-    layouts = layouts or upcoming_layouts(agent.team.course_id)
-    if image is not None and not offers_native() and not match:
+    image = image_for_team(archive, game.library) if settings.SANDBOX == "wasm" else None
+    if image is not None and not offers_native():
+        files = [(str(store.path(agent.sha256)), agent.sha256)]
+        if game.library:
+            files.append((str(store.path(game.library.sha256)), f"{game.library.sha256}.zip"))
         with suppress(lab_workers.LabUnavailable):
             report: Report = lab_workers.run_in_lab(
                 lab_workers.CHECK,
                 agent.sha256,
                 image.sha256,
                 [[layout.name, layout.text] for layout in layouts],
-                files=[(str(store.path(agent.sha256)), agent.sha256)],
+                *([] if game == DEFAULT_GAME else [game.document()]),
+                files=files,
                 watch=lambda share: on_step(report_at(share)),
             )
             return report
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.check import check_agent
 
-    options = {**match, "limits": TimeLimits.parse(match["limits"])} if match else {}
     return check_agent(
         archive,
         backend=settings.SANDBOX,
@@ -159,7 +166,7 @@ def _run_engine_check(
         native=offers_native(),
         layouts=layouts,
         on_step=on_step,
-        **options,
+        **game.arguments(),
     )
 
 
@@ -190,7 +197,9 @@ def retry_check(*, agent: Agent) -> None:
 def regenerate_gif(check: Check) -> None:
     """Re-run a check to regenerate its lost GIF, leaving the verdict and the report unchanged."""
     archive = read_archive(store.path(check.agent.sha256))
-    replay = _run_engine_check(archive, check.agent, lambda report: None).get("replay")
+    layouts = check_layouts(game_of(check.agent.team.course_id))
+    game = load_game(check.report.get(GAME, {}))
+    replay = _run_engine_check(archive, check.agent, lambda _: None, layouts, game).get("replay")
     Check.objects.filter(pk=check.pk).update(gif_sha256=_store_gif(replay, check))
 
 

@@ -16,7 +16,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Agent, Team, UploadKey
 from tournament.domain.agents.selectors import latest_agent
 from tournament.domain.agents.states import AgentState
-from tournament.domain.layouts.selectors import upcoming_layouts
+from tournament.domain.games.selectors import check_layouts, game_of
 
 from .checks import CONDITIONS, conditions_digest
 
@@ -81,6 +81,7 @@ def _needs_new_check(agent: Agent) -> bool:
     # Outside the WebAssembly sandbox, a timeout can also depend on the server's load.
     if check.report.get("backend") != "wasm":
         return True
+    game = game_of(agent.team.course_id)
     return bool(
-        check.report.get(CONDITIONS) != conditions_digest(upcoming_layouts(agent.team.course_id))
+        check.report.get(CONDITIONS) != conditions_digest(game.document(), check_layouts(game))
     )

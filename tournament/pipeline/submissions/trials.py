@@ -18,12 +18,13 @@ from django.conf import settings
 from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, When
 from django.utils import timezone
 
+from pacman_engine.match.game import Game
 from pacman_engine.match.log import LogDoc
 from pacman_engine.match.replay import Replay
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
-from pacman_engine.trials.plan import Document, new_trial, next_match, with_result
+from pacman_engine.trials.plan import Document, game_document, new_trial, next_match, with_result
 from pymw_bridge.interpreter.timers import wall_timer
 from tournament.core.background import work
 from tournament.core.files import store
@@ -31,7 +32,7 @@ from tournament.core.sandbox_backends import current_image_or_none, disallowed_r
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent, Check, Trial
 from tournament.domain.agents.states import AgentState
-from tournament.domain.layouts.selectors import upcoming_layouts
+from tournament.domain.games.selectors import check_layouts, game_of, load_game
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -60,7 +61,8 @@ class Preempted(Exception):
 
 def queue(*, agent: Agent) -> None:
     """Queue the trial matches. Call `wake_next` after the transaction has committed."""
-    report = new_trial(upcoming_layouts(agent.team.course_id), course_ladder(agent.team))
+    game = game_of(agent.team.course_id)
+    report = new_trial(check_layouts(game), course_ladder(agent.team), game.document())
     Trial.objects.create(agent=agent, report=report)
 
 
@@ -140,21 +142,28 @@ def _take_turn(trial: Trial, match: Document) -> None:
     teams = [_archive(trial.agent)]
     if "submission" in match:
         teams.append(_archive(Agent.objects.get(pk=match["submission"])))
+    game = load_game(game_document(trial.report))
     # After an upgrade, a team would forfeit until the image with numpy has been rebuilt.
-    uses_numpy = _backend(trial) == "wasm" and any(imports(team, "numpy") for team in teams)
+    uses_numpy = _backend(trial) == "wasm" and any(
+        imports(team, "numpy", game.library) for team in teams
+    )
     if uses_numpy and request_numpy():
         work.back_off(trial, "The server is setting up numpy.")
         return
     report, elapsed = trial.report, wall_timer()
     with suppress(Preempted):
-        report = with_result(report, plain_document(_play(trial, match, *teams)))
+        report = with_result(report, plain_document(_play(trial, match, game, *teams)))
     release = work.postpone if next_match(report) else work.finish
     seconds = trial.worker_seconds + elapsed()
     release(trial, report=report, level=report.get("level"), worker_seconds=seconds)
 
 
 def _play(
-    trial: Trial, match: Document, archive: TeamArchive, opponent: TeamArchive | None = None
+    trial: Trial,
+    match: Document,
+    game: Game,
+    archive: TeamArchive,
+    opponent: TeamArchive | None = None,
 ) -> Document:
     # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trials.matches import play
@@ -168,13 +177,14 @@ def _play(
         ):
             raise Preempted
 
-    needs_numpy = any(may_use(team, "numpy") for team in (archive, opponent) if team)
+    needs_numpy = any(may_use(team, "numpy", game.library) for team in (archive, opponent) if team)
     return play(
         match,
         archive,
         backend=backend,
         opponent=opponent,
         image=current_image_or_none(numpy=needs_numpy) if backend == "wasm" else None,
+        game=game,
         nice=NICE,
         watch=watch,
         keep=_store_match_files,

@@ -24,6 +24,7 @@ from .form_input import DeadlineText, Slug, StrictBody, TimeText, team_keys
 
 _TYPES: dict[Kind, Any] = {
     Kind.TEXT: str,
+    Kind.RULES: str,
     Kind.INTEGER: int,
     Kind.SECONDS: float,
     Kind.SWITCH: bool,

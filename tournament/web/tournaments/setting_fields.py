@@ -7,7 +7,7 @@ from typing import Any
 from django import forms
 
 from tournament.domain.tournaments.settings_table import MAX_NAME, Kind, Setting
-from tournament.pipeline.planning.setting_validation import INVALID_SEEDS
+from tournament.pipeline.planning.setting_validation import INVALID_SEEDS, clean_rules
 from tournament.web.common import number_fields
 from tournament.web.common.form_fields import CourseDateTimeField, FastCheckboxSelect
 
@@ -23,6 +23,13 @@ class _SeedsField(forms.CharField):
         if not all(seed.isascii() and seed.isdigit() for seed in seeds):
             raise forms.ValidationError(INVALID_SEEDS)
         return [int(seed) for seed in seeds]
+
+
+class _RulesField(forms.ChoiceField):
+    """A select that also accepts every other valid name, such as one that it no longer offers."""
+
+    def clean(self, value: Any) -> str:
+        return clean_rules(self.to_python(value))
 
 
 def form_field(setting: Setting) -> forms.Field:
@@ -41,8 +48,8 @@ def form_field(setting: Setting) -> forms.Field:
             return number_fields.FloatField(**one_value | bounds | text)
         case Kind.SWITCH:
             return forms.BooleanField(**one_value | {"required": False})
-        case Kind.CHOICE | Kind.TOURNAMENT:
-            return forms.ChoiceField(
+        case Kind.CHOICE | Kind.RULES | Kind.TOURNAMENT:
+            return (_RulesField if setting.kind is Kind.RULES else forms.ChoiceField)(
                 choices=setting.choices,
                 widget=forms.RadioSelect if setting.choices else forms.Select,
                 error_messages={"invalid_choice": "This option is not available on this server."},

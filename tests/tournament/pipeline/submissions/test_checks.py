@@ -26,6 +26,8 @@ from tests.tournament.web.layouts.sample_layout import make_layout
 from tournament.core.background import work
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check
+from tournament.domain.courses.models import FIRST
+from tournament.pipeline.games import change_game
 from tournament.pipeline.submissions import checks
 from tournament.pipeline.submissions.checks import KIND, apply_verdict, retry_check
 
@@ -146,14 +148,14 @@ def test_a_long_check_renews_its_lease(agent: Agent, monkeypatch: pytest.MonkeyP
     assert Agent.objects.get().state == "ready"
 
 
-def test_checks_use_the_layouts_of_upcoming_and_running_tournaments(
+def test_checks_use_the_layouts_of_the_game_and_not_of_tournaments(
     agent: Agent, monkeypatch: pytest.MonkeyPatch, settings: Any
 ) -> None:
     settings.WHOLE_MATCHES = True
     make_layout("Course board")
-    make_tournament("Over", state="cancelled", layouts=["citadel"])
-    make_tournament("Now", state="running", layouts=["harbour"])
-    make_tournament("Soon", state="draft", layouts=["harbour", "gone", "Course board"])
+    change_game(FIRST, None, "modern", 1200, {}, ["harbour", "Course board"])
+    make_tournament("Now", state="running", layouts=["citadel"])
+    make_tournament("Soon", state="draft", layouts=["meadow", "gone"])
     given: list[str] = []
 
     def check_agent(archive: Any, *, layouts: Any, **options: Any) -> dict[str, Any]:

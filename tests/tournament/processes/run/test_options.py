@@ -173,7 +173,7 @@ class TestTournamentSettings:
             ("--finalists", "10", "--format", "groups"),
             ("--top", "8"),
             ("--rounds", "2", "--format", "knockout"),
-            ("--layouts", "glowworm"),
+            ("--rules", "classic,sight=7"),
             ("--layouts", "glowworm,nowhere"),
         ],
     )

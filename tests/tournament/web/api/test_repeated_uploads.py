@@ -16,6 +16,8 @@ from tests.tournament.web.api.uploading import OTHER_SOURCE, checked, submit
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Check, Membership
+from tournament.domain.courses.models import FIRST
+from tournament.pipeline.games import change_game
 from tournament.pipeline.submissions import activation, checks, uploads
 
 pytestmark = pytest.mark.database
@@ -112,7 +114,7 @@ def test_rejected_code_is_new_only_if_the_checks_conditions_changed(api, monkeyp
     reject(submit(api))
     assert outcome(submit(api)) == (200, 1)
 
-    make_tournament(layouts=["citadel"])
+    change_game(FIRST, None, "full-sight", 1200, {}, [])
     reject(submit(api))
     assert outcome(submit(api)) == (200, 2)
 

@@ -39,7 +39,6 @@ from tournament.domain.tournaments.settings_table import (
     MIN_LENGTH,
     Backend,
     ComputedBy,
-    RulesName,
 )
 
 __all__ = [
@@ -68,7 +67,6 @@ __all__ = [
     "PlannedExtension",
     "QueueSweep",
     "ReplacedSubmission",
-    "RulesName",
     "Ruling",
     "Side",
     "TimeoutSearch",

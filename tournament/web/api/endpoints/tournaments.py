@@ -60,7 +60,7 @@ class Tournament(Schema):
     finished_at: datetime | None
     format: System
     rounds: int
-    rules: models.RulesName
+    rules: str = Field(description="A preset, optionally followed by changes to single options.")
     length: int = Field(description="The most moves in a match.")
     teams: int | None = Field(description="The entrants, with baselines. Null before the start.")
     is_rated: bool | None = Field(
@@ -135,7 +135,7 @@ def _describe(
         finished_at=one.finished_at,
         format=System(one.system),
         rounds=one.rounds,
-        rules=models.RulesName(one.rules),
+        rules=one.rules,
         length=one.length,
         teams=teams if one.started_at else None,
         is_rated=one.counts if may_manage else None,
