@@ -8,10 +8,14 @@ from functools import partial
 import pytest
 
 from pacman_engine.job import job_spec, play_job
+from pacman_engine.layout import Layout
+from pacman_engine.rules import Rules
+from pacman_engine.rules.options import PRESETS
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.upload.archive import TeamArchive
+from pacman_engine.teams.library import sha256_of
 from pymw_bridge.boinc.task_documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import WASMTIME
+from tests import course_teams
 from tests.packaging.host import native_host
 from tests.packaging.host.browser_host import IN_BROWSERS, Host
 from tests.pacman_engine.in_image import sandbox_runtime
@@ -52,29 +56,45 @@ Talker = Digger
 )
 
 
-@pytest.fixture(scope="module")
-def slot(tmp_path_factory):
-    """Return a BOINC working directory that contains a task. The job's spec is also in
-    `spec.json`.
-    """
-    folder = tmp_path_factory.mktemp("slot")
-    teams = [
-        TeamArchive({"myTeam.py": code}, "myTeam.py") for code in (PRINTING_TEAM, HOSTILE_TEAM)
-    ]
+ALL, VISIBLE = b"self.getOpponents(state)", b"[(self.index + 2) % 4]"
+"""The agents that the minimax team simulates, and a choice that needs no full sight."""
+ARENA = Layout.parse(
+    """\
+%%%%%%%%%%%%
+%3 ..o ...4%
+%1... o.. 2%
+%%%%%%%%%%%%
+""",
+    "arena",
+)
+
+
+def write_task(folder, sources, library=None, **settings):
+    """Fill a BOINC working directory with a task, and return the job's spec."""
+    teams = [course_teams.team(source) for source in sources]
     red, blue = ({"name": f"team {n}", "sha256": t.sha256} for n, t in enumerate(teams))
     image = current_image().sha256
     spec = job_spec(
-        tournament="t", job="j", red=red, blue=blue, layouts=LAYOUTS, length=14, secret="s",
-        image=image,
+        tournament="t", job="j", red=red, blue=blue, secret="s", image=image,
+        library=sha256_of(library), **settings,
     )  # fmt: skip
-    names = {f"in_{n}": f"{team.sha256}.zip" for n, team in enumerate(teams)}
-    for (open_name, name), team in zip(names.items(), teams, strict=True):
-        (folder / open_name).write_bytes(team.to_zip())
-        (folder / name).write_bytes(team.to_zip())
+    archives = [*teams, *filter(None, [library])]
+    names = {f"in_{n}": f"{one.sha256}.zip" for n, one in enumerate(archives)}
+    for (open_name, name), one in zip(names.items(), archives, strict=True):
+        (folder / open_name).write_bytes(one.to_zip())
+        (folder / name).write_bytes(one.to_zip())
     document = WorkunitDocument(
         "pacman_engine.job:play_job", args=[spec], files=names, image=image, wasmtime=WASMTIME
     )
     (folder / "task").write_bytes(document.dump())
+    return spec
+
+
+@pytest.fixture(scope="module")
+def slot(tmp_path_factory):
+    """Return a BOINC working directory with a task, whose spec is also in `spec.json`."""
+    folder = tmp_path_factory.mktemp("slot")
+    spec = write_task(folder, (PRINTING_TEAM, HOSTILE_TEAM), layouts=LAYOUTS, length=14)
     (folder / "spec.json").write_text(json.dumps(spec))
     return folder
 
@@ -104,6 +124,24 @@ def test_a_job_gives_the_same_result_apart_from_timing(slot, host_of, monkeypatc
     assert "a reply of 20000001 characters" in json.dumps(expected)
     assert host.shares == sorted(host.shares)
     assert len(json.loads(host.checkpoint)["matches"]) == 3
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("rules", PRESETS)
+def test_all_hosts_agree_under_every_preset(rules, host_of, tmp_path, monkeypatch):
+    sees_all = Rules.named(rules).sight == "all"
+    first = course_teams.MINIMAX if sees_all else course_teams.MINIMAX.replace(ALL, VISIBLE)
+    spec = write_task(
+        tmp_path, (first, course_teams.ROUTES), course_teams.SMALL_LIBRARY,
+        rules=rules, layouts=[ARENA], repeat_layout=True, length=48,
+    )  # fmt: skip
+    status, output = host_of(tmp_path, current_image()).run()
+    assert status == "done", output
+    monkeypatch.chdir(tmp_path)
+    expected = play_job(spec)
+    assert without_seconds(read_output(output, 10**8).value) == without_seconds(expected)
+    assert [match["faults"] for match in expected["matches"]] == [[]] * 3
+    assert any(match["score"] for match in expected["matches"])
 
 
 def test_an_unsupported_function_is_rejected(host_of, tmp_path):

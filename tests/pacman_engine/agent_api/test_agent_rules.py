@@ -43,9 +43,15 @@ def crowded_state(rules: Rules, seed: int) -> GameState:
     return state
 
 
+@pytest.mark.parametrize(
+    "options",
+    [{}, {"kill_points": 3}, {"food": "eaten", "kill_points": 2}, {"food": "eaten-legacy"}],
+    ids=str,
+)
 @settings(max_examples=40)
 @given(st.integers(0, 10**6), st.sampled_from([CLASSIC, MODERN]))
-def test_agent_rules_and_the_engine_core_give_the_same_successors(seed: int, rules: Rules) -> None:
+def test_agent_rules_and_the_engine_core_give_the_same_successors(options, seed, base) -> None:
+    rules = base.changed(options)
     state, source = crowded_state(rules, seed), random.Random(seed)
     for number in range(12):
         agent = number % 4

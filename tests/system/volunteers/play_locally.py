@@ -15,6 +15,7 @@ import django
 
 def digests() -> dict[str, list[str]]:
     """Play all jobs in parallel, and return a dict of job key to the matches' evidence digests."""
+    from pacman_engine.job.documents import input_files
     from pymw_bridge import Master, get_interface
     from tournament.core.files import store
     from tournament.domain.tournaments.models import Job
@@ -23,9 +24,8 @@ def digests() -> dict[str, list[str]]:
     with Master(get_interface("multicore", workers=os.cpu_count() or 1)) as master:
         tasks = {}
         for job in Job.objects.all():
-            teams = job.spec["teams"]
-            files = {team["file"]: str(store.path(team["sha256"])) for team in teams}
-            pairs = [(path, name) for name, path in files.items()]
+            files = input_files(job.spec).items()
+            pairs = [(str(store.path(sha256)), name) for name, sha256 in files]
             tasks[job.key] = master.submit_task(
                 PLAY_JOB_TASK, input_data=(job.spec,), data_files=pairs
             )
