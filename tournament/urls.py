@@ -48,6 +48,7 @@ COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.practice.urls")),
     path("", include("tournament.web.replays.urls")),
     path("", include("tournament.web.play.urls")),
+    path("", include("tournament.web.library.urls")),
     path("", include("tournament.web.volunteers.urls")),
 ]
 """URL patterns that belong to a course. They are also served under `/courses/SLUG/`."""

@@ -23,6 +23,7 @@ from tests.tournament.volunteers.boinc_factories import (
     make_volunteer,
     make_workunit,
 )
+from tests.tournament.web.library.games import LIBRARY, set_game
 from tournament.classroom.grades.models import Grade, Grading, Override
 from tournament.classroom.lti.models import Connection, Platform
 from tournament.classroom.practice.models import Practice, PracticeMatch
@@ -105,6 +106,8 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
         "series/pk": series.pk,
         "jobs/pk": job.pk,
         "images/sha256": "0" * 64,
+        "library/sha256": set_game(course, LIBRARY).library,
+        "files/path": "paths.py",
         "guide/name": "faq",
         "person": person.pk,
         "merge/other": rival.enrolments.get().pk,

@@ -49,6 +49,7 @@ _COURSE_APPS = _READ_ONLY_WHEN_ARCHIVED | {
     "course",
     "standings",
     "play",
+    "library",
     "volunteers",
     "similarity",
 }

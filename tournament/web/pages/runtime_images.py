@@ -98,8 +98,7 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
     image = store().get(sha256)
     if image is None:
         raise Http404("Runtime image not found.")
-    accepts_gzip = _GZIP.search(request.headers.get("Accept-Encoding", ""))
-    gzipped = _gzipped_path(image) if accepts_gzip else None
+    gzipped = _gzipped_path(image) if accepts_gzip(request) else None
     etag = f'"{sha256}.gz"' if gzipped else f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()
@@ -119,6 +118,10 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
     response["ETag"] = etag
     response["X-Content-Type-Options"] = "nosniff"
     return response
+
+
+def accepts_gzip(request: HttpRequest) -> bool:
+    return bool(_GZIP.search(request.headers.get("Accept-Encoding", "")))
 
 
 def _gzipped_path(image: Image) -> Path | None:
