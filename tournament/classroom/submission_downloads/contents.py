@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
+from pacman_engine.teams.engine_copies.signs import EngineCopy
+
 
 class DownloadError(Exception):
     """Raised when an entire download cannot be read. `str()` is a message for the instructor."""
@@ -89,6 +91,9 @@ class Download:
 
     Every file is part of a team or a skipped submission, or is listed in `superseded` or `ignored`.
     `ignored` has the paths of receipts, notes and other files that contain no code.
+
+    `engines` has an item for each current submission that is no baseline, whether or not it can
+    play: the copy of a contest engine among its files, or None.
     """
 
     teams: tuple[FoundTeam, ...]
@@ -97,3 +102,4 @@ class Download:
     warnings: tuple[str, ...] = ()
     superseded: tuple[Superseded, ...] = ()
     ignored: tuple[str, ...] = ()
+    engines: tuple[EngineCopy | None, ...] = ()

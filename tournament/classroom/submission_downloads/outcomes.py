@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from pacman_engine.teams.engine_copies.signs import EngineCopy
 from tournament.classroom.submission_downloads.accounting import Leftovers
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
 from tournament.classroom.submission_downloads.copies import copy_warnings
@@ -27,6 +28,7 @@ class Outcome:
     main: str = ""
     other_agents: tuple[str, ...] = ()
     is_starter: bool = False
+    engine: EngineCopy | None = None
 
 
 def summarise(
@@ -71,6 +73,7 @@ def summarise(
         warnings=tuple(printable(message) for message in messages if message),
         superseded=tuple(old for one in outcomes for old in one.submission.superseded),
         ignored=tuple(leftovers.ignored),
+        engines=tuple(one.engine for one in named if not one.submission.baseline),
     )
 
 

@@ -11,10 +11,12 @@ from functools import partial
 from hashlib import sha256
 from pathlib import Path
 
+from pacman_engine.teams.engine_copies.signs import EngineCopy, find_engine
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads import disk
 from tournament.classroom.submission_downloads.accounting import unused_versions
+from tournament.classroom.submission_downloads.attempts import merge
 from tournament.classroom.submission_downloads.contents import Download, DownloadError
 from tournament.classroom.submission_downloads.discovery import Discovery
 from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
@@ -64,7 +66,8 @@ def read_downloads(
         for submission in discovery.search(_root(path, excluded, discovery)):
             _check_count(len(outcomes) + 1, path, discovery.usage.limits)
             marked = replace(submission, baseline=True) if is_baseline else submission
-            outcomes.append(_read(marked, (mains or {}).get(marked.path, ""), limits, save))
+            outcome = _read(marked, (mains or {}).get(marked.path, ""), limits, save)
+            outcomes.append(replace(outcome, engine=_engine(marked, limits)))
         if len(outcomes) == before and not any(path in other.parents for other in given):
             raise DownloadError(
                 f"{_shown(path)} contains no submissions. Use a download from a learning "
@@ -139,6 +142,17 @@ def _read(
         other_agents=other_agents(team),
         is_starter=not (submission.baseline or main) and is_starter(team),
     )
+
+
+def _engine(submission: Submission, limits: Limits) -> EngineCopy | None:
+    """Look at the files as submitted, because a team may lose its engine or be rejected."""
+    if submission.problem or submission.baseline:
+        return None
+    try:
+        return find_engine(merge(submission.attempts, limits).files)
+    except Exception:  # `_read` reports files that cannot be read.
+        logger.debug("Cannot look for an engine in %s", submission.path, exc_info=True)
+        return None
 
 
 def _reason(error: ArchiveError) -> str:

@@ -22,6 +22,7 @@ from typing import Any
 
 from django.conf import settings
 
+from pacman_engine.teams.engine_copies.signs import EngineCopy
 from pacman_engine.teams.upload.archive import Limits, read_archive
 from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.submission_downloads.contents import (
@@ -120,6 +121,7 @@ def load(course: Course, token: str) -> StagedDownload | None:
         warnings=tuple(parts["warnings"]),
         superseded=tuple(Superseded(**one) for one in parts.get("superseded", ())),
         ignored=tuple(parts.get("ignored", ())),
+        engines=tuple(one and EngineCopy(**one) for one in parts.get("engines", ())),
     )
     return StagedDownload(folder, document["filename"], download, document["reports"])
 

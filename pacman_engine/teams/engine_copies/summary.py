@@ -1,0 +1,69 @@
+"""The one message that tells an instructor about other rules in a class's submissions."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pacman_engine.rules import CLASSIC, Rules
+from pacman_engine.rules.options import PRESETS
+from pacman_engine.rules.text import changes_phrase
+from pacman_engine.teams.engine_copies.signs import EngineCopy
+
+
+class RulesNotice(NamedTuple):
+    """The parts of the message. The advice for `suggestion` belongs between the two texts.
+
+    `finding` describes the largest group of engines, and `rest` the others, if there are any.
+    """
+
+    finding: str
+    suggestion: Rules | None
+    rest: str
+
+
+def rules_notice(engines: Sequence[EngineCopy | None], in_use: Rules) -> RulesNotice | None:
+    """Summarise the engines that contradict the rules in use. `engines` has an item per submission.
+
+    An unchanged engine contradicts nothing, because a course that changes the rules here has no
+    reason to hand out a changed engine. Rules that fewer engines have than the rules in use, or
+    than the standard rules, are probably a student's experiment and are not suggested.
+    """
+    copies = [one for one in engines if one]
+    agreeing = sum(one.may_play(in_use) for one in copies)
+    groups = Counter((one.rules, one.problem) for one in copies if not one.may_play(in_use))
+    standard = groups.pop((CLASSIC.name, ""), 0)
+    if not groups:
+        return None
+    ((name, problem), count), *others = groups.most_common()
+    submissions = f"{len(engines)} submission{'s' * (len(engines) != 1)}"
+    finding = f"{count} of {submissions} {_contain(count)} an engine {_description(name, problem)}."
+    rest = []
+    is_outnumbered = max(agreeing, standard) > count
+    if is_outnumbered:
+        usual = max(agreeing, standard)
+        kind = "rules in use" if usual == agreeing else "standard rules"
+        rest.append(f"However, {usual} contain one with the {kind}.")
+    if others:
+        (second, size), more = others[0], sum(size for _, size in others[1:])
+        rest.append(f"Another {size} {_contain(size)} one {_description(*second)}.")
+        rest += [f"Other rules occur in {more} more."] if more else []
+    suggestion = None if problem or is_outnumbered else _suggestion(name, in_use)
+    return RulesNotice(finding, suggestion, " ".join(rest))
+
+
+def _contain(count: int) -> str:
+    return "contains" if count == 1 else "contain"
+
+
+def _description(name: str, problem: str) -> str:
+    if problem:
+        return f"whose rules are not supported: {problem}"
+    return f"with {'full sight' if name == 'full-sight' else changes_phrase(Rules.named(name))}"
+
+
+def _suggestion(name: str, in_use: Rules) -> Rules:
+    """Return the preset with the engine's options, or else the base in use with these options."""
+    found = Rules.named(name)
+    return found if name in PRESETS else in_use.changed(found.options)
