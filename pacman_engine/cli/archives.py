@@ -62,20 +62,28 @@ def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
 
 def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
     """Return the team with this SHA-256 from any zip file in `folder`, or None."""
+    for path in zips_in(folder, sha256):
+        team = _team_in(path, sha256)
+        if team is not None:
+            return team
+    return None
+
+
+def zips_in(folder: Path, sha256: str) -> list[Path]:
+    """Return the zip files in a folder, including those in the private folder of a `run`.
+
+    `<sha256>.zip` comes first, so that usually no other file has to be read.
+    """
     if not folder.is_dir():
         raise UsageError(
             f"The folder {folder} does not exist. Set --archives to a folder that contains team "
             "archives."
         )
-    paths = sorted(path for path in folder.glob("*.zip") if path.is_file())
+    patterns = ("*.zip", "libraries/*.zip", "teams/*/*.zip")
+    paths = [path for one in patterns for path in sorted(folder.glob(one)) if path.is_file()]
     if len(paths) > MAX_FILES:
         raise UsageError(f"The folder {folder} contains more than {MAX_FILES} archives.")
-    # Try `<sha256>.zip` first, so that usually no other file has to be read.
-    for path in sorted(paths, key=lambda path: path.stem != sha256):
-        team = _team_in(path, sha256)
-        if team is not None:
-            return team
-    return None
+    return sorted(paths, key=lambda path: path.stem != sha256)
 
 
 def _team_in(path: Path, sha256: str) -> TeamArchive | None:

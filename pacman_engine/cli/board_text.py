@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from pacman_engine.layout import Cell
 from pacman_engine.match.replay import Winner
+from pacman_engine.rules import Rules
 from pacman_engine.state import AgentState, State
 from pacman_engine.teams.faults import Side
 
@@ -44,12 +45,13 @@ class BoardText:
         mover, winner = state.agent_moved, Winner.by_score(state.score)
         last = f"   agent {mover} ({Side.of(mover)}) moved" if mover is not None else ""
         leader = {Winner.DRAW: "tied"}.get(winner, f"{winner} leads")
-        text = f"Score {state.score:+d} ({leader})   Move {moves} of {self._length}{last}"
+        rules = f"   {state.rules.name} rules" if state.rules.changes else ""
+        text = f"Score {state.score:+d} ({leader})   Move {moves} of {self._length}{rules}{last}"
         return text[: self._columns]
 
     def _team(self, state: State, side: Side) -> str:
         agents = [n for n in range(len(state.agents)) if Side.of(n) is side]
-        conditions = "; ".join(f"{n} {_condition(state.agents[n])}" for n in agents)
+        conditions = "; ".join(f"{n} {_condition(state.agents[n], state.rules)}" for n in agents)
         text = f"{side.name.title():5}{self._names[side]:.12}: {conditions}"
         return self._coloured(_HALF[side], text[: self._columns])
 
@@ -102,9 +104,9 @@ def _symbol(agent: AgentState) -> str:
     return "s" if agent.scared else "G"
 
 
-def _condition(agent: AgentState) -> str:
+def _condition(agent: AgentState, rules: Rules) -> str:
     text = "Pacman" if agent.is_pacman else "ghost"
-    if agent.carrying:
+    if agent.carrying and rules.carries_food:
         text += f" carrying {agent.carrying}"
     if agent.scared:
         text += f" scared {agent.scared}"

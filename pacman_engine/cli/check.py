@@ -6,7 +6,7 @@ import argparse
 from typing import Any
 
 from pacman_engine.check import check_agent
-from pacman_engine.cli.course_defaults import image_for_teams, load_course
+from pacman_engine.cli.course_defaults import chosen_game, image_for_teams, load_course
 from pacman_engine.cli.failure_text import local_advice, summarise_steps
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.play import find_layout
@@ -35,10 +35,11 @@ def run(options: argparse.Namespace) -> int:
     check_writable(options.json)
     archive = find_team(options.team, options.main)
     course = load_course(options)
+    game = chosen_game(options, course)
     layouts = [find_layout(text, course) for text in options.layout]
     if course and not layouts:
         layouts = course.check_layouts
-    image = image_for_teams(options.sandbox, options.image, course, [archive])
+    image = image_for_teams(options.sandbox, options.image, course, [archive], game.library)
     progress = Progress("Checking", delay=0.0)
     progress(0.0, _TITLES["load"])
 
@@ -49,7 +50,12 @@ def run(options: argparse.Namespace) -> int:
 
     try:
         report = check_agent(
-            archive, backend=options.sandbox, image=image, layouts=layouts, on_step=show
+            archive,
+            backend=options.sandbox,
+            image=image,
+            layouts=layouts,
+            on_step=show,
+            **game.arguments(),
         )
     finally:
         progress.done()
@@ -58,7 +64,7 @@ def run(options: argparse.Namespace) -> int:
     if verbose:
         _print_report(report)
     if report["verdict"] == "ready" and not options.quick:
-        report["trial"] = play_trial(archive, options, image, layouts, course, verbose=verbose)
+        report["trial"] = play_trial(archive, options, image, layouts, game, verbose=verbose)
     if verbose:
         but = (
             ", but the team failed on every real layout that was tried"

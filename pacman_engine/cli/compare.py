@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from pacman_engine.cli.course_defaults import (
-    apply_conditions,
-    condition_arguments,
+    chosen_game,
+    game_arguments,
     image_for_teams,
     load_course,
 )
@@ -26,6 +26,7 @@ from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.client.course_settings import CourseSettings
 from pacman_engine.layout import Layout, layout_names
+from pacman_engine.match.game import Game
 from pacman_engine.match.text import escape_controls
 from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
@@ -43,9 +44,10 @@ def run(options: argparse.Namespace) -> int:
     versions = [options.old, options.new]
     teams = [*(find_team(one, options.main) for one in versions), *map(find_team, against)]
     course = load_course(options)
-    apply_conditions(options, course)
+    game = chosen_game(options, course)
     if course and not options.layout:
-        boards, layouts = course.offered, [course.layouts[name] for name in course.offered]
+        boards = course.game_layouts
+        layouts = [course.layouts[name] for name in boards]
     else:
         boards = _split_values(options.layout) if options.layout else layout_names()
         layouts = [find_layout(text, course) for text in boards]
@@ -58,7 +60,7 @@ def run(options: argparse.Namespace) -> int:
             "to detect a relative score of 60%. Larger differences take fewer.",
             flush=True,
         )
-    stopped = _play(comparison, teams, layouts, options, course)
+    stopped = _play(comparison, teams, layouts, game, options, course)
     found = comparison.document()
     if options.json:
         keys = ("verdict", "matches", "score", "margin", "interval")
@@ -70,7 +72,7 @@ def run(options: argparse.Namespace) -> int:
             text if Path(text).is_file() else one.name
             for text, one in zip(boards, layouts, strict=True)
         ]
-        for line in _worst_match_lines(comparison, against, layout_arguments, options, course):
+        for line in _worst_match_lines(comparison, against, layout_arguments, options):
             print(line)
     if stopped:
         raise KeyboardInterrupt
@@ -104,11 +106,12 @@ def _play(
     comparison: Comparison,
     teams: Sequence[TeamArchive],
     layouts: Sequence[Layout],
+    game: Game,
     options: argparse.Namespace,
     course: CourseSettings | None,
 ) -> bool:
     """Play matches until the comparison is finished. Return True if Ctrl-C interrupted it."""
-    image = image_for_teams(METERED_BACKEND, options.image, course, teams)
+    image = image_for_teams(METERED_BACKEND, options.image, course, teams, game.library)
     assert image is not None  # noqa: S101 - the sandbox always has one
 
     def requests() -> Iterator[MatchRequest]:
@@ -116,15 +119,13 @@ def _play(
             setup = comparison.plan[number]
             match = {"board": layouts[setup.board].name, "layout": layouts[setup.board].text}
             match |= {"side": setup.side, "seed": setup.seed}
-            rules = {"rules": options.rules, "length": options.length}
-            rules["limits"] = options.limits.document()
             for version in range(_VERSIONS):
-                yield MatchRequest({**match, **rules}, version, _VERSIONS + setup.opponent)
+                yield MatchRequest(match, version, _VERSIONS + setup.opponent)
 
     progress = Progress("Playing", delay=0.0, bar=True)
     progress(0.0, STARTING)
     try:
-        with closing(play_in_parallel(requests(), teams, image, options.cores)) as results:
+        with closing(play_in_parallel(requests(), teams, image, game, options.cores)) as results:
             while not comparison.is_over:
                 comparison.add((next(results), next(results)))
                 now = comparison.document()
@@ -148,7 +149,6 @@ def _worst_match_lines(
     against: Sequence[str],
     boards: Sequence[str],
     options: argparse.Namespace,
-    course: CourseSettings | None,
 ) -> Iterator[str]:
     """Yield the command for watching the newer team's worst match, if there is one.
 
@@ -171,6 +171,6 @@ def _worst_match_lines(
         "seed": setup.seed,
     }
     args = [word for name, value in given.items() if value for word in (f"--{name}", str(value))]
-    args += condition_arguments(options, course)
+    args += game_arguments(options)
     args += ["--image", options.image] if options.image else []
     yield f"Watch the worst match of {comparison.new}: {command()} play {shlex.join(args)} --view"

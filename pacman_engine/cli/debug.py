@@ -5,15 +5,16 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pacman_engine.agents import BASELINE
-from pacman_engine.cli.course_defaults import image_for_teams, load_course
+from pacman_engine.cli.course_defaults import chosen_library, image_for_teams, load_course
 from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.failure_text import local_advice
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
+from pacman_engine.cli.library_option import match_library
 from pacman_engine.cli.logs_file import write_logs
 from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of, with_json_errors
 from pacman_engine.cli.report import print_fault, print_output, print_summary
@@ -35,9 +36,11 @@ from pacman_engine.runtime.pinned import RuntimeMissing, image_for, is_sha256, w
 from pacman_engine.runtime.versions import METERED_BACKEND, is_supported, version_of
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.faults import FaultKind, Side
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, find_team
 
 if TYPE_CHECKING:
+    from pacman_engine.client.course_settings import CourseSettings
     from pacman_engine.runtime import Image
 
 _OTHER_IMAGE = (
@@ -60,15 +63,16 @@ def run(options: argparse.Namespace) -> int:
     resimulate(replay)  # raises ReplayError for impossible moves, which would be blamed on a team
     team = find_team(options.team, options.main)
     side = Side(options.side) if options.side else _side_of(team, recorded)
-    image = _image(options, recorded, team)
+    library = _library(options, recorded)
+    image = _image(options, recorded, team, library)
     own, substitute = (
         opener(options.sandbox, one, image) for one in (team, builtin_team(BASELINE))
     )
-    match = RecordedMatch(replay, side, own, substitute, version_of(image))
+    match = RecordedMatch(replay, side, own, substitute, version_of(image), library)
     with breakpoints():
         record = play_match(match.spec, match.red, match.blue, limits=match.limits)
     contestant = match.red if side is Side.RED else match.blue
-    TeamTimeouts(team, image, contestant.options).update_log(record, side)
+    TeamTimeouts(team, image, contestant.options, library).update_log(record, side)
     if options.json:
         write_json("-", _document(recorded, record, side, image))
     else:
@@ -138,7 +142,22 @@ def _side_of(team: TeamArchive, match: LoadedMatch) -> Side:
     raise UsageError(escape_controls(f"Choose your team's side: {choices}."))
 
 
-def _image(options: argparse.Namespace, match: LoadedMatch, team: TeamArchive) -> Image | None:
+def _library(options: argparse.Namespace, match: LoadedMatch) -> Library | None:
+    if "evidence" in match.replay:
+        return match_library(match, options.library, may_log_in=not options.no_course)
+    return chosen_library(options, _course(options))  # The replay does not name its library.
+
+
+def _course(options: argparse.Namespace) -> CourseSettings | None:
+    """Load the course only if it is needed, and only once, because loading it prints a line."""
+    if "course" not in options:
+        options.course = load_course(options)
+    return cast("CourseSettings | None", options.course)
+
+
+def _image(
+    options: argparse.Namespace, match: LoadedMatch, team: TeamArchive, library: Library | None
+) -> Image | None:
     """Return the image named by `--image`, or else the match's image, or else the default one."""
     runtime = match.replay.get("evidence", {}).get("runtime", {})
     if options.sandbox != runtime.get("backend", options.sandbox):
@@ -150,7 +169,7 @@ def _image(options: argparse.Namespace, match: LoadedMatch, team: TeamArchive) -
         return _site_match_image(match.on_site.site_url, runtime)
     if is_pinned and _is_available(runtime):
         return chosen_image(METERED_BACKEND, runtime["image"])
-    course = load_course(options)
+    course = _course(options)
     if is_pinned and course:
         try:
             site_image(course.site_url, runtime["image"])
@@ -160,7 +179,7 @@ def _image(options: argparse.Namespace, match: LoadedMatch, team: TeamArchive) -
             return chosen_image(METERED_BACKEND, runtime["image"])
     if runtime.get("backend") == METERED_BACKEND:
         print(_OTHER_IMAGE, file=sys.stderr)
-    return image_for_teams(METERED_BACKEND, None, course, [team])
+    return image_for_teams(METERED_BACKEND, None, course, [team], library)
 
 
 def _site_match_image(site_url: str, runtime: Mapping[str, str]) -> Image | None:

@@ -10,6 +10,7 @@ from pacman_engine.cli.course_defaults import load_course
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from pacman_engine.layouts.files import read_layout_file
 from pacman_engine.layouts.flaws import find_flaws
+from pacman_engine.layouts.notes import OTHER_MAZES
 from pacman_engine.match.text import format_count
 
 LIST = "list"
@@ -21,6 +22,7 @@ def layouts(options: argparse.Namespace) -> int:
         course = load_course(options)
         for layout in course.layouts.values() if course else map(load_layout, layout_names()):
             _print_layout(layout)
+        print(f"\nRANDOM<seed> names a generated maze. {OTHER_MAZES}")
         return 0
     good = [_check_layout_file(Path(file)) for file in options.what]
     return 0 if all(good) else 1

@@ -12,12 +12,12 @@ from contextlib import suppress
 from typing import Any
 from urllib.parse import urlencode
 
+from pacman_engine.cli.course_game import describe_game, library_folder, update_course
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.site_command import Outcome, advising, say, site_command, warn
 from pacman_engine.cli.site_text import expiry_warning
 from pacman_engine.client import token_format
 from pacman_engine.client.connection import Connection
-from pacman_engine.client.course_settings import save_course_settings
 from pacman_engine.client.courses import Course, find_course
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import (
@@ -60,8 +60,10 @@ def run(options: argparse.Namespace) -> Outcome:
             f"The token is saved in {path}",
         ]
         try:
-            save_course_settings(connection, course["slug"])
-            lines.append("Local matches now use the course's layouts, limits and runtime image.")
+            settings = update_course(connection, course["slug"])
+            lines.append(f"Local matches now use the course's game: {describe_game(settings)}.")
+            if folder := library_folder(settings):
+                lines.append(f"To read the library, or to add it to your editor's path: {folder}")
         except ClientError as error:
             warn(f"Local matches cannot use the course's settings yet. {error}")
         _warn_about_token(account, connection.site_url)

@@ -8,6 +8,7 @@ from contextlib import suppress
 from pacman_engine.cli.site_command import Outcome, site_command, warn
 from pacman_engine.client.course_settings import forget_course_settings
 from pacman_engine.client.errors import ClientError
+from pacman_engine.client.libraries import forget_libraries
 from pacman_engine.client.login import TOKEN_VARIABLE, Login, remove_login, saved_login, variable
 
 _TIMEOUT = 10.0
@@ -21,6 +22,7 @@ def run(options: argparse.Namespace) -> Outcome:
     is_revoked = login is not None and _revoke(login)
     is_removed = remove_login()
     forget_course_settings()
+    forget_libraries()
     if login:
         state = "revoked and removed" if is_revoked else "removed from this computer"
         line = f"Logged out of {login.site_url}. The token has been {state}."

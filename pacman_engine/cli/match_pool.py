@@ -11,6 +11,7 @@ from itertools import islice
 from typing import Any, NamedTuple
 
 from pacman_engine.job.parent_watch import follow_parent
+from pacman_engine.match.game import Game
 from pacman_engine.runtime import Image
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.interface import HostFault
@@ -39,7 +40,11 @@ class MatchRequest(NamedTuple):
 
 
 def play_in_parallel(
-    requests: Iterator[MatchRequest], teams: Sequence[TeamArchive], image: Image, cores: int | None
+    requests: Iterator[MatchRequest],
+    teams: Sequence[TeamArchive],
+    image: Image,
+    game: Game,
+    cores: int | None,
 ) -> Generator[Result, None, None]:
     """Play the requested matches in parallel and yield their results in request order.
 
@@ -49,7 +54,7 @@ def play_in_parallel(
     processes = min(_MAX_PROCESSES, cores or usable_cpus())
     others = set(multiprocessing.active_children())
     spawning = multiprocessing.get_context("spawn")
-    pool = ProcessPoolExecutor(processes, spawning, _init_worker, (teams, image))
+    pool = ProcessPoolExecutor(processes, spawning, _init_worker, (teams, image, game))
     try:
         ahead = deque(
             pool.submit(_play, request)
@@ -68,12 +73,14 @@ def play_in_parallel(
         pool.shutdown()
 
 
-def _init_worker(teams: Sequence[TeamArchive], image: Image) -> None:
+def _init_worker(teams: Sequence[TeamArchive], image: Image, game: Game) -> None:
     follow_parent()
-    _worker_state.update(teams=teams, image=image)
+    _worker_state.update(teams=teams, image=image, game=game)
 
 
 def _play(request: MatchRequest) -> Result:
     team, opponent = (_worker_state["teams"][index] for index in (request.team, request.opponent))
-    record = play_without_updates(request.match, team, opponent, _worker_state["image"])
+    record = play_without_updates(
+        request.match, team, opponent, _worker_state["image"], _worker_state["game"]
+    )
     return Result.of(record.replay, Side(request.match["side"]))

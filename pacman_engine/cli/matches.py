@@ -18,6 +18,7 @@ _OPPONENTS = {"red": "blue", "blue": "red"}
 @site_command
 def run(options: argparse.Namespace) -> Outcome:
     with open_session(options) as session:
+        session.refresh_settings()
         connection, course = session.connection, session.course
         team, tournament = None if options.all else course["team"], None
         if options.team:

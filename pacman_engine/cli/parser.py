@@ -15,17 +15,19 @@ from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
     CommandParser,
     add_fps,
+    add_game,
     add_image_option,
+    add_layout,
     add_main,
+    add_match_library,
     add_no_course,
-    add_rules,
     add_sandbox,
     at_least,
     move_count,
     port_number,
 )
 from pacman_engine.cli.site_parser import add_site_commands
-from pacman_engine.layout import DEFAULT_LAYOUT
+from pacman_engine.layouts.notes import OTHER_MAZES
 from pacman_engine.teams.backends import BACKENDS
 from pacman_engine.trials.comparison import MAX_PAIRS, OPPONENTS
 
@@ -146,20 +148,14 @@ def _add_play(commands: Commands) -> None:
             metavar="A=B,C",
             help=f"arguments for the {side} team's createTeam",
         )
-    parser.add_argument(
-        "--layout",
-        default=DEFAULT_LAYOUT,
-        metavar="NAME",
-        help="a layout name, a layout file, RANDOM for a random maze, or RANDOM with a number "
-        f"(such as RANDOM7) for a repeatable maze (default: {DEFAULT_LAYOUT})",
-    )
+    add_layout(parser)
     parser.add_argument(
         "--seed",
         metavar="SEED",
         help="random seed; determines who moves first, the noise in distance readings and the "
         "agents' random numbers",
     )
-    add_rules(parser)
+    add_game(parser)
     add_sandbox(parser)
     add_no_course(parser)
     parser.add_argument(
@@ -200,6 +196,7 @@ def _add_debug(commands: Commands) -> None:
         help="your team's side (default: your side in a match from the site, or else the side "
         "that ran this code, or else the side that forfeited)",
     )
+    add_match_library(parser)
     add_sandbox(parser)
     add_no_course(parser)
     parser.add_argument("--save", metavar="FILE", help=_REPLAY)
@@ -221,6 +218,7 @@ def _add_check(commands: Commands) -> None:
         help="a layout to check the team on, as a name or a file; can be repeated (default: "
         "those of your course's check, or else built-in layouts)",
     )
+    add_game(parser)
     add_sandbox(parser)
     add_no_course(parser)
     parser.add_argument(
@@ -247,12 +245,12 @@ def _add_compare(commands: Commands) -> None:
         "--layout",
         action="append",
         metavar="NAME,NAME",
-        help="layout names or files (default: all layouts that the layouts command lists)",
+        help="layout names or files (default: those of your course's game, or else all built-in)",
     )
     parser.add_argument(
         "--seed", metavar="SEED", help="random seed; the same seed gives the same matches"
     )
-    add_rules(parser)
+    add_game(parser)
     parser.add_argument(
         "--matches",
         type=at_least(2),
@@ -335,8 +333,9 @@ def _add_verify(commands: Commands) -> None:
         parser.add_argument(f"--{side}", metavar="TEAM", help=f"the {side} team: {_TEAM}")
         add_main(parser, f"--{side}-main")
     parser.add_argument(
-        "--archives", metavar="DIR", help="a folder of team archives, which are matched by SHA-256"
+        "--archives", metavar="DIR", help="a folder of team and library zips, matched by SHA-256"
     )
+    add_match_library(parser)
     parser.add_argument(
         "--image", metavar="FILE|SHA", help=f"the runtime image of the match: {IMAGE_HELP}"
     )
@@ -350,7 +349,7 @@ def _add_verify(commands: Commands) -> None:
 
 def _add_lists(commands: Commands) -> None:
     text = "List the available layouts, or check layout files."
-    epilog = "Exits with 1 if a layout is unplayable."
+    epilog = f"RANDOM<seed> names a generated maze. {OTHER_MAZES} Exits with 1 for a bad layout."
     parser = _command(commands, "layouts", text, _lazy("list_commands", "layouts"), epilog)
     parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
     add_no_course(parser)

@@ -13,7 +13,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.cli.course_defaults import (
-    apply_conditions,
+    chosen_game,
     course_layout,
     image_for_teams,
     load_course,
@@ -34,7 +34,7 @@ from pacman_engine.cli.report import (
 )
 from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.cli.terminal_viewer import Screen
-from pacman_engine.layout import RANDOM_PREFIX, Layout, LayoutError, load_layout
+from pacman_engine.layout import DEFAULT_LAYOUT, RANDOM_PREFIX, Layout, LayoutError, load_layout
 from pacman_engine.match.evidence import (
     MAX_OPTIONS_LENGTH,
     Evidence,
@@ -45,10 +45,10 @@ from pacman_engine.match.fuel import FuelDoc
 from pacman_engine.match.game import Game
 from pacman_engine.match.referee import Contestant, MatchRecord, play_match
 from pacman_engine.match.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
-from pacman_engine.rules import Rules
 from pacman_engine.runtime.pinned import runtime_of
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.faults import Side
+from pacman_engine.teams.library import sha256_of
 from pacman_engine.trials.standalone_match import spec_of
 
 if TYPE_CHECKING:
@@ -72,42 +72,46 @@ def run(options: argparse.Namespace) -> int:
     if options.keep_files:
         require_source_folder(*teams)
     course = load_course(options)
-    apply_conditions(options, course)
-    layout = find_layout(options.layout, course)
-    image = image_for_teams(options.sandbox, options.image, course, [one.archive for one in teams])
+    game = chosen_game(options, course)
+    default_layout = course.default_layout if course else DEFAULT_LAYOUT
+    layout = find_layout(default_layout if options.layout is None else options.layout, course)
+    archives = [one.archive for one in teams]
+    image = image_for_teams(options.sandbox, options.image, course, archives, game.library)
     options.seed = options.seed or secrets.token_hex(8)
     if options.rng == "shared":
-        _play_shared(options, teams, layout)
+        _play_shared(options, teams, layout, game)
     else:
-        _play_refereed(options, teams, layout, image)
+        _play_refereed(options, teams, layout, game, image)
     return 0
 
 
-def _play_shared(options: argparse.Namespace, teams: LocalTeams, layout: Layout) -> None:
+def _play_shared(
+    options: argparse.Namespace, teams: LocalTeams, layout: Layout, game: Game
+) -> None:
     from pacman_engine.cli import shared_rng  # lazy: imports the whole agent API
     from pacman_engine.cli.watch import show_replay
 
     with breakpoints():
-        replay, extra = shared_rng.play(options, teams, layout)
+        replay, extra = shared_rng.play(options, teams, layout, game)
     if options.watch:
         show_replay(replay, options.fps)
     if options.json != "-":
         print_summary(replay)
         print_forfeits(replay)
-    result = _result(options, replay, _evidence(options, teams, replay, None, None))
+    result = _result(options, replay, _evidence(options, teams, game, replay, None, None))
     _write(options, replay, {**result, **extra, "logs": {}})
     _view(options, replay, {})
 
 
 def _play_refereed(
-    options: argparse.Namespace, teams: LocalTeams, layout: Layout, image: Image | None
+    options: argparse.Namespace, teams: LocalTeams, layout: Layout, game: Game, image: Image | None
 ) -> None:
     with breakpoints():
-        record = _play(options, teams, layout, image)
+        record = _play(options, teams, layout, game, image)
     if options.json != "-":
         print_summary(record.replay)
         _print_logs(record, everything=options.logs)
-    evidence = _evidence(options, teams, record.replay, image, record.fuel)
+    evidence = _evidence(options, teams, game, record.replay, image, record.fuel)
     extra = {"seconds": round(record.seconds, 3), "logs": record.logs}
     replay = {**record.replay, "evidence": evidence}
     _write(options, replay, {**_result(options, replay, evidence), **extra})
@@ -170,14 +174,14 @@ def _built_in_layout(name: str, course: CourseSettings | None) -> Layout:
         if course is None or name.startswith(RANDOM_PREFIX):
             raise
         raise LayoutError(
-            f"There is no layout named {name!r}. Choose one of {', '.join(course.offered)}, or "
+            f"There is no layout named {name!r}. Choose one of {', '.join(course.layouts)}, or "
             f"{RANDOM_PREFIX} followed by a number for a generated maze. If the layout is new, run "
             f"`{command()} status` to update the course's settings."
         ) from None
 
 
 def _play(
-    options: argparse.Namespace, teams: LocalTeams, layout: Layout, image: Image | None
+    options: argparse.Namespace, teams: LocalTeams, layout: Layout, game: Game, image: Image | None
 ) -> MatchRecord:
     names = display_names(options)
     passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
@@ -186,8 +190,7 @@ def _play(
         for name, team, given in zip(names, teams, passed, strict=True)
     )
     match = {"board": layout.name, "layout": layout.text, "seed": options.seed}
-    game = Game(Rules.named(options.rules), options.length, options.limits)
-    screen = Screen(layout, names, options.length, options.fps) if options.watch else None
+    screen = Screen(layout, names, game.length, options.fps) if options.watch else None
     progress = Progress("Playing", delay=0.0)
     if screen is None:
         progress(0.0, STARTING)
@@ -196,7 +199,7 @@ def _play(
             spec_of(match, image, game),
             red,
             blue,
-            limits=options.limits,
+            limits=game.limits,
             progress=None if screen else progress,
             watch=screen.show if screen else None,
         )
@@ -206,7 +209,7 @@ def _play(
             for side, team, given in zip(Side, teams, passed, strict=True):
                 if is_timeout(record.logs[side]):
                     progress(1.0, _SEARCHING)
-                    TeamTimeouts(team.archive, image, given).update_log(record, side)
+                    TeamTimeouts(team.archive, image, given, game.library).update_log(record, side)
         return record
     finally:
         progress.done()
@@ -215,6 +218,7 @@ def _play(
 def _evidence(
     options: argparse.Namespace,
     teams: LocalTeams,
+    game: Game,
     replay: Replay,
     image: Image | None,
     fuel: FuelDoc | None,
@@ -225,8 +229,9 @@ def _evidence(
         pinned=runtime_of(options.sandbox, image.sha256 if image else ""),
         archives=[team.archive.sha256 for team in teams],
         options=[parse_team_options(options.red_opts), parse_team_options(options.blue_opts)],
-        limits=options.limits,
+        limits=game.limits,
         fuel=fuel,
+        library=sha256_of(game.library),
     )
 
 
@@ -236,6 +241,7 @@ def _result(options: argparse.Namespace, replay: Replay, evidence: Evidence) -> 
         **{name: replay[name] for name in ("starter", "length", "layout_name", "red", "blue")},
         **{name: evidence["runtime"][name] for name in ("backend", "image", "wasmtime")},
         **{name: evidence[name] for name in ("evidence_digest", "fuel", "archives")},
+        **({"library": evidence["library"]} if "library" in evidence else {}),
         "winner": str(Winner.by_score(replay["score"])),
         "moves": len(replay["moves"]),
         "actions_md5": actions_md5(replay),

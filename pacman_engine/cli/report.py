@@ -9,6 +9,7 @@ from pacman_engine.cli.failure_text import failure_lines
 from pacman_engine.match.fuel import fuel_to_seconds
 from pacman_engine.match.replay import Replay, Winner
 from pacman_engine.match.text import escape_controls, format_count
+from pacman_engine.rules import Rules
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
 from pacman_engine.teams.faults import FaultKind
 
@@ -103,7 +104,10 @@ def print_summary(replay: Replay) -> None:
         )
     )
     winner = Winner.by_score(replay["score"])
-    moves = f"after {format_count(len(replay['moves']), 'move')} ({_ENDS[replay['end']]})"
+    end = _ENDS[replay["end"]]
+    if replay["end"] == "returned" and not Rules.named(replay["rules"]).carries_food:
+        end = "enough food was eaten"
+    moves = f"after {format_count(len(replay['moves']), 'move')} ({end})"
     if winner is Winner.DRAW:
         print(f"Draw {moves}.")
     else:

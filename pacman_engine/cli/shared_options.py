@@ -8,11 +8,14 @@ from itertools import pairwise
 from typing import Any
 
 from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
+from pacman_engine.layout import DEFAULT_LAYOUT
+from pacman_engine.layouts.notes import OTHER_MAZES
+from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.match.replay import MAX_LENGTH
+from pacman_engine.rules.options import OPTIONS, PRESETS, Rules, UnknownRules
 from pacman_engine.teams.backends import BACKENDS, DEFAULT, OPT_IN_VARIABLE
 
 MIN_FPS, MAX_FPS = 0.1, 1000.0
-DEFAULT_LENGTH, DEFAULT_RULES = 1200, "modern"
 _SANDBOX = (
     f"where teams run (default: {DEFAULT}). wasm: in the sandbox, which measures time by counting "
     "instructions, so a match has the same result on every computer. native: in a Linux jail, "
@@ -20,6 +23,7 @@ _SANDBOX = (
     f"variable {OPT_IN_VARIABLE}=1. none: directly in this process, without isolation; use this "
     "only for your own code"
 )
+_LIBRARY = "a folder, a .zip file, a wheel or a .py file"
 IMAGE_HELP = "an image file, or the SHA-256 (at least 8 digits) of an image on this computer"
 
 
@@ -34,23 +38,53 @@ class CommandParser(argparse.ArgumentParser):
         return super().parse_known_args(args, namespace)
 
 
-def add_rules(parser: argparse.ArgumentParser) -> None:
+def add_game(parser: argparse.ArgumentParser) -> None:
+    """Add the options that `course_defaults.chosen_game` reads."""
+    choices = (
+        f"{name}={'N' if isinstance(one.values, range) else '|'.join(one.values)}"
+        for name, one in OPTIONS.items()
+    )
+    parser.add_argument(
+        "--rules",
+        type=_rules,
+        metavar="NAME",
+        help=f"a preset: {', '.join(PRESETS)}. Changes can follow, as in classic,sight=all: "
+        f"{', '.join(choices)} (default: your course's rules, or else {DEFAULT_GAME.rules.name})",
+    )
     parser.add_argument(
         "--length",
         type=_length,
         metavar="N",
         help="total number of moves for all four agents (default: your course's, or else "
-        f"{DEFAULT_LENGTH})",
-    )
-    parser.add_argument(
-        "--rules",
-        choices=("classic", "modern"),
-        help=f"rule set (default: your course's, or else {DEFAULT_RULES})",
+        f"{DEFAULT_GAME.length})",
     )
     parser.add_argument(
         "--default-limits",
         action="store_true",
-        help="use the default time limits instead of your course's, as a check does",
+        help="use the default time limits instead of your course's",
+    )
+    parser.add_argument(
+        "--library",
+        metavar="PATH",
+        help=f"modules that every team can import: {_LIBRARY} (default: your course's library)",
+    )
+
+
+def add_match_library(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--library",
+        metavar="PATH",
+        help=f"the match's course library: {_LIBRARY} (default: download it from the site)",
+    )
+
+
+def add_layout(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--layout",
+        metavar="NAME",
+        help="a layout name, a layout file, RANDOM for a random maze, or RANDOM with a seed (such "
+        f"as RANDOM7) for a repeatable maze. {OTHER_MAZES} (default: {DEFAULT_LAYOUT}, or the "
+        "first layout of your course's game if it has no such layout)",
     )
 
 
@@ -58,7 +92,7 @@ def add_no_course(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--no-course",
         action="store_true",
-        help="ignore the layouts, limits and runtime image of the course that you are logged in to",
+        help="ignore the game, layouts and runtime image of the course that you are logged in to",
     )
 
 
@@ -93,6 +127,13 @@ def add_fps(parser: argparse.ArgumentParser) -> None:
         metavar="N",
         help=f"playback speed in the terminal, in moves per second (default: {DEFAULT_FPS:g})",
     )
+
+
+def _rules(text: str) -> Rules:
+    try:
+        return Rules.named(text)
+    except UnknownRules as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
 
 
 def _length(text: str) -> int:

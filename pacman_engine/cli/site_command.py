@@ -11,10 +11,11 @@ from dataclasses import dataclass, field
 from functools import wraps
 from typing import Any
 
+from pacman_engine.cli.course_game import update_course
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.client.connection import Connection
-from pacman_engine.client.course_settings import save_course_settings
+from pacman_engine.client.course_settings import CourseSettings
 from pacman_engine.client.courses import Course, find_course
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import Login, require_login
@@ -115,13 +116,13 @@ class Session:
         """Return the API path of one of the course's resources."""
         return f"/courses/{self.course['slug']}/{name}"
 
-    def refresh_settings(self) -> None:
-        """Update the course's settings for local play. Keep the saved ones after any error."""
+    def refresh_settings(self) -> CourseSettings | None:
+        """Update the course's settings for local play. Return None if that is not possible now."""
         site_url, token = self.connection.site_url, self.connection.token
         with suppress(ClientError):
-            save_course_settings(
-                Connection(site_url, token, timeout=_SETTINGS_TIMEOUT), self.course["slug"]
-            )
+            connection = Connection(site_url, token, timeout=_SETTINGS_TIMEOUT)
+            return update_course(connection, self.course["slug"])
+        return None
 
 
 @contextmanager

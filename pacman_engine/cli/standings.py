@@ -19,6 +19,7 @@ _TOTALS = ("won", "drawn", "lost")
 @site_command
 def run(options: argparse.Namespace) -> Outcome:
     with open_session(options) as session:
+        session.refresh_settings()
         if options.tournament:
             return _standings(session, options.tournament)
         return _leaderboard(session)

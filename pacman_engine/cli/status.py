@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from pacman_engine.cli.course_game import describe_game, library_folder
 from pacman_engine.cli.site_check import error_lines
 from pacman_engine.cli.site_command import Outcome, open_session, site_command, warn
 from pacman_engine.cli.site_text import (
@@ -17,6 +18,7 @@ from pacman_engine.cli.site_text import (
     format_time,
     time_left,
 )
+from pacman_engine.client.course_settings import CourseSettings
 
 Document = Mapping[str, Any]
 _MAX_DEADLINES = 3
@@ -32,10 +34,12 @@ def run(options: argparse.Namespace) -> Outcome:
         own = connection.get(session.path("my-team")) if course["team"] else None
         deadlines = connection.items(session.path("deadlines"))
         error = own and own.get("error")  # older sites send neither an error nor a level
+        settings = session.refresh_settings()
         rows = [
             ("Site", connection.site_url),
             ("User", account["username"]),
             ("Course", course["name"] + (" (archived)" if course["is_archived"] else "")),
+            *_game_rows(settings),
             *_team_rows(own, course),
             *_deadline_rows(deadlines, course),
         ]
@@ -47,7 +51,6 @@ def run(options: argparse.Namespace) -> Outcome:
             "agent_error": error,  # "error" would mean that the command failed
             "deadlines": deadlines,
         }
-        session.refresh_settings()
         if warning := expiry_warning(account, connection.site_url):
             warn(warning)
     lines = [f"{label and f'{label}:':11}{text}" for label, text in rows]
@@ -58,6 +61,13 @@ def _failure(error: Document) -> list[str]:
     is_team_folder = any(Path(name).is_file() for name in ("myTeam.py", "my_team.py"))
     context = f"{error['context'].removesuffix('.')}. Report: {error['url']}"
     return [*error_lines(error, context, ["." if is_team_folder else "myteam"]), ""]
+
+
+def _game_rows(settings: CourseSettings | None) -> list[tuple[str, str]]:
+    if settings is None:
+        return []
+    rows = [("Game", describe_game(settings)), ("Library", library_folder(settings))]
+    return [(label, text) for label, text in rows if text]
 
 
 def _team_rows(own: Document | None, course: Document) -> list[tuple[str, str]]:

@@ -8,11 +8,12 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pacman_engine.cli.course_defaults import condition_arguments
+from pacman_engine.cli.course_defaults import game_arguments
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault
 from pacman_engine.layout import Layout
+from pacman_engine.match.game import Game
 from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
@@ -21,7 +22,6 @@ from pacman_engine.trials.plan import Level, most_warned_match, new_trial, next_
 from pacman_engine.trials.text import match_title, rerun_arguments
 
 if TYPE_CHECKING:
-    from pacman_engine.client.course_settings import CourseSettings
     from pacman_engine.runtime import Image
 
 
@@ -30,7 +30,7 @@ def play_trial(
     options: argparse.Namespace,
     image: Image | None,
     layouts: Sequence[Layout],
-    course: CourseSettings | None,
+    game: Game,
     *,
     verbose: bool,
 ) -> dict[str, Any]:
@@ -46,20 +46,20 @@ def play_trial(
 
         try:
             watch(0.0)
-            played = play(match, archive, backend=options.sandbox, image=image, watch=watch)
+            played = play(
+                match, archive, backend=options.sandbox, image=image, game=game, watch=watch
+            )
         finally:
             progress.done()
         trial = with_result(trial, played)
     if verbose:
-        _print_trial(trial, options, course)
+        _print_trial(trial, options)
     return trial
 
 
-def _print_trial(
-    trial: dict[str, Any], options: argparse.Namespace, course: CourseSettings | None
-) -> None:
+def _print_trial(trial: dict[str, Any], options: argparse.Namespace) -> None:
     for match in distinct_forfeits(trial):
-        print_fault("The team", match["fault"], _command(match, options, course))
+        print_fault("The team", match["fault"], _command(match, options))
     level = Level(**trial["level"])
     upcoming = f" Next to beat: {level.next_opponent}." if level.next_opponent else ""
     print(f"\nLevel: the team {level}.{upcoming}")
@@ -68,9 +68,7 @@ def _print_trial(
             print(escape_controls(f"Warning: {match_title(warned)}: {warning}"))
 
 
-def _command(
-    match: dict[str, Any], options: argparse.Namespace, course: CourseSettings | None
-) -> str:
+def _command(match: dict[str, Any], options: argparse.Namespace) -> str:
     files = {f"{Path(text).stem}.lay": text for text in options.layout}
     arguments = [files.get(word, word) for word in rerun_arguments(match, options.team)]
     if options.main:
@@ -79,5 +77,5 @@ def _command(
         arguments += ["--sandbox", options.sandbox]
     if options.image:
         arguments += ["--image", options.image]
-    arguments += condition_arguments(options, course, is_trial=True)
+    arguments += game_arguments(options)
     return f"{command()} {shlex.join(arguments)}"

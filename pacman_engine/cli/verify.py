@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from pacman_engine.cli.archives import ArchiveMismatch, find_archive
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.image_option import ensure_compiled, given_image
+from pacman_engine.cli.library_option import match_library
 from pacman_engine.cli.match_source import LoadedMatch, load_match
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.site_images import site_image
@@ -20,8 +21,10 @@ from pacman_engine.match.rerun import (
     unsupported_version_error,
 )
 from pacman_engine.match.text import format_count
+from pacman_engine.rules import Rules
 from pacman_engine.runtime.pinned import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
 from pacman_engine.teams.backends import require_backend
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import TeamArchive
 
 if TYPE_CHECKING:
@@ -65,7 +68,7 @@ class _CannotRerun(Exception):
 def _check_options(options: argparse.Namespace) -> None:
     if options.replay_agents:
         return
-    for name in ("red", "blue", "archives", "image", "sandbox"):
+    for name in ("red", "blue", "archives", "library", "image", "sandbox"):
         if getattr(options, name) is not None:
             raise UsageError(f"--{name} can only be used with --replay-agents.")
 
@@ -80,7 +83,8 @@ def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, repl
     again = " by re-running the agents" if replayed else ""
     moves = format_count(len(replay["moves"]), "move")
     result = "draw" if winner is Winner.DRAW else f"{winner} wins"
-    print(f"{name}: verified{again}, {moves}, {result}, digest {replay['digest']}")
+    rules = f" {replay['rules']} rules," if Rules.named(replay["rules"]).changes else ""
+    print(f"{name}: verified{again},{rules} {moves}, {result}, digest {replay['digest']}")
     if replayed and (note := fuel_note(replay["evidence"]["runtime"])):
         print(f"  {note}")
     elif "evidence" in replay:
@@ -104,12 +108,13 @@ def _differences(options: argparse.Namespace, name: str, match: LoadedMatch) -> 
         raise _CannotRerun(lacking)
     try:
         teams = _teams(options, replay)
+        library = match_library(match, options.library, options.archives)
         image = _image(options, match)
     except ArchiveMismatch as error:
         return [str(error)]
     except RuntimeMissing as error:
         raise _CannotRerun(str(error)) from error
-    return _rerun(replay, teams, image)
+    return _rerun(replay, teams, image, library)
 
 
 def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
@@ -156,11 +161,13 @@ def _image(options: argparse.Namespace, match: LoadedMatch) -> Image | None:
     return image
 
 
-def _rerun(replay: Replay, teams: list[TeamArchive], image: Image | None) -> list[str]:
+def _rerun(
+    replay: Replay, teams: list[TeamArchive], image: Image | None, library: Library | None
+) -> list[str]:
     progress = Progress("Re-running the agents", delay=0.0)
     progress(0.0, STARTING)
     try:
-        played = rerun_match(replay, teams, image, progress=progress)
+        played = rerun_match(replay, teams, image, library=library, progress=progress)
     finally:
         progress.done()
     difference, note = first_difference(replay, played), fuel_note(replay["evidence"]["runtime"])

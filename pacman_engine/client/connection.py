@@ -14,6 +14,8 @@ from pacman_engine.client.site_urls import is_same_site, is_secure, parse_url
 from pacman_engine.client.transport import OnProgress, Response
 
 API_ROOT = "/api/v1"
+USER_AGENT = f"pacman-engine/{ENGINE_VERSION} games/1"
+"""The second word tells a site that this client plays a course's rule options and library."""
 _CREATE_PAGE = "/accounts/tokens/?scopes=submit"
 MAX_JSON_BYTES = 20_000_000
 MAX_DOWNLOAD_BYTES = 500_000_000
@@ -86,7 +88,7 @@ class Connection:
     ) -> Response:
         """Send one request, and return its response if the status is 2xx."""
         target = self._target(path_or_url)
-        sent = {"User-Agent": f"pacman-engine/{ENGINE_VERSION}", **(headers or {})}
+        sent = {"User-Agent": USER_AGENT, **(headers or {})}
         if target.startswith(f"{API_ROOT}/") and ".." not in unquote(target.partition("?")[0]):
             sent["Accept"] = "application/json, */*"
             if self.token:

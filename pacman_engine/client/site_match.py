@@ -80,7 +80,7 @@ def _api_path(path: str) -> str:
 
 def fetch_match(reference: MatchReference, *, with_logs: bool = False) -> SiteMatch:
     """Download a match, and optionally the logs that the user may read. Raises `ClientError`."""
-    connection = _connect(reference)
+    connection = connect_to(reference.site_url)
     try:
         match = connection.get(reference.path)
         replay = parse_replay(connection.download(f"{reference.path}/replay", max_bytes=MAX_BYTES))
@@ -98,20 +98,20 @@ def fetch_match(reference: MatchReference, *, with_logs: bool = False) -> SiteMa
     return SiteMatch(connection.site_url, str(match["url"]), replay, own, logs)
 
 
-def _connect(reference: MatchReference) -> Connection:
+def connect_to(site_url: str | None) -> Connection:
     """Return a connection to the match's site, with a token only if that is the login's site."""
     from pacman_engine.client.connection import Connection  # slow, and a file needs none
 
     login = current_login()
-    if login and is_same_site(reference.site_url or login.site_url, login.site_url):
+    if login and is_same_site(site_url or login.site_url, login.site_url):
         return login.connect()
-    if reference.site_url is None:
+    if site_url is None:
         raise ClientError(
             "There is no file with this name. To open a match by its ID, run `pacman-engine login "
             "URL` first, or pass the match's URL instead.",
             "not-logged-in",
         )
-    return Connection(reference.site_url)
+    return Connection(site_url)
 
 
 def _log(connection: Connection, reference: MatchReference, side: Side) -> LogDoc:

@@ -290,7 +290,7 @@ def test_layouts_and_teams_are_listed(capsys):
         (["play"], "required"),
         (["play", "--red", "greedy", "--blue", "greedy", "--length", "0"], "1 to"),
         (["play", "--red", "greedy", "--blue", "greedy", "--length", "many"], "1 to"),
-        (["play", "--red", "greedy", "--blue", "greedy", "--rules", "chess"], "invalid choice"),
+        (["play", "--red", "greedy", "--blue", "greedy", "--rules", "chess"], "no rule set named"),
         (["play", "--red", "greedy", "--blue", "greedy", "--layout", "nowhere"], "no layout"),
         (
             ["play", "--red", "greedy", "--blue", "greedy", "--layout", "RANDOMx"],

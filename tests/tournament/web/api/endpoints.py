@@ -130,6 +130,7 @@ SITE_ENDPOINTS = [
 COURSE_ENDPOINTS = [
     read(COURSE, EVERYBODY, "/"),
     read(f"{COURSE}/play-settings", EVERYBODY, "/play/"),
+    read(f"{COURSE}/libraries/{{library/sha256}}", EVERYBODY, "/play/"),
     # People
     read(f"{COURSE}/people", STAFF, "/instructor/people/"),
     write(

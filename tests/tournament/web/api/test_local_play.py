@@ -24,12 +24,12 @@ from tests.pacman_engine.cli.cli_runner import run
 from tests.tournament.factories import finish_job, make_tournament
 from tests.tournament.pipeline.real_tournament import run_master, started_tournament
 from tests.tournament.web.api.clients import API, api_client
-from tournament.classroom.practice.selectors import trial_arguments
 from tournament.core.files import store
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.layouts.services import add_layout, retire
 from tournament.domain.tournaments.models import Job, Match, Tournament
+from tournament.pipeline.games import change_game
 
 ARENA = "%%%%%%%%%%%%\n%1 ... ...2%\n%3 ... ...4%\n%%%%%%%%%%%%"
 PLAY = ("play", "--red", "greedy", "--blue", "greedy", "--sandbox", "none", "--replay", "m.json")
@@ -47,11 +47,15 @@ class Talker(CaptureAgent):
 """
 
 
+def change(rules="classic", length=20, layouts=()):
+    change_game(FIRST, None, rules, length, {"move": 2.5}, layouts)
+
+
 @pytest.fixture
 def arena(db, tmp_path, monkeypatch):
     """Give the course its own layout, rules, length and limits, and work in an empty folder."""
     monkeypatch.chdir(tmp_path)
-    make_tournament("Past", state="finished", length=20, rules="classic", limits={"move": 2.5})
+    change()
     return add_layout(name="Café arena", layout=Layout.parse(ARENA), actor=None, course=FIRST)
 
 
@@ -88,9 +92,7 @@ def conditions(*arguments):
     return replay["rules"], replay["length"], replay["evidence"]["limits"]["move"]
 
 
-def test_the_settings_reveal_no_retired_layout_and_no_draft_s_limits(
-    arena, bob, bobs_team, vic, ada, anonymous
-):
+def test_the_settings_reveal_no_retired_layout_and_no_draft_s_limits(arena, bob, ada, anonymous):
     old = add_layout(
         name="Old", layout=Layout.parse(ARENA.replace(".2", " 2")), actor=None, course=FIRST
     )
@@ -103,8 +105,9 @@ def test_the_settings_reveal_no_retired_layout_and_no_draft_s_limits(
     found = student.json()
     assert (found["rules"], found["length"], found["limits"]["move"]) == ("classic", 20, 2.5)
     assert (found["layouts"][0]["name"], found["layouts"][0]["text"]) == (arena.name, ARENA)
-    assert (found["check_layouts"], visitor.json()["check_layouts"]) == ([arena.name, "meadow"], [])
-    assert api_client(vic).get(url).json()["check_layouts"] == []
+    assert (
+        found["check_layouts"] == found["game_layouts"] == [one["name"] for one in found["layouts"]]
+    )
     assert "Old" not in student.text + visitor.text
     assert [one["name"] for one in staff.json()["layouts"] if one["is_retired"]] == ["Old"]
 
@@ -305,9 +308,9 @@ def test_a_local_match_equals_the_server_s(login, rivals, runtime_image, arena, 
 @pytest.mark.slow
 @pytest.mark.usefixtures("bobs_team")
 def test_check_uses_the_site_s_layouts_and_its_command_repeats_the_trial(login, arena, capsys):
-    make_tournament("Next", layouts=[arena.name])
+    change("full-sight", 400, [arena.name])
     save_course_settings(login.connect(), login.course)
-    late = TALKER.replace('print("my secret plan")', "assert state.data.timeleft > 900")
+    late = TALKER.replace('print("my secret plan")', "assert state.data.timeleft > 100")
     Path("mine.py").write_text(late)
     assert run("check", "mine.py", "--sandbox", "none", "--json", "report.json") == 0
     report = json.loads(Path("report.json").read_text())
@@ -318,20 +321,21 @@ def test_check_uses_the_site_s_layouts_and_its_command_repeats_the_trial(login, 
     again = json.loads(Path("again.json").read_text())
     forfeit = next(one for one in report["trial"]["matches"] if one["fault"])
     assert (again["end"], again["moves"]) == ("fault", forfeit["moves"])
-    assert shlex.join(trial_arguments(arena.course_id)) in line
+    assert (again["rules"], again["length"]) == ("full-sight", 400)
 
 
 @pytest.mark.slow
 def test_compare_plays_with_the_course_s_settings(runtime_image, login, monkeypatch, capsys):
-    played, play = [], compare.play_in_parallel
+    played, games, play = [], [], compare.play_in_parallel
 
     def record(requests, *arguments):
+        games.append(arguments[2])
         return play((played.append(one.match) or one for one in requests), *arguments)
 
     monkeypatch.setattr(compare, "play_in_parallel", record)
     options = ("--against", "greedy", "--matches", "2", "--cores", "1", "--length", "12")
     assert run("compare", "greedy", "crasher", "--layout", "Café arena,meadow", *options) == 0
-    assert {(one["rules"], one["length"], one["limits"]["move"]) for one in played} == {
+    assert {(one.rules.name, one.length, one.limits.move) for one in games} == {
         ("classic", 12, 2.5)
     }
     assert ARENA in {one["layout"] for one in played}

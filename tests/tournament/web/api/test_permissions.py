@@ -86,7 +86,7 @@ def test_staff_without_the_staff_scope_get_what_a_student_gets(api_samples, cour
         return {
             f"{one.method} {one.path}": (
                 response.status_code,
-                one.method == "get" and response.status_code == 200 and response.content,
+                one.method == "get" and response.status_code == 200 and response.getvalue(),
             )
             for one, response in found.items()
         }

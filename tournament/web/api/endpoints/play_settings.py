@@ -1,26 +1,32 @@
-"""The endpoint for the settings with which local matches equal the site's."""
+"""The endpoints for the settings and the library with which local matches equal the site's."""
 
 from __future__ import annotations
 
-from django.http import HttpRequest
+import re
+
+from django.http import Http404, HttpRequest, HttpResponseBase
 from django.urls import reverse
 from ninja import Field, Router, Schema
 
 from pacman_engine import ENGINE_VERSION, numpy_image
-from pacman_engine.check.layout_selection import layouts_to_try
 from pacman_engine.rules import RULES_VERSION
 from pacman_engine.runtime import WASMTIME_VERSION, Image
-from tournament.classroom.practice.selectors import conditions_of
 from tournament.core.sandbox_backends import current_image_or_none
-from tournament.domain.layouts.selectors import built_in_layouts, listed_layouts, upcoming_layouts
+from tournament.domain.games.selectors import check_layouts, game_layouts, game_of
+from tournament.domain.layouts.selectors import built_in_layouts, listed_layouts
 from tournament.domain.permissions import Resource
 from tournament.web.api.access import BearerToken
 from tournament.web.api.schemas import absolute_url
 from tournament.web.common.access import may
-from tournament.web.common.current_course import course_of, current_access
+from tournament.web.common.current_course import course_of
+from tournament.web.library.views import archive
 from tournament.web.pages.student_package import WHEEL
 
 router = Router(tags=["Courses"])
+
+_OLD_CLIENT = re.compile(r"pacman-engine/\S+")
+"""The user agent of release 0.11.0 and earlier, which know neither rule options nor libraries."""
+_ZIP = {"application/zip": {"schema": {"type": "string", "format": "binary"}}}
 
 
 class CourseLayout(Schema):
@@ -42,7 +48,10 @@ class AgentTimeLimits(Schema):
 
 
 class MatchConditions(Schema):
-    rules: str = Field(description="The rule set: `classic` or `modern`.")
+    rules: str = Field(
+        description="A preset, such as `modern` or `full-sight`, or a base with changes, such as"
+        " `classic,sight=all`."
+    )
     length: int = Field(description="The number of moves in a match, for all four agents together.")
     limits: AgentTimeLimits
 
@@ -53,12 +62,21 @@ class RuntimeImage(Schema):
     size: int = Field(description="The size in bytes.")
 
 
+class LibraryFile(Schema):
+    sha256: str
+    url: str = Field(description="The download, which takes the same token as these settings.")
+
+
 class PlaySettings(MatchConditions):
     course_name: str
     layouts: list[CourseLayout]
+    game_layouts: list[str] = Field(description="The names of the layouts in the course's game.")
     check_layouts: list[str] = Field(
-        description="The names of the layouts that the check of a submission tries first, in order."
-        " If it is empty, the check uses built-in layouts. It is empty for students without a team."
+        description="The names of the layouts for a submission's check and trial matches, in order."
+        " If it is empty, they use the built-in layouts."
+    )
+    library: LibraryFile | None = Field(
+        description="The modules that every team can import, or null if the course has none."
     )
     image: RuntimeImage | None = Field(
         description="The runtime image for teams that do not use numpy, or null if there is none."
@@ -76,12 +94,9 @@ class PlaySettings(MatchConditions):
     "/courses/{slug:course}/play-settings", auth=BearerToken(Resource.PLAY), response=PlaySettings
 )
 def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
-    """Return the layouts, limits and runtime images that make local matches equal the site's.
-
-    The rules, match length and time limits are those of practice matches, which follow the course's
-    latest started tournament. The check of a submission always uses the default ones.
-    """
+    """Return the course's game, layouts and runtime images, for local matches like the site's."""
     found = course_of(request)
+    game = game_of(found)
     own = list(found.layouts.all())
     listed = listed_layouts(own, retired=may(request, Resource.MANAGE))
     layouts = [CourseLayout(name=row.name, text=row.text, is_retired=row.retired) for row in listed]
@@ -89,16 +104,20 @@ def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
         CourseLayout(name=one.name, text=one.text, is_built_in=True)
         for one in built_in_layouts(own)
     ]
-    # These layouts may belong to a draft, so name them only to users who can get a check report.
-    sees_reports = current_access(request).team is not None or may(request, Resource.STAFF)
-    upcoming = upcoming_layouts(found) if sees_reports else []
-    names = {one.name for one in layouts}
-    tried = layouts_to_try(upcoming)
-    return PlaySettings(
-        **conditions_of(found.pk),
+    names, played = {one.name for one in layouts}, game_layouts(game)
+    layouts += [
+        CourseLayout(name=one.name, text=one.text) for one in played if one.name not in names
+    ]
+    library_url = absolute_url(f"{request.path.rpartition('/')[0]}/libraries/{game.library}")
+    settings = PlaySettings(
+        rules=game.rules,
+        length=game.length,
+        limits=game.document()["limits"],
+        library=LibraryFile(sha256=game.library, url=library_url) if game.library else None,
         course_name=found.name,
         layouts=layouts,
-        check_layouts=[one.name for one in upcoming if one.name in names and one in tried],
+        game_layouts=[one.name for one in played],
+        check_layouts=[one.name for one in check_layouts(game)],
         image=_describe(current_image_or_none(numpy=False)),
         numpy_image=_describe(numpy_image.find()),
         engine_version=ENGINE_VERSION,
@@ -106,6 +125,35 @@ def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
         wasmtime=WASMTIME_VERSION,
         package_url=absolute_url(reverse("kit", args=[WHEEL])),
     )
+    is_old_client = _OLD_CLIENT.fullmatch(request.headers.get("User-Agent", ""))
+    if is_old_client and (game.rule_set.changes or game.library):
+        _refuse_old_client(settings)
+    return settings
+
+
+def _refuse_old_client(settings: PlaySettings) -> None:
+    """Change the settings so that an old client saves them, but then refuses to play with them.
+
+    After an error response, it would silently keep playing with the settings that it saved before.
+    It compares `rules_version` only in the sandbox, but prints the course's name in every command.
+    """
+    settings.rules_version += " with this course's own game"
+    settings.course_name += (
+        ", whose game this version of pacman-engine CANNOT play. Install the package from the"
+        " site's Get started page"
+    )
+
+
+@router.get(
+    "/courses/{slug:course}/libraries/{sha256}",
+    auth=BearerToken(Resource.PLAY),
+    openapi_extra={"responses": {200: {"description": "OK", "content": _ZIP}}},
+)
+def download_library(request: HttpRequest, course: str, sha256: str) -> HttpResponseBase:
+    """Return the course's library, or an earlier one that a replay names, as a zip file."""
+    if not re.fullmatch("[0-9a-f]{64}", sha256):
+        raise Http404("This course has no such library.")
+    return archive(request, sha256)
 
 
 def _describe(image: Image | None) -> RuntimeImage | None:
