@@ -58,8 +58,6 @@ CONDITIONS = "conditions"
 """Key in the check's report. Its value is the result of `conditions_digest` when the check ran."""
 GAME = "game"
 """Key in the check's report. Its value is the document of the game that the check played."""
-MATCH = "match"
-"""Key in the check's report. Its value is the `match` argument of `run_check`, if there was one."""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
 
 log = logging.getLogger(__name__)
@@ -69,39 +67,31 @@ def queue(check: Check) -> None:
     transaction.on_commit(lambda: work.wake(KIND, check.pk))
 
 
-def run_check(
-    check: Check,
-    *,
-    layouts: Sequence[Layout] = (),
-    match: Mapping[str, Any] | None = None,
-    gif: bool = True,
-) -> None:
+def run_check(check: Check, *, gif: bool = True) -> None:
     """Run a submission's check in a background worker, saving the report after each step.
 
     The student's code runs only in child processes. Raise `work.LeaseLost` if another worker has
     taken over the check. Server errors propagate, and the check is then retried.
 
-    The check plays the course's game, unless `layouts` or `match` replace parts of it. Pass
-    `gif=False` to skip the GIF of the check's match.
+    The check plays the course's game. Pass `gif=False` to skip the GIF of the check's match.
     """
     agent = check.agent
     archive = read_archive(store.path(agent.sha256))
     row = game_of(agent.team.course_id)
-    game = load_game({**row.document(), **(match or {})})
+    game = load_game(row.document())
     uses_numpy = settings.SANDBOX == "wasm" and imports(archive, "numpy", game.library)
     step = request_numpy() if uses_numpy else ""
     if step:
         work.postpone(check, report={**check.report, WAITS_FOR_NUMPY: step})
         return
     has_numpy = uses_numpy and not missing_numpy()
-    layouts = layouts or check_layouts(row)
+    layouts = check_layouts(row)
     notes = {
         CONDITIONS: conditions_digest(game.document(), layouts),
         GAME: game.document(),
         "warnings": check.report.get("warnings", []),
         HAD_NUMPY: has_numpy,
         WITHOUT_NUMPY: not may_use(archive, "numpy"),
-        **({MATCH: match} if match else {}),
     }
     result = _run_engine_check(
         archive,

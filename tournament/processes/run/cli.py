@@ -8,6 +8,7 @@ import json
 import signal
 import sys
 from collections.abc import Sequence
+from dataclasses import replace
 
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import CommandError
@@ -19,6 +20,7 @@ from tournament.core.errors import Refusal
 from tournament.processes.run import output
 from tournament.processes.run.django_setup import set_up_django
 from tournament.processes.run.errors import RunError
+from tournament.processes.run.game import engine_notes, read_library
 from tournament.processes.run.options import Options, parse_options
 from tournament.processes.run.private_folder import claim_folders
 from tournament.processes.run.submissions import read_submissions
@@ -50,7 +52,9 @@ def main(arguments: Sequence[str], *, program: str) -> int:
 
 
 def _dry_run(options: Options) -> int:
+    read_library(options)
     download = read_submissions(options)
+    download = replace(download, warnings=(*download.warnings, *engine_notes(download, options)))
     if options.json:
         print(json.dumps(as_json(download), indent=1))
     else:
@@ -63,12 +67,13 @@ def _run(options: Options) -> int:
     for path in options.submissions:
         if not path.exists():  # A typo must not leave a new private folder behind.
             raise RunError(f"{path} does not exist.")
+    _, library = options.rules, read_library(options)  # Both can raise RunError.
     with claim_folders(options.out.resolve(), options.private_folder) as folder:
         set_up_django(options, folder)
 
         from tournament.processes.run.steps import run_tournament
 
-        return run_tournament(options, folder)
+        return run_tournament(options, library, folder)
 
 
 def _describe(error: Exception) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
@@ -17,6 +17,7 @@ from pacman_engine.numpy_image import Phase, standing
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.native_only import imports
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import read_archive
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.classroom.teams.membership import create_empty_teams
@@ -26,7 +27,8 @@ from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
-from tournament.domain.layouts.selectors import layouts_named
+from tournament.domain.games.libraries import load_library
+from tournament.domain.games.selectors import game_of
 from tournament.pipeline.submissions import checks, uploads
 from tournament.processes.run import output
 from tournament.processes.run.background import run_tasks
@@ -47,21 +49,19 @@ class Entrants:
     unchecked: int
 
 
-def check_teams(
-    found: Sequence[FoundTeam], tournament: Mapping[str, Any], workers: int
-) -> Entrants:
+def check_teams(found: Sequence[FoundTeam], workers: int) -> Entrants:
     """Store the submissions that have changed, check them, and return the outcome for all teams.
 
     The teams' archives must be in the file store. A team plays only with the submission in the
-    download, never with an earlier one. `tournament` has the keyword arguments for
-    `create_tournament`, so that a check has the same conditions as a match.
+    download, never with an earlier one. The checks play the course's game.
     """
-    layouts, match = layouts_named(tournament["layouts"], FIRST), _match_settings(tournament)
-    keys = _store_submissions(found, match)
-    _prepare_numpy(Agent.objects.filter(pk__in=keys, state=AgentState.CHECKING))
+    game = game_of(FIRST)
+    keys = _store_submissions(found, game.document())
+    checking = Agent.objects.filter(pk__in=keys, state=AgentState.CHECKING)
+    _prepare_numpy(checking, load_library(game.library))
     errors = run_tasks(
         Check.objects.filter(agent__in=keys),
-        partial(checks.run_check, layouts=layouts, match=match, gif=False),
+        partial(checks.run_check, gif=False),
         label="Checks",
         workers=workers,
     )
@@ -80,15 +80,8 @@ def check_teams(
     return Entrants(ready, rejected, skipped, unchecked)
 
 
-def _match_settings(tournament: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Return the settings that affect a check, or None if they are the check's defaults."""
-    defaults = DEFAULT_GAME.document()
-    match = {name: tournament[name] for name in defaults}
-    return None if match == defaults else match
-
-
 @transaction.atomic
-def _store_submissions(found: Sequence[FoundTeam], match: dict[str, Any] | None) -> list[int]:
+def _store_submissions(found: Sequence[FoundTeam], game: dict[str, Any]) -> list[int]:
     """Return the primary key of each team's submission, creating the missing rows."""
     known = set(Team.objects.values_list("name_key", flat=True))
     create_empty_teams(
@@ -103,7 +96,7 @@ def _store_submissions(found: Sequence[FoundTeam], match: dict[str, Any] | None)
             team.name, team.is_baseline = one.name, one.baseline
             team.save()
         agent = latest.get(team.pk)
-        if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent, match):
+        if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent, game):
             archive = replace(read_archive(store.path(one.sha256)), remarks=one.remarks)
             agent = uploads.add_version(
                 team=team, user=None, filename=one.path, archive=archive, quota=False
@@ -112,22 +105,24 @@ def _store_submissions(found: Sequence[FoundTeam], match: dict[str, Any] | None)
     return keys
 
 
-def _is_check_outdated(agent: Agent, match: dict[str, Any] | None) -> bool:
+def _is_check_outdated(agent: Agent, game: dict[str, Any]) -> bool:
     """Return True if the check had other settings, or failed only because numpy was missing."""
     if agent.state == AgentState.CHECKING:
         return False
     report = agent.check_row.report
     lacked_numpy = "numpy" in report["lacks"] and settings.NUMPY
-    is_same = (report["backend"], report.get(checks.MATCH)) == (settings.SANDBOX, match)
+    # Release 0.11.0 and earlier stored the game as `match`, and only if it was not the default.
+    played = report.get(checks.GAME) or report.get("match") or DEFAULT_GAME.document()
+    is_same = (report["backend"], played) == (settings.SANDBOX, game)
     return bool(lacked_numpy or not is_same)
 
 
-def _prepare_numpy(agents: Iterable[Agent]) -> None:
+def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
     """Build the runtime image with numpy if it is missing and one of the submissions needs it."""
     if settings.SANDBOX != "wasm" or not settings.NUMPY or standing().phase == Phase.READY:
         return
     for agent in agents:
-        if imports(read_archive(store.path(agent.sha256)), "numpy"):
+        if imports(read_archive(store.path(agent.sha256)), "numpy", library):
             output.write(f"{agent.team} uses numpy. The one-time set-up takes a few minutes.")
             try:
                 prepare_numpy_image(output.write)

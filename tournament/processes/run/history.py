@@ -18,6 +18,7 @@ from django.db import transaction
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST
+from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
@@ -103,11 +104,13 @@ def mixed_images_note(tournament: Tournament) -> str:
 
 def _digest(agents: Sequence[Agent], settings: dict[str, Any]) -> str:
     """Return a digest of everything that determines a tournament's results."""
+    library = game_of(FIRST).library
     inputs = [
         settings,
         sorted((agent.team.name, agent.team.is_baseline, agent.sha256) for agent in agents),
         [layout.text for layout in layouts_named(settings["layouts"], FIRST)],
-        asdict(pins_for(settings["backend"], agents)),
+        asdict(pins_for(settings["backend"], agents, library)),
+        *([library] if library else []),  # Without one, earlier releases had the same digest.
     ]
     return hashlib.sha256(json.dumps(inputs, sort_keys=True).encode()).hexdigest()
 
@@ -153,5 +156,6 @@ def _changes(last: Tournament, current: Tournament) -> list[str]:
 
 def _option_values(tournament: Tournament) -> dict[str, Any]:
     values = {**vars(tournament), **tournament.limits}
-    fields = {option: one.name for option, one in SETTING_OPTIONS.items()} | {"seed": "secret"}
+    fields = {option: one.name for option, one in SETTING_OPTIONS.items()}
+    fields |= {"seed": "secret", "library": "library"}
     return {flag(option): values.get(field) for option, field in fields.items()}

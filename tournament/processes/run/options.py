@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from pacman_engine.agents import team_names
+from pacman_engine.rules import Rules, UnknownRules
 from tournament.core.cpu_affinity import core_count
 from tournament.domain.tournaments.settings_table import SETTINGS, Flag, Kind, Section, Setting
 from tournament.processes.run.errors import RunError
@@ -30,7 +31,7 @@ SETTING_OPTIONS = {one.flag.option: one for one in SETTINGS.values() if one.flag
 _DEFAULTS = {"name": DEFAULT_NAME, "backend": "wasm"}
 _HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
 _LIST_KEYS = ("submissions", "baselines", "layouts", "exclude", "main", "mazes")
-_PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts")
+_PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts", "library")
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,7 @@ class Options:
     submissions: Sequence[Path] = ()
     out: Path = Path("results")
     private: Path | None = None
+    library: Path | None = None
     baselines: Sequence[str] = ()
     exclude: Sequence[str] = ()
     saved_exclude: Sequence[str] = field(default=(), compare=False)
@@ -58,6 +60,14 @@ class Options:
     json: bool = False
     traceback: bool = False
     settings: dict[str, Any] = field(default_factory=dict)
+
+    @property
+    def rules(self) -> Rules:
+        """Raises RunError for an unknown preset or option."""
+        try:
+            return Rules.named(self.settings.get("rules", SETTINGS["rules"].default))
+        except UnknownRules as error:
+            raise RunError(f"--rules: {error}") from error
 
     @property
     def private_folder(self) -> Path:
@@ -82,6 +92,8 @@ def build_parser(program: str) -> argparse.ArgumentParser:
     _add_file_options(parser)
     tournament = parser.add_argument_group("tournament")
     _add_setting_options(tournament, Section.FORMAT)
+    tournament.add_argument("--library", type=_path, metavar="PATH",
+        help="a folder, zip or wheel of modules that every team can import")  # fmt: skip
     tournament.add_argument("--seed", metavar="TEXT",
         help="the same seed gives the same results (default: random, then remembered)")  # fmt: skip
     _add_setting_options(parser.add_argument_group("time limits per agent"), Section.LIMITS)

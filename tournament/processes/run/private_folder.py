@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from pacman_engine.teams.library import Library
 from pymw_bridge.atomic_file import write_atomically
 from tournament.processes.run.errors import RunError
 from tournament.web.static_report.folder import check_folder, is_report
@@ -43,6 +44,11 @@ class PrivateFolder:
     def lock(self) -> Path:
         """The lock file. It is created first, so it also marks the folder as a private folder."""
         return self.path / "run.lock"
+
+    def keep_library(self, library: Library) -> None:
+        """Put the library where `verify --archives` finds it. Earlier libraries stay there too."""
+        (self.path / "libraries").mkdir(exist_ok=True)
+        write_atomically(self.path / "libraries" / f"{library.sha256}.zip", library.to_zip())
 
     def tournament_for(self, inputs: str) -> int | None:
         """Return the primary key of the most recent tournament, or None if its inputs differ.

@@ -6,6 +6,7 @@ import os
 from collections.abc import Sequence
 from pathlib import Path
 
+from pacman_engine.teams.library import Library
 from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.submission_downloads.contents import Skipped
 from tournament.core.background.work import WorkState
@@ -18,7 +19,7 @@ from tournament.domain.tournaments.states import JobState
 from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
 from tournament.pipeline.timeout_searches import run_whole_search
 from tournament.processes.migrate import prepare_quickly
-from tournament.processes.run import history, matches, output
+from tournament.processes.run import game, history, matches, output
 from tournament.processes.run.background import run_tasks
 from tournament.processes.run.entrants import check_teams
 from tournament.processes.run.errors import RunError
@@ -26,7 +27,7 @@ from tournament.processes.run.estimate import estimate_line
 from tournament.processes.run.options import Options
 from tournament.processes.run.private_folder import PrivateFolder
 from tournament.processes.run.submissions import read_submissions
-from tournament.processes.run.tournament_settings import tournament_settings
+from tournament.processes.run.tournament_settings import set_game, tournament_settings
 from tournament.processes.sandbox_images import prepare_image
 from tournament.processes.terminal import format_standings
 from tournament.results.replays.gif_rendering import run_gif
@@ -38,21 +39,27 @@ from tournament.web.static_report.report import write_report
 INCOMPLETE = 1
 
 
-def run_tournament(options: Options, folder: PrivateFolder) -> int:
+def run_tournament(options: Options, library: Library | None, folder: PrivateFolder) -> int:
     """Play the tournament, write the report and the private files, and return the exit code."""
     prepare_quickly(output.write)
     settings = tournament_settings(options)
     download = read_submissions(options, save=store.put)
     output.write(*output.download_lines(download), *output.team_lines(download.teams))
+    output.write(*game.game_lines(options, settings, library))
+    notes = game.engine_notes(download, options)
     schedule = Schedule(*(settings[name] for name in vars(Schedule())))
     problem = _size_problem(schedule, [team.baseline for team in download.teams])
     if problem and not options.check_only:
-        _list_skipped(download.skipped, folder)
+        _list_skipped(download.skipped, notes, folder)
         raise RunError(problem)
     prepare_image(output.write)
 
-    entrants = check_teams(download.teams, settings, options.workers)
-    _list_skipped([*download.skipped, *entrants.skipped], folder)
+    set_game(settings, library)
+    if library:
+        folder.keep_library(library)
+    entrants = check_teams(download.teams, options.workers)
+    notes += game.missing_module_notes(one.check_row.report["fault"] for one in entrants.rejected)
+    _list_skipped([*download.skipped, *entrants.skipped], notes, folder)
     write_check_reports(settings["name"], folder.teams, [*entrants.ready, *entrants.rejected])
     problem = _size_problem(schedule, [agent.team.is_baseline for agent in entrants.ready])
     if problem or options.check_only:
@@ -90,10 +97,10 @@ def run_tournament(options: Options, folder: PrivateFolder) -> int:
     return INCOMPLETE if _report_failures(tournament, entrants.unchecked, folder) else 0
 
 
-def _list_skipped(skipped: Sequence[Skipped], folder: PrivateFolder) -> None:
+def _list_skipped(skipped: Sequence[Skipped], notes: Sequence[str], folder: PrivateFolder) -> None:
     lines = output.skipped_lines(skipped)
     write_atomically(folder.skipped, plain_text("".join(f"{line}\n" for line in lines)).encode())
-    output.write(*lines)
+    output.write(*lines, *(f"Note: {note}" for note in notes))
 
 
 def _size_problem(schedule: Schedule, baselines: list[bool]) -> str:

@@ -31,7 +31,7 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
         read_downloads,
         options.submissions,
         baselines=[_baseline_path(text) for text in options.baselines],
-        exclude=[options.out.resolve(), options.private_folder],
+        exclude=[options.out.resolve(), options.private_folder, *filter(None, [options.library])],
     )
     mains = {}
     if options.main:  # The teams' names are known only after all of them have been read.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -11,13 +11,16 @@ from django.core.exceptions import ValidationError
 from django.db import transaction
 
 from pacman_engine.layout import RANDOM_PREFIX, layout_names
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.unzip import Member
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
+from tournament.domain.games.models import CourseGame
 from tournament.domain.layouts.batches import add_layouts, is_layout_file, is_zip
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.settings_table import SETTINGS
+from tournament.pipeline.games import change_game, replace_library
 from tournament.pipeline.planning.setting_choices import SettingChoices
 from tournament.pipeline.planning.setting_validation import validate
 from tournament.processes.run import output
@@ -49,12 +52,21 @@ def tournament_settings(options: Options) -> dict[str, Any]:
     given |= {name: _read(name, text) for name, text in texts.items()}
     if "move" in given:
         given.setdefault("warning", min(given["move"], SETTINGS["warning"].default))
+    choices = SettingChoices(FIRST)
+    choices.game = CourseGame(course_id=FIRST)  # The last run's game must not supply defaults.
     try:
-        fields = validate(given, SettingChoices(FIRST))
+        fields = validate(given, choices)
     except ValidationError as error:
         name, messages = next(iter(error.message_dict.items()))
         raise RunError(f"{_FLAGS.get(name, name)}: {messages[0]}") from error
     return {name: value for name, value in fields.items() if name in (*_FLAGS, "limits")}
+
+
+@transaction.atomic
+def set_game(settings: Mapping[str, Any], library: Library | None) -> None:
+    """Make the run's game that of its private course, so that checks and matches both play it."""
+    change_game(FIRST, None, *(settings[name] for name in ("rules", "length", "limits", "layouts")))
+    replace_library(FIRST, None, library)
 
 
 def _read(name: str, text: Any) -> Any:
