@@ -44,6 +44,7 @@ COURSE_URLS: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.submission_import.urls")),
     path("", include("tournament.web.similarity.urls")),
     path("", include("tournament.web.layouts.urls")),
+    path("", include("tournament.web.games.urls")),
     path("", include("tournament.web.standings.urls")),
     path("", include("tournament.web.practice.urls")),
     path("", include("tournament.web.replays.urls")),

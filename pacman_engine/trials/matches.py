@@ -27,7 +27,7 @@ from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
-from pacman_engine.trials.plan import Document
+from pacman_engine.trials.plan import Document, time_factor
 from pacman_engine.trials.standalone_match import spec_of
 from pacman_engine.trials.text import GIVEN_UP, STOPPED, idle_warnings, opponent_label
 
@@ -35,7 +35,10 @@ if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 MAX_TEAM_SECONDS = 60.0
-"""Maximum total seconds for either team's moves in one trial match, as the backend measures."""
+"""Maximum total seconds for either team's moves in one trial match, as the backend measures.
+
+It grows with `time_factor`.
+"""
 MAX_MATCH_SECONDS = 900.0
 """Safety limit for one trial match, as counted by `safety_timer`."""
 ProgressCallback = Callable[[float], None]
@@ -151,7 +154,7 @@ class _TrialMatch:
         self._moves = moves
         teams = (*self._own.values(), self._opponent)
         used = max(team.account.calls.get("act", 0.0) for team in teams)
-        return self._abandoned.is_set() or used > MAX_TEAM_SECONDS
+        return self._abandoned.is_set() or used > MAX_TEAM_SECONDS * time_factor(self._length)
 
     def _seconds_used(self) -> float:
         return sum(sum(team.account.calls.values()) for team in self._own.values())

@@ -94,6 +94,11 @@ def game_document(trial: Mapping[str, Any]) -> Document:
     return trial.get("game") or DEFAULT_GAME.document()
 
 
+def time_factor(length: int) -> float:
+    """Return the factor for a trial's time budgets, which keeps the time per move in long games."""
+    return max(1.0, length / DEFAULT_GAME.length)
+
+
 def next_match(trial: Mapping[str, Any]) -> Document | None:
     return next((match for match in trial["matches"] if match["state"] == "waiting"), None)
 
@@ -112,7 +117,8 @@ def with_result(trial: Mapping[str, Any], played: Document) -> Document:
     verdicts = [verdict for verdict in map(verdict_of, groups) if verdict != Verdict.OPEN]
     step, is_unclear = len(verdicts), Verdict.UNCLEAR in verdicts
     is_complete = step == len(groups) or verdicts[-MAX_MISSES:] == [Verdict.NOT_BEATEN] * MAX_MISSES
-    is_out_of_time = sum(match["seconds"] for match in matches) > MAX_TRIAL_SECONDS
+    budget = MAX_TRIAL_SECONDS * time_factor(game_document(trial)["length"])
+    is_out_of_time = sum(match["seconds"] for match in matches) > budget
     is_minimum = is_unclear or (is_out_of_time and not is_complete and not groups[step])
     is_final = is_complete or is_minimum
     if not is_final:

@@ -13,24 +13,31 @@ from typing import Any
 
 from django.db import transaction
 
+from pacman_engine.layout import LayoutError
 from pacman_engine.rules import Rules
 from pacman_engine.rules.text import title
+from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
+from tournament.core.database.locks import lock_rows
+from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import CourseEvent
+from tournament.domain.agents.models import Agent, CourseEvent, Team
+from tournament.domain.agents.public_sources import baselines
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import AnyCourse, Course
-from tournament.domain.games.comparison import GameFields
-from tournament.domain.games.libraries import store_library
+from tournament.domain.games.comparison import LABELS, GameFields
+from tournament.domain.games.labels import joined
+from tournament.domain.games.libraries import load_library, store_library
 from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import game_of
+from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS
 from tournament.domain.tournaments.states import LIVE_STATES, TournamentState
-
-_MAX_LISTED = 5
+from tournament.pipeline.submissions import rechecks, uploads
 
 
 @dataclass
@@ -38,16 +45,19 @@ class GameChange:
     """The effects of a change, with the names of the drafts, series and tournaments concerned.
 
     `differing` has the labels of the settings in which each one now differs from the game.
+    `baselines` names those that got the current code of their built-in team.
     """
 
+    before: CourseGame
+    after: CourseGame
     is_changed: bool = False
     followed: list[str] = field(default_factory=list)
     differing: dict[str, list[str]] = field(default_factory=dict)
     running: list[str] = field(default_factory=list)
+    baselines: list[str] = field(default_factory=list)
     rechecks: int = 0
 
 
-@transaction.atomic
 def change_game(
     course: AnyCourse,
     actor: User | None,
@@ -56,47 +66,102 @@ def change_game(
     limits: Mapping[str, Any],
     layouts: Sequence[str],
 ) -> GameChange:
-    """Store validated settings. Empty `layouts` stand for all that the course offers.
+    """Store validated settings. Empty `layouts` stand for all that the course offers."""
+    return update_game(course, actor, rules=rules, length=length, limits=limits, layouts=layouts)
 
-    Raises Refusal if the course is archived.
-    """
-    row = lock(course)
-    game = game_of(row)
-    before = copy(game)
-    game.rules, game.length, game.layouts = Rules.named(rules).name, length, list(layouts)
-    game.limits = TimeLimits.parse(limits).document()
-    sentences = _sentences(before, game)
-    if not sentences:
-        return GameChange()
-    game.save()
-    change = GameChange(is_changed=True, running=_running(row))
-    _update_drafts(row, actor, GameFields.of(before), GameFields.of(game), change)
-    _log(row, actor, sentences)
-    return change
+
+def replace_library(course: AnyCourse, actor: User | None, library: Library | None) -> GameChange:
+    """Make `library` the course's library, or remove the library."""
+    return update_game(course, actor, library=library)
 
 
 @transaction.atomic
-def replace_library(course: AnyCourse, actor: User | None, library: Library | None) -> GameChange:
-    """Make `library` the course's library, or remove it. Raises Refusal if archived."""
+def update_game(course: AnyCourse, actor: User | None, **fields: Any) -> GameChange:
+    """Change any of the arguments of `change_game` and `replace_library` at once.
+
+    Without an `actor`, nothing is logged or checked again, because `run` checks its submissions
+    itself. Raises Refusal if the course is archived.
+    """
     row = lock(course)
-    game = game_of(row)
-    old, new = game.library, store_library(row, library) if library else ""
-    if old == new:
-        return GameChange()
-    game.library = new
+    before = game_of(row)
+    game = _with_fields(before, fields)
+    change = GameChange(before, game)
+    if not (sentences := _sentences(before, game)):
+        return change
+    _require_layouts(game, before)
     game.save()
-    change = GameChange(is_changed=True, running=_running(row))
-    verb = "Removed" if not new else "Replaced" if old else "Added"
-    hashes = " with ".join(one[:12] for one in (old, new) if one)
-    _log(row, actor, [f"{verb} the course library {hashes}."])
+    change.is_changed, change.running = True, _running(row)
+    drafts = row.tournaments.filter(state=TournamentState.DRAFT)
+    locked = list(drafts.select_for_update().order_by("pk"))
+    if actor and _checked_parts(before) != _checked_parts(game):
+        rechecks.discard(row)
+        if not game.rule_set.carries_food:
+            change.baselines = _update_built_in_baselines(row)
+        change.rechecks = rechecks.queue(row)
+    old, new = GameFields.of(before), GameFields.of(game)
+    if old.differences(new):
+        _update_drafts(row, locked, actor, old, new, change)
+    if change.baselines:
+        sentences.append(f"Updated the built-in code of {joined(change.baselines)}.")
+    for sentence in sentences if actor else ():
+        CourseEvent.objects.create(course=row, actor=actor, sentence=sentence)
     return change
 
 
-def listed(names: Sequence[str]) -> str:
-    """Return "a, b and c". A long list ends with the number of further names."""
-    if len(names) > _MAX_LISTED + 1:
-        names = [*names[:_MAX_LISTED], f"{len(names) - _MAX_LISTED} more"]
-    return " and ".join(filter(None, (", ".join(names[:-1]), *names[-1:])))
+def copy_game(*, former: Course, course: Course) -> None:
+    """Give a new course the game of the `former` one, whose layouts it already has."""
+    game = game_of(former)
+    if game.pk:
+        fields = {name: getattr(game, name) for name in LABELS}
+        update_game(course, None, library=load_library(game.library), **fields)
+
+
+def _with_fields(before: CourseGame, fields: Mapping[str, Any]) -> CourseGame:
+    game = copy(before)
+    game.rules = Rules.named(fields.get("rules", game.rules)).name
+    game.length = fields.get("length", game.length)
+    game.limits = TimeLimits.parse(fields.get("limits", game.limits)).document()
+    game.layouts = list(fields.get("layouts", game.layouts))
+    if "library" in fields:
+        library = fields["library"]
+        game.library = store_library(game.course_id, library) if library else ""
+    return game
+
+
+def _require_layouts(game: CourseGame, before: CourseGame) -> None:
+    """Refuse a layout that was deleted after the settings had been validated."""
+    try:
+        layouts_named(set(game.layouts) - set(before.layouts), game.course_id)
+    except LayoutError as error:
+        raise Refusal(f"Nothing was saved, because a layout no longer exists. {error}") from error
+
+
+def _checked_parts(game: CourseGame) -> tuple[object, ...]:
+    return game.rules, TimeLimits.parse(game.limits), game.library
+
+
+def _update_built_in_baselines(course: Course) -> list[str]:
+    """Submit the current code for baselines that are built-in teams of an earlier release.
+
+    That code goes home when it has eaten a few dots, even if food need not be carried.
+    """
+    names = {old.sha256: name for name in baselines() for old in earlier_teams(name)}
+    agents = Agent.objects.filter(team__course=course, team__is_baseline=True)
+    newest = {agent.team_id: agent for agent in agents.select_related("team").order_by("version")}
+    outdated = [
+        agent
+        for agent in newest.values()
+        if agent.sha256 in names and agent.sha256 != baselines()[names[agent.sha256]].sha256
+    ]
+    lock_rows(Team.objects.filter(pk__in=[agent.team_id for agent in outdated]))
+    for agent in outdated:
+        name = names[agent.sha256]
+        added = uploads.add_version(
+            team=agent.team, user=None, filename=name, archive=baselines()[name], quota=False
+        )
+        if agent.published:
+            Agent.objects.filter(pk=added.pk).update(published=True)
+    return sorted(agent.team.name for agent in outdated)
 
 
 def _running(course: Course) -> list[str]:
@@ -105,7 +170,12 @@ def _running(course: Course) -> list[str]:
 
 
 def _update_drafts(
-    course: Course, actor: User | None, old: GameFields, new: GameFields, change: GameChange
+    course: Course,
+    drafts: list[Tournament],
+    actor: User | None,
+    old: GameFields,
+    new: GameFields,
+    change: GameChange,
 ) -> None:
     def follow(name: str, fields: Mapping[str, Any]) -> dict[str, Any]:
         own = old.replaced(fields)
@@ -121,10 +191,9 @@ def _update_drafts(
         if fields := follow(series.name, series.pattern):
             series.pattern |= fields
             series.save(update_fields=["pattern"])
-    drafts = course.tournaments.filter(state=TournamentState.DRAFT)
-    for draft in list(drafts.select_for_update().order_by("pk")):
+    for draft in drafts:
         if fields := follow(draft.name, vars(draft)):
-            drafts.filter(pk=draft.pk).update(**fields)
+            Tournament.objects.filter(pk=draft.pk).update(**fields)
             sentence = "Updated the draft to follow the course's game."
             record(tournament=draft, actor=actor, action=Action.EDIT, sentence=sentence)
 
@@ -137,8 +206,12 @@ def _sentences(before: CourseGame, after: CourseGame) -> list[str]:
         if old[name] != new[name]
     ]
     if set(before.layouts) != set(after.layouts):
-        names = listed(after.layouts) or "all that the course offers"
+        names = joined(after.layouts) or "all that the course offers"
         sentences.append(f"Changed the game's layouts to {names}.")
+    if before.library != after.library:
+        verb = "Removed" if not after.library else "Replaced" if before.library else "Added"
+        digests = " with ".join(one.library[:12] for one in (before, after) if one.library)
+        sentences.append(f"{verb} the course library {digests}.")
     return sentences
 
 
@@ -149,8 +222,3 @@ def _described(game: CourseGame) -> dict[str, str]:
         "length": str(game.length),
         **{name: f"{limits[name]:.15g}" for name in LIMITS},
     }
-
-
-def _log(course: Course, actor: User | None, sentences: list[str]) -> None:
-    for sentence in sentences if actor else ():
-        CourseEvent.objects.create(course=course, actor=actor, sentence=sentence)

@@ -20,6 +20,7 @@ from django.db import transaction
 from django.db.models import QuerySet
 
 from pacman_engine.check.background_call import BackgroundCall
+from pacman_engine.match.evidence import library_of
 from pacman_engine.match.log import LogDoc
 from pacman_engine.match.replay import parse_replay
 from pacman_engine.match.timeout_search import (
@@ -38,6 +39,7 @@ from tournament.core.background import work
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Trial
+from tournament.domain.games.libraries import load_library
 from tournament.domain.tournaments.models import Entry, Fault, TimeoutSearch, Tournament
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.pipeline.submissions.trials import NICE, Preempted, is_tournament_running
@@ -215,10 +217,12 @@ def _locate(fault: Fault, watch: Callable[[], None]) -> Location | None:
     try:
         replay, log = parse_replay(store.get(fault.match.replay_sha256)), _log(fault)
         archive = read_archive(store.path(fault.entry.agent.sha256))
+        library = load_library(library_of(replay))
         runtime = replay["evidence"]["runtime"]
         image = image_for(runtime["backend"], runtime["engine_version"], runtime)
     except (store.Missing, RuntimeMissing):
         return None
-    team = TeamTimeouts(archive, image, replay["evidence"]["options"][list(Side).index(side)])
+    options = replay["evidence"]["options"][list(Side).index(side)]
+    team = TeamTimeouts(archive, image, options, library=library)
     call = BackgroundCall(partial(team.locate, replay, side, log), NICE)
     return call.result(MAX_CPU_SECONDS, watch)

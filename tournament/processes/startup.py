@@ -27,10 +27,11 @@ from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, Course, InvitationMail
+from tournament.domain.games.models import Recheck
 from tournament.domain.tournaments.models import TimeoutSearch
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.pipeline import timeout_searches
-from tournament.pipeline.submissions import checks, trials
+from tournament.pipeline.submissions import checks, rechecks, trials
 from tournament.processes.backup import guard
 from tournament.results.notices import mail as notifications
 from tournament.results.notices import staff_messages
@@ -58,6 +59,14 @@ def register_work() -> None:
     )
     work.register(
         checks.KIND, Check, checks.run_check, label="submission checks", is_long_running=True
+    )
+    work.register(
+        rechecks.KIND,
+        Recheck,
+        rechecks.run_recheck,
+        label="checks after a change of game",
+        due=rechecks.startable_rechecks,
+        is_long_running=True,
     )
     work.register(
         trials.KIND,

@@ -86,6 +86,8 @@ ENDPOINTS = [
     Endpoint("/agents/{agent}/matches/1/proof.json", allow(M, T, I)),
     Endpoint("/agents/{agent}/play/", allow(M, T, I)),
     Endpoint("/agents/{agent}/publish/", allow(I), "post"),
+    *(Endpoint("/instructor/game/", allow(I), method) for method in ("get", "post")),
+    Endpoint("/instructor/game/checks/", allow(I)),
     Endpoint("/play/", allow(A, S, M, I)),
     Endpoint("/play/api.json", allow(A, S, M, I)),
     Endpoint("/library/", allow(A, S, M, I)),

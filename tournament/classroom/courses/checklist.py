@@ -11,6 +11,8 @@ from tournament.classroom.courses.lifecycle import change_course
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import BY_STRENGTH
 from tournament.domain.courses.models import FIRST, Course, CourseRole
+from tournament.domain.games.labels import game_summary
+from tournament.domain.games.selectors import game_of
 
 INITIAL_NAME = "Pacman"
 """The name of the course that a new site has."""
@@ -22,6 +24,7 @@ class Checklist:
     is_named: bool
     students: int
     baselines: list[str]
+    game: str
 
     @property
     def next_step(self) -> str:
@@ -42,6 +45,7 @@ def checklist(course: Course) -> Checklist:
         is_named=course.is_confirmed or not is_untouched,
         students=course.enrolments.filter(role=CourseRole.STUDENT, has_left=False).count(),
         baselines=list(baselines.values_list("name", flat=True)),
+        game=game_summary(game_of(course)),
     )
 
 

@@ -22,6 +22,7 @@ from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole, DeletedCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
+from tournament.pipeline.games import copy_game
 from tournament.results.notices.moved_deadlines import announce
 
 _INHERITED = (
@@ -44,8 +45,8 @@ def create_course(
 ) -> Course:
     """Create a course without students. Raises Refusal if the name is taken.
 
-    `follows` is an earlier course from which settings, layouts and baseline teams (reference
-    opponents) are copied. The published submissions of that course's top `best` teams become
+    `follows` is an earlier course from which the settings, game, layouts and baseline teams are
+    copied. The published submissions of that course's top `best` teams become
     additional baselines.
 
     Unless `is_private` is given, the course is private if it is roster-only or follows a private
@@ -66,6 +67,7 @@ def create_course(
                 CourseLayout(course=course, name=one.name, name_key=one.name_key, text=one.text)
                 for one in follows.layouts.filter(retired=False)
             )
+            copy_game(former=follows, course=course)
             baselines.inherit(course=course, former=follows, best=best)
         appoint(course=course, user=owner, role=CourseRole.OWNER)
     return course

@@ -85,6 +85,7 @@ PRACTICE: Tables = {"practice.PracticeMatch": "practice", "practice.Practice": "
 TEAMS: Tables = {
     "agents.CourseEvent": "course",
     "agents.ImportedSubmitter": "course",
+    "games.Recheck": "agent__team__course",
     "agents.Check": "agent__team__course",
     "agents.Trial": "agent__team__course",
     "agents.Choice": "team__course",

@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from pacman_engine.trials.comparison import Plan, Result, Setup
 from tournament.domain.agents.models import Agent
+from tournament.domain.games.labels import rules_phrase
 
 
 class PracticeState(models.TextChoices):
@@ -66,6 +67,10 @@ class Practice(models.Model):
 
     def get_absolute_url(self) -> str:
         return reverse("practice:detail", args=[self.pk])
+
+    @property
+    def rules_phrase(self) -> str:
+        return rules_phrase(self.conditions["rules"])
 
     @property
     def is_open(self) -> bool:

@@ -117,7 +117,7 @@ class PracticeRunner:
                 task = self._submit(practice, index)
                 self._pending.setdefault(practice.pk, deque()).append((index, task))
         except store.Missing:
-            _fail(practice, "A submission is missing from the site's storage.")
+            _fail(practice, "A submission or the library is missing from the site's storage.")
         return len(indexes)
 
     def _submit(self, practice: Practice, index: int) -> PymwTask:
@@ -128,6 +128,8 @@ class PracticeRunner:
         match |= {**practice.conditions, "name": str(agent), "opponent": str(opponent)}
         files = {"team.zip": agent.sha256, "opponent.zip": opponent.archive_sha256()}
         paths = [(str(store.path(sha256)), name) for name, sha256 in files.items()]
+        if library := practice.conditions.get("library"):
+            paths.append((str(store.path(library)), f"{library}.zip"))
         self._pymw = self._pymw or self._create_master(self._workers)
         task: PymwTask = self._pymw.submit_task(
             PRACTICE_TASK,

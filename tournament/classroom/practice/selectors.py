@@ -12,10 +12,10 @@ from typing import Any
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trials.comparison import TYPICAL_MATCHES, Comparison, Setup
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Course
+from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Tournament
@@ -86,31 +86,7 @@ def quota_of(team: Team) -> Quota:
 
 
 def conditions_of(course: int) -> dict[str, Any]:
-    """Return the rules, match length and time limits of the course's latest started tournament.
-
-    Practice uses these settings because they affect which submission plays better.
-    """
-    begun = Tournament.objects.filter(course=course, started_at__isnull=False)
-    return _conditions(begun.order_by("-started_at").first() or Tournament())
-
-
-def _conditions(like: Tournament) -> dict[str, Any]:
-    limits = TimeLimits.parse(like.limits).document()
-    return {"rules": str(like.rules), "length": like.length, "limits": limits}
-
-
-def trial_arguments(course: int) -> list[str]:
-    """Return the options that `pacman-engine play` needs to repeat a trial match after `login`.
-
-    A trial match has the default conditions, but `play` defaults to those of `conditions_of`.
-    """
-    found, usual = conditions_of(course), _conditions(Tournament())
-    options = {
-        "length": ["--length", str(usual["length"])],
-        "rules": ["--rules", usual["rules"]],
-        "limits": ["--default-limits"],
-    }
-    return [word for name in options if found[name] != usual[name] for word in options[name]]
+    return game_of(course).document()
 
 
 def queue() -> list[Practice]:

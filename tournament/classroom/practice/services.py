@@ -13,13 +13,14 @@ from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.models import Backend
 from tournament.domain.tournaments.transitions import move_all
 from tournament.pipeline.planning.pinned_versions import pins_for
 
 from .models import Practice, PracticeState
 from .opponents import Opponent
-from .selectors import conditions_of, quota_of
+from .selectors import quota_of
 
 _OPEN = [PracticeState.WAITING]
 
@@ -68,14 +69,15 @@ def _create_practice(
     if missing := backend_status(Backend.WASM).missing:
         raise Refusal(f"Practice needs the sandbox, which is not available. {missing}")
     agents = [agent, fields.get("old"), *(one.agent for one in opponents)]
+    game = game_of(agent.team.course_id)
     return Practice.objects.create(
         team=agent.team,
         agent=agent,
         opponents=[one.key for one in opponents],
         boards=[[board.name, board.text] for board in boards],
-        conditions=conditions_of(agent.team.course_id),
+        conditions=game.document(),
         seed=secrets.token_hex(4),
-        image=pins_for(Backend.WASM, [one for one in agents if one]).image,
+        image=pins_for(Backend.WASM, [one for one in agents if one], game.library).image,
         **fields,
     )
 

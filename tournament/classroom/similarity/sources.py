@@ -21,6 +21,12 @@ from tournament.domain.tournaments.models import Entry, Tournament
 from .code_selection import Selection, select
 from .fingerprints import Files, Pair, Passage, compare, fingerprints_of, shared_passages
 from .groups import Group, groups_of
+from .library_code import (
+    library_digests,
+    library_files,
+    library_fingerprints,
+    without_library_files,
+)
 from .models import StarterCode
 
 
@@ -42,6 +48,9 @@ def write_sources(file: BinaryIO, tournament: Tournament) -> None:
         for folder, given in _provided_code(others):
             for name, data in given.files.items():
                 archive.writestr(f"base/{folder}/{name}", data)
+        for sha256 in library_digests(tournament.course_id):
+            for name, data in library_files(sha256).items():
+                archive.writestr(f"base/library-{sha256[:12]}/{name}", data)
 
 
 @dataclass(frozen=True)
@@ -66,17 +75,21 @@ class Comparison:
 def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
     """Compare the code of a tournament's entries, caching the result until the input changes."""
     published, marked = _published(tournament), starter_code_of(tournament)
+    libraries = library_digests(tournament.course_id)
 
     def make() -> Comparison:
         given = {one for code in marked.values_list("fingerprints", flat=True) for one in code}
         for _, archive in _provided_code(published):
             given.update(fingerprints_of(select(archive, unused_too=True).files))
         teams, cut = {}, {}
+        names: set[str] = set()
         for entry in entries:
-            code = code_of(entry.agent)
+            code = code_of(entry.agent, libraries)
+            names.update(code.files)
             teams[entry.number] = list(fingerprints_of(code.files))
             if code.cut:
                 cut[entry.number] = code.cut
+        given.update(library_fingerprints(libraries, names))
         overlap = compare(teams, given)
         return Comparison(overlap.pairs, overlap.shared, groups_of(overlap.widespread), cut)
 
@@ -84,6 +97,7 @@ def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
         sorted((entry.number, entry.agent.sha256) for entry in entries),
         [agent.sha256 for agent in published],
         list(marked.values_list("key", flat=True)),
+        libraries,
     )
     return cached(f"similar-{tournament.pk}", version, make)
 
@@ -106,8 +120,11 @@ def group_passages(
         left -= own.keys()
 
 
-def code_of(agent: Agent) -> Selection:
-    return select(_archive(agent))
+def code_of(agent: Agent, libraries: tuple[str, ...] | None = None) -> Selection:
+    """Select a submission's own code. Pass the course's `library_digests` to save a query."""
+    if libraries is None:
+        libraries = library_digests(agent.team.course_id)
+    return select(without_library_files(_archive(agent), libraries))
 
 
 def _published(tournament: Tournament) -> QuerySet[Agent]:

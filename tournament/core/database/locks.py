@@ -46,6 +46,7 @@ ORDER = (
     "tournaments.Match",
     "contests.Contest",
     "layouts.CourseLayout",
+    "games.Recheck",
     "agents.Team",
     "agents.Check",
     "agents.Agent",

@@ -38,13 +38,14 @@ def latest_agent(team: Team) -> AgentWithPriority | None:
 
     The row has the annotations that `by_priority` adds.
     """
-    known = team.agents.select_related("check_row", "trial", "team")
+    known = team.agents.select_related("check_row", "trial", "recheck", "team")
     return by_priority(known).order_by("-version").first()
 
 
 def playing_agent(team: Team) -> AgentWithPriority | None:
     """Return the team's active submission, which is the version that would play now."""
-    return by_priority(team.agents.filter(state=AgentState.READY).select_related("trial")).first()
+    ready = team.agents.filter(state=AgentState.READY).select_related("trial", "recheck")
+    return by_priority(ready).first()
 
 
 def playing_agents_of(teams: Iterable[int]) -> QuerySet[AgentWithPriority]:

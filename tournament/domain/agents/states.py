@@ -21,7 +21,7 @@ class InvitationState(models.TextChoices):
 AGENT_TRANSITIONS: dict[str, frozenset[str]] = {
     AgentState.CHECKING: frozenset({AgentState.READY, AgentState.REJECTED}),
     AgentState.READY: frozenset(),
-    AgentState.REJECTED: frozenset(),
+    AgentState.REJECTED: frozenset({AgentState.READY}),  # after a change of the course's game
 }
 
 INVITATION_TRANSITIONS: dict[str, frozenset[str]] = {

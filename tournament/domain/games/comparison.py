@@ -23,9 +23,11 @@ class GameFields:
     layouts: list[str]
 
     @classmethod
-    def of(cls, game: CourseGame) -> GameFields:
+    def of(cls, game: CourseGame, offered: list[str] | None = None) -> GameFields:
+        """Pass the names of the course's `offered` layouts to save a query."""
+        layouts = game.layouts or offered or game_layout_names(game)
         limits = TimeLimits.parse(game.limits).document()
-        return cls(game.rules, game.length, limits, game_layout_names(game))
+        return cls(game.rules, game.length, limits, layouts)
 
     def replaced(self, fields: Mapping[str, Any]) -> GameFields:
         """Return a copy with the values that a tournament's or a series' `fields` have."""

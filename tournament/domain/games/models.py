@@ -1,4 +1,4 @@
-"""Models for a course's game and its libraries."""
+"""Models for a course's game, its libraries, and the checks that follow a change."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.rules import Rules
 from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
 from pacman_engine.teams.limits import TimeLimits
+from tournament.core.background.work import Work
 from tournament.domain.courses.models import Course
 
 
@@ -58,3 +59,16 @@ class CourseLibrary(models.Model):
 
     def __str__(self) -> str:
         return f"library {self.sha256[:12]} of {self.course}"
+
+
+class Recheck(Work):
+    """A submission's check under the game as it was last changed. The next change replaces it."""
+
+    agent = models.OneToOneField("agents.Agent", on_delete=models.CASCADE, related_name="recheck")
+    was_rejected = models.BooleanField(default=False)
+    # The error as in a check's report. None if the submission passes, or is still to be checked.
+    fault = models.JSONField(null=True, default=None)
+    needs_numpy = models.BooleanField(default=False)
+
+    def __str__(self) -> str:
+        return f"re-check of {self.agent}"

@@ -6,8 +6,10 @@ from django.core.exceptions import ValidationError
 from django.db import IntegrityError, transaction
 
 from pacman_engine.layout import RANDOM_PREFIX, Layout, layout_names
+from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title, same_name_key
+from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.layouts.models import MAX_NAME, CourseLayout
 from tournament.domain.layouts.selectors import offered_layouts, tournaments_using
@@ -16,8 +18,8 @@ FORBIDDEN_CHARACTERS = '/\\:*?"<>|,'
 """Characters that are invalid in file names, and the comma, which separates names in lists."""
 
 
-class InUse(Exception):
-    """The layout cannot be deleted because a tournament uses it."""
+class InUse(Refusal):
+    """The layout cannot be deleted or retired, because the game or a tournament uses it."""
 
 
 def clean_name(text: str, course: AnyCourse) -> str:
@@ -67,16 +69,30 @@ def add_layout(*, name: str, layout: Layout, actor: User | None, course: AnyCour
         raise ValidationError("A layout with this name already exists.") from error
 
 
+@transaction.atomic
 def retire(layout: CourseLayout, *, retired: bool = True) -> None:
     """Hide a layout from new tournaments, or offer it again if `retired` is false.
 
-    Tournaments that already use the layout keep it.
+    Tournaments that already use the layout keep it. Raises InUse if the course's game names it.
     """
+    if retired:
+        _require_not_in_game(layout, "retired")
     CourseLayout.objects.filter(pk=layout.pk).update(retired=retired)
 
 
+@transaction.atomic
 def remove(layout: CourseLayout) -> None:
-    """Delete a layout. Raises InUse if a tournament uses it."""
+    """Delete a layout. Raises InUse if the course's game names it, or a tournament uses it."""
+    _require_not_in_game(layout, "deleted")
     if tournaments_using([layout.name], course=layout.course_id)[layout.name]:
         raise InUse(f"{layout} cannot be deleted, because a tournament uses it. Retire it instead.")
     CourseLayout.objects.filter(pk=layout.pk).delete()
+
+
+def _require_not_in_game(layout: CourseLayout, action: str) -> None:
+    game = getattr(lock(layout.course_id, even_archived=True), "game", None)
+    if game and layout.name in game.layouts:
+        raise InUse(
+            f"{layout} cannot be {action}, because the course's game uses it. Untick it on the"
+            " Game page first."
+        )

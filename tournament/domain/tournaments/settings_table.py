@@ -248,9 +248,7 @@ _TABLE = (
         "layouts", Kind.LAYOUT_NAMES, Section.FORMAT, "Layouts",
         "Each pairing uses up to two of these layouts, picked at random. Against baselines only,"
         " all teams get the same ones in each round.",
-        api=ApiKey(
-            "layouts", "Names of layouts. The default is all layouts that the course offers."
-        ),
+        api=ApiKey("layouts", "Names of layouts."),
         flag=Flag("layouts", "built-in layouts, .lay files, folders or zips", "LIST"),
     ),
     Setting(

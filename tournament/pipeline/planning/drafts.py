@@ -17,6 +17,8 @@ from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key, unique_slug
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import AnyCourse, DeletedTournament, key_of
+from tournament.domain.games.comparison import GameFields
+from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.deadlines import hours_after
@@ -41,12 +43,13 @@ def create_tournament(
     Without `teams`, every team that has a ready submission at the start takes part. The remaining
     keyword arguments are `Tournament` fields. `backend` defaults to the backend that this site
     checks uploads with. `secret` defaults to a random value, so nobody can predict the seeds before
-    the tournament ends.
+    the tournament ends. The rules, length, limits and layouts default to the course's game.
     """
     teams = list(teams)
     fields.setdefault("backend", settings.SANDBOX)
     fields.setdefault("secret", secrets.token_hex(32))
-    fields["limits"] = TimeLimits.parse(fields.get("limits") or {}).document()
+    fields |= vars(GameFields.of(game_of(course), fields.get("layouts")).replaced(fields))
+    fields["limits"] = TimeLimits.parse(fields["limits"]).document()
     tournament = Tournament(
         course_id=key_of(course),
         name=name,

@@ -10,19 +10,21 @@ from django.conf import settings
 from django.db.models import Count, Exists, OuterRef, Q
 
 from pacman_engine.layout import RANDOM_PREFIX, Layout
-from pacman_engine.rules.options import PRESETS, Rules
-from pacman_engine.rules.text import PRESET_SUMMARIES, title
+from pacman_engine.rules.options import PRESETS
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import BackendStatus, offered_backends
 from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import AnyCourse
+from tournament.domain.games.comparison import GameFields
+from tournament.domain.games.labels import rules_label
 from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import game_of
-from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.layouts.models import CourseLayout
+from tournament.domain.layouts.selectors import built_in_layouts
 from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import SETTINGS, Backend
+from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS, Backend
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility_settings import visibility_settings
 
@@ -40,6 +42,12 @@ class SettingChoices:
     @cached_property
     def game(self) -> CourseGame:
         return game_of(self.course)
+
+    @cached_property
+    def game_fields(self) -> GameFields:
+        retired = {row.name for row in self._own if row.retired}
+        offered = [one.name for one in self._layouts if one.name not in retired]
+        return GameFields.of(self.game, offered)
 
     @cached_property
     def offered(self) -> dict[str, Mapping[Any, str]]:
@@ -65,8 +73,7 @@ class SettingChoices:
     @property
     def defaults(self) -> dict[str, Any]:
         return {name: one.default for name, one in SETTINGS.items()} | {
-            "layouts": list(self.offered["layouts"]),
-            "mazes": [],
+            **as_settings(vars(self.game_fields)),
             "backend": settings.SANDBOX,
             "computed_by": next(iter(self.offered["computed_by"]), None),
         }
@@ -111,30 +118,41 @@ class SettingChoices:
 
     @cached_property
     def _layouts(self) -> list[Layout]:
-        return offered_layouts(keep=self.earlier.get("layouts", ()), course=self.course)
+        kept = {*self.earlier.get("layouts", ()), *self.game.layouts}
+        own = [row.layout for row in self._own if not row.retired or row.name in kept]
+        return own + built_in_layouts(self._own)
+
+    @cached_property
+    def _own(self) -> list[CourseLayout]:
+        return list(CourseLayout.objects.filter(course=self.course))
 
 
 def stored_settings(tournament: Tournament) -> dict[str, Any]:
     """Return a tournament's settings in the form that `validate` accepts."""
-    stored = vars(tournament) | tournament.limits
-    mazes = [name for name in tournament.layouts if name.startswith(RANDOM_PREFIX)]
+    stored = vars(tournament)
     teams = list(tournament.teams.values_list("pk", flat=True)) if tournament.pk else []
     return {name: stored[name] for name in SETTINGS if name in stored} | {
         "teams": None if tournament.all_ready else teams,
-        "layouts": [name for name in tournament.layouts if name not in mazes],
-        "mazes": [int(name.removeprefix(RANDOM_PREFIX)) for name in mazes],
+        **as_settings(stored),
         **visibility_settings(tournament),
+    }
+
+
+def as_settings(fields: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the settings in `GAME`, from the stored fields of a game or a tournament."""
+    mazes = [name for name in fields["layouts"] if name.startswith(RANDOM_PREFIX)]
+    return {
+        "rules": fields["rules"],
+        "length": fields["length"],
+        **{name: fields["limits"].get(name, SETTINGS[name].default) for name in LIMITS},
+        "layouts": [name for name in fields["layouts"] if name not in mazes],
+        "mazes": [int(name.removeprefix(RANDOM_PREFIX)) for name in mazes],
     }
 
 
 def _is_usable(status: BackendStatus) -> bool:
     # The sandbox can be chosen before its image is built. The image is needed only at the start.
     return status.complete or status.name == Backend.WASM
-
-
-def rules_label(name: str) -> str:
-    summary = f": {PRESET_SUMMARIES[name]}" if name in PRESET_SUMMARIES else ""
-    return title(Rules.named(name)) + summary
 
 
 def _layout_label(layout: Layout) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
@@ -19,6 +19,7 @@ from tournament.domain.agents.models import PLAYS, Team
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import GRANTED, Tournament
 from tournament.domain.tournaments.settings_table import (
+    GAME,
     KNOCKOUT,
     LIMITS,
     MAX_MAZES,
@@ -58,22 +59,44 @@ def validate(
     could not read or handles itself: no rule about them applies, and the result leaves them out.
     Raises ValidationError, keyed by the names of the settings.
     """
-    proposal = _Proposal({}, choices, draft)
+    if given.get("layouts") is not None and given.get("mazes") is None:
+        given = {**given, "mazes": []}  # chosen layouts replace the game's mazes too
+    names = [name for name in SETTINGS if name not in skip and name not in choices.unavailable]
+    return _checked(given, names, _Proposal({}, choices, draft), _RULES).fields()
+
+
+def validate_game(
+    given: Mapping[str, Any], choices: SettingChoices, *, skip: Collection[str] = ()
+) -> dict[str, Any]:
+    """Return the keyword arguments for `change_game`. A game may name no layouts.
+
+    `given` has the settings in `GAME`. In all other respects, this is like `validate`.
+    """
+    names = [name for name in GAME if name not in skip]
+    rules = [rule for rule in _RULES if rule[0] is not _Proposal.check_layouts]
+    fields = _checked(given, names, _Proposal({}, choices, None), rules).fields()
+    del fields["teams"]
+    return fields
+
+
+def _checked(
+    given: Mapping[str, Any], names: Iterable[str], proposal: _Proposal, rules: Iterable[_Rule]
+) -> _Proposal:
     errors: dict[str, list[str]] = {}
-    for name, default in choices.defaults.items():
-        if name not in skip and name not in choices.unavailable:
-            value = default if given.get(name) is None else given[name]
-            try:
-                proposal.values[name] = proposal.clean(SETTINGS[name], value)
-            except ValidationError as error:
-                errors[name] = error.messages
-    for rule, needs in _RULES:
+    defaults = proposal.choices.defaults
+    for name in names:
+        value = defaults[name] if given.get(name) is None else given[name]
+        try:
+            proposal.values[name] = proposal.clean(SETTINGS[name], value)
+        except ValidationError as error:
+            errors[name] = error.messages
+    for rule, needs in rules:
         if proposal.values.keys() >= set(needs):
             for name, message in rule(proposal):
                 errors.setdefault(name, []).append(message)
     if errors:
         raise ValidationError(errors)
-    return proposal.fields()
+    return proposal
 
 
 @dataclass(frozen=True)
@@ -113,7 +136,7 @@ class _Proposal:
         limits = {name: fields.pop(name) for name in LIMITS if name in fields}
         fields["limits"] = TimeLimits().document() | limits
         mazes = [f"{RANDOM_PREFIX}{seed}" for seed in fields.pop("mazes", ())]
-        fields["layouts"] = [*fields.get("layouts", ()), *mazes]
+        fields["layouts"] = [*dict.fromkeys(fields.get("layouts", ())), *mazes]
         fields["teams"] = list(Team.objects.filter(pk__in=fields.get("teams") or ()))
         visibility = {name: fields.pop(name) for name in VISIBILITY if name in fields}
         if len(visibility) == len(VISIBILITY):
@@ -203,7 +226,8 @@ class _Proposal:
         return self.choices.count_teams(self.values["teams"], self.values["baselines"])
 
 
-_RULES: tuple[tuple[Callable[[_Proposal], Errors], tuple[str, ...]], ...] = (
+_Rule = tuple[Callable[[_Proposal], Errors], tuple[str, ...]]
+_RULES: tuple[_Rule, ...] = (
     (_Proposal.check_visibility, VISIBILITY),
     (_Proposal.check_teams, ("teams",)),
     (_Proposal.check_layouts, ("layouts", "mazes")),

@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from django.db.models import Q
+
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.sandbox_backends import backend_status, missing_numpy, request_numpy
 from tournament.core.sentences import (
@@ -126,7 +128,8 @@ def _numpy_problem(tournament: Tournament, entrants: list[Entrant]) -> str:
     if tournament.backend != Backend.WASM or not missing_numpy():
         return ""
     playing = [entrant.agent.pk for entrant in entrants if entrant.agent]
-    used = Agent.objects.filter(pk__in=playing, **{f"check_row__report__{HAD_NUMPY}": True})
+    needs = Q(**{f"check_row__report__{HAD_NUMPY}": True}) | Q(recheck__needs_numpy=True)
+    used = Agent.objects.filter(needs, pk__in=playing)
     team = Team.objects.filter(agents__in=used).first()
     if not team:
         return ""

@@ -7,6 +7,8 @@ import json
 import logging
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import Any
 
 from django.conf import settings
@@ -47,7 +49,8 @@ Its value is true if the submission imports numpy and numpy was available.
 WITHOUT_NUMPY = "without_numpy"
 """Key in the check's report.
 
-Its value is true if the submission does not use numpy, even where numpy is available.
+Its value is true if the submission does not use numpy, even where numpy is available. It says
+nothing about the course's library, which can change.
 """
 WAITS_FOR_NUMPY = "waits_for_numpy"
 """Key in the check's report.
@@ -76,39 +79,68 @@ def run_check(check: Check, *, gif: bool = True) -> None:
     The check plays the course's game. Pass `gif=False` to skip the GIF of the check's match.
     """
     agent = check.agent
-    archive = read_archive(store.path(agent.sha256))
-    row = game_of(agent.team.course_id)
-    game = load_game(row.document())
-    uses_numpy = settings.SANDBOX == "wasm" and imports(archive, "numpy", game.library)
-    step = request_numpy() if uses_numpy else ""
-    if step:
+    inputs = CheckInputs.of(agent)
+    if step := inputs.numpy_step():
         work.postpone(check, report={**check.report, WAITS_FOR_NUMPY: step})
         return
-    has_numpy = uses_numpy and not missing_numpy()
-    layouts = check_layouts(row)
-    notes = {
-        CONDITIONS: conditions_digest(game.document(), layouts),
-        GAME: game.document(),
-        "warnings": check.report.get("warnings", []),
-        HAD_NUMPY: has_numpy,
-        WITHOUT_NUMPY: not may_use(archive, "numpy"),
-    }
-    result = _run_engine_check(
-        archive,
-        agent,
-        lambda report: _save_progress(check, _storable_report(report, notes)),
-        layouts,
-        game,
-    )
-    gif_sha256 = _store_gif(result.get("replay"), check) if gif else ""
+    notes = inputs.notes(check.report.get("warnings", []))
+    result = inputs.run(lambda report: _save_progress(check, storable_report(report, notes)))
+    if game_of(agent.team.course_id).document() != notes[GAME]:
+        # The change of game has not queued a re-check, because there was no verdict yet.
+        work.postpone(check, report={"main": inputs.archive.main, "warnings": notes["warnings"]})
+        work.wake(KIND, check.pk)
+        return
+    gif_sha256 = store_gif(result.get("replay"), check) if gif else ""
     with transaction.atomic():
-        work.finish(check, report=_storable_report(result, notes), gif_sha256=gif_sha256)
-        apply_verdict(
-            agent=agent, verdict=result["verdict"], native_only=result.get("native_only", False)
-        )
-        if agent.state == AgentState.READY and settings.WHOLE_MATCHES:
-            trials.queue(agent=agent)
-        transaction.on_commit(trials.wake_next, robust=True)
+        work.finish(check, report=storable_report(result, notes), gif_sha256=gif_sha256)
+        conclude(agent, result)
+
+
+def conclude(agent: Agent, result: Report) -> None:
+    """Apply a check's verdict, and queue the trial matches. Call this in a transaction."""
+    apply_verdict(
+        agent=agent, verdict=result["verdict"], native_only=result.get("native_only", False)
+    )
+    if agent.state == AgentState.READY and settings.WHOLE_MATCHES:
+        trials.queue(agent=agent)
+    transaction.on_commit(trials.wake_next, robust=True)
+
+
+@dataclass(frozen=True)
+class CheckInputs:
+    """A submission's code, with the game and the layouts on which it is checked."""
+
+    agent: Agent
+    archive: TeamArchive
+    game: Game
+    layouts: Sequence[Layout]
+
+    @classmethod
+    def of(cls, agent: Agent) -> CheckInputs:
+        game = game_of(agent.team.course_id)
+        archive = read_archive(store.path(agent.sha256))
+        return cls(agent, archive, load_game(game.document()), check_layouts(game))
+
+    @cached_property
+    def uses_numpy(self) -> bool:
+        return settings.SANDBOX == "wasm" and imports(self.archive, "numpy", self.game.library)
+
+    def numpy_step(self) -> str:
+        """Request numpy if necessary, and return the step of its build to wait for, or ""."""
+        return request_numpy() if self.uses_numpy else ""
+
+    def notes(self, warnings: list[str]) -> dict[str, Any]:
+        """Return the fields of the report that are known before the check runs."""
+        return {
+            CONDITIONS: conditions_digest(self.game.document(), self.layouts),
+            GAME: self.game.document(),
+            "warnings": warnings,
+            HAD_NUMPY: self.uses_numpy and not missing_numpy(),
+            WITHOUT_NUMPY: not may_use(self.archive, "numpy"),
+        }
+
+    def run(self, on_step: Callable[[Report], None]) -> Report:
+        return _run_engine_check(self.archive, self.agent, on_step, self.layouts, self.game)
 
 
 def conditions_digest(game: Mapping[str, Any], layouts: Sequence[Layout]) -> str:
@@ -186,11 +218,9 @@ def retry_check(*, agent: Agent) -> None:
 
 def regenerate_gif(check: Check) -> None:
     """Re-run a check to regenerate its lost GIF, leaving the verdict and the report unchanged."""
-    archive = read_archive(store.path(check.agent.sha256))
-    layouts = check_layouts(game_of(check.agent.team.course_id))
-    game = load_game(check.report.get(GAME, {}))
-    replay = _run_engine_check(archive, check.agent, lambda _: None, layouts, game).get("replay")
-    Check.objects.filter(pk=check.pk).update(gif_sha256=_store_gif(replay, check))
+    inputs = replace(CheckInputs.of(check.agent), game=load_game(check.report.get(GAME, {})))
+    replay = inputs.run(lambda report: None).get("replay")
+    Check.objects.filter(pk=check.pk).update(gif_sha256=store_gif(replay, check))
 
 
 def _save_progress(check: Check, report: dict[str, Any]) -> None:
@@ -198,7 +228,7 @@ def _save_progress(check: Check, report: dict[str, Any]) -> None:
     work.renew_lease(check, report=report)
 
 
-def _storable_report(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
+def storable_report(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
     """Return the check's report for storage, without the replay and with database-safe text.
 
     `notes` contains the report fields that were known before the check ran. Warnings from `notes`
@@ -208,7 +238,7 @@ def _storable_report(report: dict[str, Any], notes: dict[str, Any]) -> dict[str,
     return {**notes, **cleaned, "warnings": [*notes["warnings"], *cleaned.get("warnings", [])]}
 
 
-def _store_gif(replay: dict[str, Any] | None, check: Check) -> str:
+def store_gif(replay: dict[str, Any] | None, check: Check) -> str:
     """Store a GIF of the check's match and return its SHA-256, or "" if none can be rendered."""
     from pacman_engine.render import render_gif
 

@@ -4,13 +4,14 @@ An upload is a repeat in two cases:
 
 - The team has sent its idempotency key before.
 - It has the same files and main file as the team's newest submission, and storing it again would
-  change neither the active submission nor the check's verdict.
+  change neither the active submission nor the check's verdict, and the game is still the same.
 """
 
 from __future__ import annotations
 
 import hashlib
 
+from pacman_engine.match.game import DEFAULT_GAME
 from tournament.core.background.work import WorkState
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Agent, Team, UploadKey
@@ -18,7 +19,7 @@ from tournament.domain.agents.selectors import latest_agent
 from tournament.domain.agents.states import AgentState
 from tournament.domain.games.selectors import check_layouts, game_of
 
-from .checks import CONDITIONS, conditions_digest
+from .checks import CONDITIONS, GAME, conditions_digest
 
 
 class RepeatedUpload(Exception):
@@ -72,16 +73,17 @@ def _digest(team: int, key: str) -> str:
 
 
 def _needs_new_check(agent: Agent) -> bool:
-    """Return True if checking the same code again could have a better result."""
+    """Return True if checking the same code again could have a better result, or a new level."""
     check = getattr(agent, "check_row", None)
     if check is None or check.state == WorkState.FAILED or agent.native_only:
         return True
+    game = game_of(agent.team.course_id)
     if agent.state != AgentState.REJECTED:
-        return False
+        played = check.report.get(GAME) or DEFAULT_GAME.document()
+        return agent.state == AgentState.READY and played != game.document()
     # Outside the WebAssembly sandbox, a timeout can also depend on the server's load.
     if check.report.get("backend") != "wasm":
         return True
-    game = game_of(agent.team.course_id)
     return bool(
         check.report.get(CONDITIONS) != conditions_digest(game.document(), check_layouts(game))
     )

@@ -105,7 +105,7 @@ def _newer(team: int | OuterRef, version: int | OuterRef) -> QuerySet[Agent]:
 
 def _in_turn(trials: QuerySet[Trial]) -> QuerySet[Trial]:
     """Order trials by priority. Those of replaced submissions are last, even after tournaments."""
-    if _is_check_waiting(timedelta(0)):
+    if is_check_waiting(timedelta(0)):
         return trials.none()
     seconds = F("worker_seconds") - Case(When(level__isnull=True, then=HEAD_START), default=0.0)
     ordered = trials.order_by(_is_replaced(), seconds, "pk")
@@ -123,7 +123,7 @@ def _has_turn(trial: Trial) -> bool:
     return _in_turn(candidates).values_list("pk", flat=True).first() == trial.pk
 
 
-def _is_check_waiting(at_least: timedelta) -> bool:
+def is_check_waiting(at_least: timedelta) -> bool:
     """Return True if a check needs a worker. One that waits for numpy has been started before."""
     waiting = Check.objects.filter(
         state=work.WorkState.QUEUED, started_at=None, created_at__lte=timezone.now() - at_least
@@ -172,7 +172,7 @@ def _play(
 
     def watch(share: float) -> None:
         is_long = timezone.now() - started >= MAX_FIRST_MATCH_WAIT
-        if _is_check_waiting(MAX_CHECK_WAIT) or (
+        if is_check_waiting(MAX_CHECK_WAIT) or (
             trial.level and is_long and _is_new_trial_waiting(MAX_FIRST_MATCH_WAIT)
         ):
             raise Preempted

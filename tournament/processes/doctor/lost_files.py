@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from django.db.models import QuerySet
 
+from pacman_engine.job.documents import input_files
 from tournament.core.files import store
 from tournament.domain.agents.models import Check
 from tournament.domain.files.references import missing_files
@@ -79,7 +80,7 @@ def _can_be_played(job: Job, stored: set[str]) -> bool:
     return (
         job.tournament.state != TournamentState.CANCELLED
         and is_reproducible(job)
-        and all(team["sha256"] in stored for team in job.spec["teams"])
+        and stored.issuperset(input_files(job.spec).values())
     )
 
 

@@ -265,6 +265,7 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
         "name": tournament.name,
         "state": tournament.state,
         "rules": tournament.rules,
+        **({"library": tournament.library} if tournament.library else {}),
         "length": tournament.length,
         "rounds": tournament.rounds,
         "layouts": tournament.layouts,

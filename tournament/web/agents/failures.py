@@ -41,6 +41,7 @@ def failures_of(agent: Agent) -> list[Failure]:
     if agent.state == AgentState.CHECKING:
         return []
     found = _in_matches(agent) if agent.state == AgentState.READY else []
+    found = _in_recheck(agent, found)
     fault = fault_of(agent.check_row) if hasattr(agent, "check_row") else None
     error = forfeits.in_check(fault) if fault else None
     if not error or any(
@@ -77,6 +78,20 @@ def from_forfeits(summary: forfeits.ForfeitSummary | None, entry: Entry | None) 
         )
         for error in summary.errors
     ]
+
+
+def _in_recheck(agent: Agent, found: list[Failure]) -> list[Failure]:
+    """Put the error that a change of the course's game has caused before the `found` ones."""
+    recheck = getattr(agent, "recheck", None) if agent.state == AgentState.READY else None
+    if not (recheck and recheck.fault):
+        return found
+    error = forfeits.in_check(recheck.fault)
+    cost = (
+        f"v{agent.version} fails its check since the course's game changed. It is still accepted,"
+        " but will probably forfeit its matches"
+    )
+    others = [one for one in found if cause_of_log(one.error.fault) != cause_of_log(error.fault)]
+    return [Failure(agent, error, cost), *others]
 
 
 def _in_matches(agent: Agent) -> list[Failure]:

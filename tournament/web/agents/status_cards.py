@@ -5,10 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from pacman_engine.trials.plan import Level
+from pacman_engine.trials.plan import Level, game_document
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
+from tournament.domain.games.selectors import game_of
 
 from .trial_progress import TrialProgress
 
@@ -69,6 +70,13 @@ class ActiveCard:
         if self.trial and self.trial.live:
             return f"Measuring the level of v{self.agent.version}"
         return f"Submission v{self.agent.version}"
+
+    @property
+    def has_outdated_level(self) -> bool:
+        if not (self.trial and self.trial.level):
+            return False
+        game = game_of(self.agent.team.course_id)
+        return game_document(self.trial.trial.report) != game.document()
 
     @property
     def match_to_watch(self) -> str:

@@ -74,6 +74,8 @@ def validated_form(body: SeriesChanges, course: Course, series: Series | None = 
     """Return the page's form for a new or changed series, or raise a Problem."""
     defaults, given = initial_values(SeriesForm(course=course)), _given(body, course)
     data = initial_values(SeriesForm(course=course, series=series)) if series else dict(defaults)
+    if series is None and given.get("layouts") is not None:
+        defaults["mazes"] = data["mazes"] = []  # chosen layouts replace the game's mazes too
     if given.get("baselines") is not None:
         data.pop("teams", None)
     data |= {name: defaults.get(name) if value is None else value for name, value in given.items()}

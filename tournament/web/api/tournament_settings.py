@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Annotated, Any, Literal
 
 from django.core.exceptions import ValidationError
@@ -9,6 +10,7 @@ from pydantic import Field, create_model
 
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.settings_table import (
+    GAME,
     MAX_MAZES,
     MAX_SEED,
     SETTINGS,
@@ -37,13 +39,15 @@ _TYPES: dict[Kind, Any] = {
 }
 
 
-def _schema_field(setting: Setting) -> tuple[Any, Any]:
+def _schema_field(setting: Setting, has_default: bool) -> tuple[Any, Any]:
     description = setting.api.description
     if setting.name == "name":
         return str, Field(description=description)
     if setting.range:
         description += f" From {setting.range[0]} to {setting.range[1]}."
-    if setting.default not in (None, ""):
+    if setting.name in GAME:
+        description += " The default comes from the course's game." if has_default else ""
+    elif setting.default not in (None, ""):
         description += f" The default is `{setting.default_text}`."
     choices = tuple(map(str, setting.choices))
     annotation = Literal[choices] if choices else _TYPES[setting.kind]
@@ -51,19 +55,19 @@ def _schema_field(setting: Setting) -> tuple[Any, Any]:
     return annotation | None, Field(None, description=description, max_length=max_length)
 
 
-def _body_fields() -> dict[str, Any]:
-    limits: dict[str, Any] = {
-        one.api.name: _schema_field(one) for one in SETTINGS.values() if one.is_limit
-    }
+def body_fields(names: Iterable[str], limits_name: str, *, has_defaults: bool) -> dict[str, Any]:
+    """Return the fields of a request body. The limits are nested in a schema `limits_name`."""
+    fields = [(SETTINGS[name], _schema_field(SETTINGS[name], has_defaults)) for name in names]
+    limits: dict[str, Any] = {one.api.name: field for one, field in fields if one.is_limit}
     description = "An agent's time limits, in seconds."
-    nested = create_model("NewTournamentLimits", __base__=StrictBody, __doc__=description, **limits)
+    nested = create_model(limits_name, __base__=StrictBody, __doc__=description, **limits)
     return dict(
-        ("limits", (nested | None, None)) if one.is_limit else (one.api.name, _schema_field(one))
-        for one in SETTINGS.values()
+        ("limits", (nested | None, None)) if one.is_limit else (one.api.name, field)
+        for one, field in fields
     )
 
 
-BODY_FIELDS = _body_fields()
+BODY_FIELDS = body_fields(SETTINGS, "NewTournamentLimits", has_defaults=True)
 
 
 class NewTournament(create_model("Settings", __base__=StrictBody, **BODY_FIELDS)):  # type: ignore[misc]

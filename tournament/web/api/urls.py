@@ -12,6 +12,7 @@ from .endpoints import (
     courses,
     deadlines,
     extensions,
+    games,
     grades,
     gradings,
     matches,
@@ -40,6 +41,7 @@ from .routers import merge_routers
 _MODULES = (
     site,
     courses,
+    games,
     deadlines,
     play_settings,
     people,

@@ -35,6 +35,7 @@ _READ_ONLY_WHEN_ARCHIVED = {
     "agents",
     "tournaments",
     "layouts",
+    "games",
     "replays",
     "rosters",
     "submission_import",

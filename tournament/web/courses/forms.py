@@ -181,7 +181,7 @@ class NewCourseForm(CourseForm):
             courses,
             label="Copy from",
             empty_label="None (start empty)",
-            help_text="Copies the layouts, baselines, team size and rules of an earlier course."
+            help_text="Copies an earlier course's game, layouts, baselines, team size and rules."
             " People, teams and results are not copied.",
             required=False,
         )

@@ -10,6 +10,8 @@ from django.shortcuts import render
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.domain.agents.models import BY_STRENGTH
 from tournament.domain.agents.selectors import team_rows
+from tournament.domain.games.labels import game_summary
+from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.results.agent_status import failing_ids
 from tournament.web.agents.forms import BaselineForm
@@ -32,6 +34,7 @@ def render_settings(
     lines = team_rows(course.teams.filter(is_baseline=True).order_by("retired", *BY_STRENGTH))
     context: dict[str, Any] = {
         "form": form,
+        "game": game_summary(game_of(course)),
         "baseline_form": baseline_form,
         "is_baseline_form_open": bool(baseline_form.errors) or not lines,
         "lines": baseline_rows(lines),

@@ -22,6 +22,7 @@ from tournament.domain.layouts.selectors import built_in_layouts, listed_layouts
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.layouts.forms import LayoutForm, batch_files
 from tournament.web.layouts.layout_card import LayoutCard
 from tournament.web.layouts.svg import Drawing
@@ -115,15 +116,11 @@ def _preview_context(form: LayoutForm) -> dict[str, Any]:
 def control(request: HttpRequest, pk: int, action: str) -> HttpResponse:
     layout = get_object_or_404(CourseLayout, pk=pk)
     if action == "remove":
-        try:
+        with flash_result(request, f"Layout {layout} deleted."):
             services.remove(layout)
-        except services.InUse as error:
-            messages.error(request, str(error))
-        else:
-            messages.success(request, f"Layout {layout} deleted.")
     elif action == "retire":
-        services.retire(layout)
-        messages.success(request, f"Layout {layout} retired. New tournaments cannot use it.")
+        with flash_result(request, f"Layout {layout} retired. New tournaments cannot use it."):
+            services.retire(layout)
     else:
         services.retire(layout, retired=False)
         messages.success(request, f"Layout {layout} restored. New tournaments can use it again.")

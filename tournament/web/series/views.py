@@ -59,7 +59,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
     form = SeriesForm(request.POST, course=series.course, series=series)
     if not form.is_valid() or "preview" in request.POST:
         return _settings_tab(request, series, form)
-    about_dates = form.warnings_about_dates()
+    about_dates = [*form.game_warnings, *form.warnings_about_dates()]
     with flash_result(request, "Settings saved."):
         about_dates += services.change(series=series, actor=request.user, **form.values())
         series.refresh_from_db()

@@ -1,4 +1,4 @@
-"""The two sentences with which the tournament form says what will happen, and when."""
+"""The sentences with which the tournament form says what will happen, and when."""
 
 from __future__ import annotations
 
@@ -6,8 +6,11 @@ from calendar import day_name
 
 from django.utils import timezone
 
+from pacman_engine.rules import Rules
+from pacman_engine.rules.text import title
 from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.plurals import counted
+from tournament.domain.games.labels import difference_note
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.formats import System
 from tournament.web.grades.marks_form import MarksForm
@@ -33,7 +36,14 @@ def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
         grade += grade and ", or 0 if their team does not qualify"
     elif marks and marks["absent_get_zero"].value():
         grade += ", and the others get 0"
-    return f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}. {_release(form)}{grade}."
+    plays = f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}."
+    return f"{plays} {_release(form)}{grade}. {_game(form)}"
+
+
+def _game(form: TournamentForm) -> str:
+    entered = form.game_fields
+    note = difference_note(entered.differences(form.choices.game_fields))
+    return f"Rules: {title(Rules.named(entered.rules))}. {note}".rstrip()
 
 
 def _has_qualification(form: TournamentForm) -> bool:

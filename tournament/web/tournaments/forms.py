@@ -7,29 +7,37 @@ from collections.abc import Mapping
 from typing import Any
 
 from django import forms
+from django.core import signing
 from django.core.exceptions import ValidationError
 from django.db.models import QuerySet
 from django.utils.functional import cached_property
 
+from pacman_engine.layout import RANDOM_PREFIX
 from tournament.classroom.grades import missing_baselines
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import AnyCourse, key_of
+from tournament.domain.games.comparison import GameFields
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import KNOCKOUT, LIMITS, SETTINGS, Backend
+from tournament.domain.tournaments.settings_table import GAME, KNOCKOUT, LIMITS, SETTINGS, Backend
 from tournament.pipeline.errors import backend_unavailable_message
 from tournament.pipeline.planning.seeding import seed_teams
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
 from tournament.pipeline.planning.setting_validation import SCHEDULE, validate
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.web.tournaments.release_fields import ReleaseFields
-from tournament.web.tournaments.setting_fields import form_field
+from tournament.web.tournaments.setting_fields import form_field, shown_value
 
 ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
+GAME_CHANGED = (
+    "The course's game changed while you were editing. Settings that matched the earlier game"
+    " now match the new one."
+)
+_GAME_SALT = "tournament.form.game"
 
 
 class TournamentForm(ReleaseFields):
@@ -49,6 +57,8 @@ class TournamentForm(ReleaseFields):
         },
         widget=forms.RadioSelect,
     )
+    # The course's game when the page was loaded.
+    game = forms.CharField(required=False, widget=forms.HiddenInput)
     own_settings: Mapping[str, Any] = {}
     """The settings that a subclass handles itself, each with a fixed value or None."""
 
@@ -67,14 +77,18 @@ class TournamentForm(ReleaseFields):
         super().__init__(data, initial=earlier | shown)
         self.tournament = tournament
         self.choices = SettingChoices(course, earlier)
+        self.fields["game"].initial = signing.Signer(salt=_GAME_SALT).sign_object(
+            vars(self.choices.game_fields), compress=True
+        )
+        self.game_warnings: list[str] = []
         for name, default in self.choices.defaults.items():
             if name not in self.own_settings and name not in self.choices.unavailable:
                 self._add_field(name, default)
 
     def _add_field(self, name: str, default: Any) -> None:
         field = self.fields[name] = form_field(SETTINGS[name])
-        if field.initial is None:
-            field.initial = default
+        if field.initial is None or name in GAME:
+            field.initial = shown_value(default)
         if isinstance(field, forms.ChoiceField):
             field.choices = self.choices.offered[name]
         if name == "computed_by" and self.initial.get(name) not in self.choices.offered[name]:
@@ -96,6 +110,27 @@ class TournamentForm(ReleaseFields):
         teams = self.choices.count_teams(**self._selected(self.value))
         jobs = Schedule(*map(self.value, SCHEDULE)).jobs(*teams)
         return WorstCase.of(jobs=jobs, length=int(self.value("length")), limits=limits)
+
+    @property
+    def game_fields(self) -> GameFields:
+        """The entered game. An invalid field counts with its initial value."""
+        mazes = [f"{RANDOM_PREFIX}{seed}" for seed in self.value("mazes") or ()]
+        limits = {name: float(self.value(name)) for name in LIMITS}
+        entered = {
+            "rules": self.value("rules"),
+            "length": int(self.value("length")),
+            "limits": limits,
+            "layouts": [*(self.value("layouts") or ()), *mazes],
+        }
+        return self._following(self.choices.game_fields.replaced(entered))
+
+    def _following(self, entered: GameFields) -> GameFields:
+        """Apply a change of the course's game as if the form had been saved just before it."""
+        try:
+            seen = signing.Signer(salt=_GAME_SALT).unsign_object(self.data.get("game") or "")
+        except signing.BadSignature:
+            return entered
+        return entered.following(GameFields(**seen), self.choices.game_fields)
 
     @cached_property
     def native_teams(self) -> int:
@@ -170,12 +205,20 @@ class TournamentForm(ReleaseFields):
             self._values = validate(given, self.choices, draft=self.tournament, skip=skip)
         except ValidationError as error:
             self.add_error(None, error)
+        else:
+            self._follow_game()
         self.check_release()
         if not self.errors and (edited := self._edited()):
             field = "system" if given["system"] == System.KNOCKOUT else "field"
             for message in missing_baselines.lost_marks(edited, self.candidates()):
                 self.add_error(field, message)
         return self.cleaned_data
+
+    def _follow_game(self) -> None:
+        entered = self.choices.game_fields.replaced(self._values)
+        if (updated := self._following(entered)) != entered:
+            self._values |= vars(updated)
+            self.game_warnings = [GAME_CHANGED]
 
     def _edited(self) -> Tournament | Series | None:
         return self.tournament

@@ -13,7 +13,7 @@ from django.utils import timezone
 from tournament.classroom.grades.models import Grading
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.models import Course
-from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.games.selectors import game_layout_names, game_of
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.settings_table import MAX_ROUNDS
 
@@ -46,7 +46,8 @@ class Preset:
             "last_day": timezone.localdate() + timedelta(weeks=WEEKS),
         }
         if self.system == System.BASELINES:  # enough rounds to play every layout
-            values["rounds"] = min(MAX_ROUNDS, -(-len(offered_layouts(course=course)) // 2))
+            layouts = game_layout_names(game_of(course))
+            values["rounds"] = min(MAX_ROUNDS, -(-len(layouts) // 2))
         if self.system == System.KNOCKOUT:
             values |= {"top": FINALISTS, "third_place": True}
         return values

@@ -32,6 +32,11 @@ class _RulesField(forms.ChoiceField):
         return clean_rules(self.to_python(value))
 
 
+def shown_value(value: Any) -> Any:
+    """Return a field's initial value, without the ".0" of a whole number of seconds."""
+    return f"{value:.15g}" if isinstance(value, float) else value
+
+
 def form_field(setting: Setting) -> forms.Field:
     """Return a new field for a setting. It lacks the choices that depend on the course."""
     shared: dict[str, Any] = {"label": setting.label, "help_text": setting.help}

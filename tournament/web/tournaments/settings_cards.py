@@ -6,8 +6,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from pacman_engine.rules import Rules
+from pacman_engine.rules.text import title
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.plurals import counted
+from tournament.domain.games.comparison import GameFields
+from tournament.domain.games.labels import difference_note
+from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -19,6 +24,20 @@ class DetailsCard:
     """The settings that were fixed at the start."""
 
     tournament: Tournament
+
+    @property
+    def rules(self) -> str:
+        return title(Rules.named(self.tournament.rules))
+
+    @cached_property
+    def game_note(self) -> str:
+        """A sentence about the differences from the course's present game, or ""."""
+        tournament, game = self.tournament, game_of(self.tournament.course_id)
+        usual = GameFields.of(game)
+        labels = usual.replaced(vars(tournament) | {"limits": self.limits}).differences(usual)
+        if tournament.started_at and tournament.library != game.library:
+            labels.append("library")
+        return difference_note(labels)
 
     @property
     def format(self) -> str:

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from django.template.defaultfilters import date
 from django.utils import timezone
 
 from tournament.core.plurals import counted
+from tournament.domain.games.labels import joined
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.labels import effective_computed_by, format_duration
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.planning.start_plan import Plan
+from tournament.pipeline.submissions.rechecks import RecheckStatus
 from tournament.web.tournaments.confirmation import Confirmation
 
 
@@ -59,6 +62,7 @@ class StartCard:
             Note(self.tournament.unplayed_layouts_note, is_warning=True),
             Note(self._open_submissions_warning(), is_warning=True),
             Note(self._pending_checks_note()),
+            *(Note(text, is_warning=True) for text in self._recheck_warnings()),
         )
         return [note for note in notes if note.text]
 
@@ -96,6 +100,20 @@ class StartCard:
             f"Submissions are open until {date(timezone.localtime(deadline), 'j F Y, H:i T')}."
             " If you start the tournament now, submissions close immediately."
         )
+
+    def _recheck_warnings(self) -> Iterator[str]:
+        status = RecheckStatus.of(self.tournament.course_id)
+        if broken := status.broken_among(self.plan.agents):
+            yield (
+                f"Since the course's game changed, {counted(len(broken), 'submission')} no longer"
+                f" {'passes' if len(broken) == 1 else 'pass'} the check and will probably forfeit:"
+                f" {joined([one.agent.team.name for one in broken])}. See the Game page."
+            )
+        if status.pending:
+            yield (
+                f"The site has yet to check {counted(len(status.pending), 'submission')} with the"
+                " course's new game. The start does not wait for this."
+            )
 
     def _pending_checks_note(self) -> str:
         if not (count := len(self.plan.awaited)):

@@ -14,6 +14,7 @@ from tournament.classroom.series.models import Series
 from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted
+from tournament.domain.games.labels import rules_phrase
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.labels import (
@@ -29,7 +30,7 @@ def summary(tournament: Tournament) -> str:
     parts = [
         *_size_and_format(tournament),
         "" if tournament.is_knockout else counted(tournament.rounds, "round"),
-        f"{tournament.rules} rules",
+        rules_phrase(tournament.rules),
         f"{tournament.length} moves per match",
         COMPUTED_BY_PHRASES[effective_computed_by(tournament)] if computed_by_choices() else "",
     ]

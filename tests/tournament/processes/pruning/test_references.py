@@ -39,6 +39,8 @@ NOT_REFERENCES = {
     "agents.UploadKey": "digest",
     "contests.Contest": "evidence_digest",
     "files.ReleasedFile": "sha256",
+    "games.CourseGame": "layouts library limits",  # `CourseLibrary` refers to every library
+    "games.Recheck": "fault",
     "grades.CalculatedGrade": "sanctions",
     "grades.Grade": "runs sanctions",
     "grades.Grading": "baselines calculated_from thresholds",

@@ -41,6 +41,7 @@ OF_STUDENT = f"{GRADING}/overrides/students/{{person}}"
 OF_TEAM = f"{GRADING}/overrides/teams/{{teams/slug}}"
 STUDENT_GRADE, TEAM_GRADE = f"{GRADING}/students/{{person}}/", f"{GRADING}/teams/{{teams/team}}/"
 EXTRA_TIME, IMPORT = "/instructor/extensions/", "/instructor/people/import/"
+GAME = "/instructor/game/"
 ROSTER = "Name,Email\nZoe Zhang,zoe@uni.example\n"
 RUN_DAY = timezone.now().date() + timedelta(days=30)
 
@@ -59,6 +60,10 @@ def _upload(names):
     code = b"def createTeam(first, second, is_red):\n    return []\n"
     archive = TeamArchive({"myTeam.py": code}, "myTeam.py")
     return {"file": SimpleUploadedFile("team.zip", archive.to_zip())}
+
+
+def _library(names):
+    return {"file": SimpleUploadedFile("search.py", b"DEPTH = 2\n")}
 
 
 def _extension(names):
@@ -246,6 +251,11 @@ COURSE_ENDPOINTS = [
     ),
     write("post", f"{SERIES}/end", INSTRUCTORS, f"{SERIES}/end/"),
     write("post", f"{SERIES}/publish", INSTRUCTORS, f"{SERIES}/release/"),
+    # The game
+    read(f"{COURSE}/game", INSTRUCTORS, GAME),
+    write("patch", f"{COURSE}/game", INSTRUCTORS, GAME, body=lambda names: {"rules": "full-sight"}),
+    write("post", f"{COURSE}/game/library", INSTRUCTORS, GAME, body=_library),
+    write("delete", f"{COURSE}/game/library", INSTRUCTORS, GAME),
     # Extensions
     read(f"{COURSE}/accommodations", INSTRUCTORS, EXTRA_TIME),
     write(

@@ -9,9 +9,11 @@ from typing import Any
 from ninja import Field, Schema
 
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
+from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.trials.plan import game_document
 from pacman_engine.trials.text import rerun_arguments
-from tournament.classroom.practice.selectors import trial_arguments
 from tournament.domain.agents.models import Agent
+from tournament.domain.games.selectors import game_of
 from tournament.pipeline.submissions.checks import WAITS_FOR_NUMPY
 from tournament.results.fault_groups import cause_of_log, group_by_cause
 from tournament.web.agents.check_progress import fault_of, queue_position, steps_of
@@ -182,7 +184,7 @@ def _trial(progress: TrialProgress) -> TrialMatches:
     rows = progress.rows
     forfeited = [row for row in rows if row.match["fault"]]
     groups = group_by_cause(forfeited, lambda row: cause_of_log(row.match["fault"]))
-    options = trial_arguments(progress.trial.agent.team.course_id) if forfeited else []
+    options = _game_options(progress) if forfeited else []
     return TrialMatches(
         is_finished=progress.trial.is_over,
         level=describe_level(progress.level),
@@ -201,11 +203,31 @@ def _trial(progress: TrialProgress) -> TrialMatches:
     )
 
 
-def _trial_error(row: TrialRow, options: list[str]) -> TrialError:
-    if "submission" in row.match:  # the team does not have a course baseline's code
+def _game_options(progress: TrialProgress) -> list[str] | None:
+    """Return the options with which `play` has the trial's game instead of the course's.
+
+    Return None if no options give that game, because of an earlier library or earlier limits.
+    """
+    played = game_document(progress.trial.report)
+    now = game_of(progress.trial.agent.team.course_id).document()
+    if played.get("library") != now.get("library"):
+        return None
+    if played["limits"] not in (now["limits"], TimeLimits().document()):
+        return None
+    options = {
+        "length": ["--length", str(played["length"])],
+        "rules": ["--rules", played["rules"]],
+        "limits": ["--default-limits"],
+    }
+    return [word for name in options if played[name] != now[name] for word in options[name]]
+
+
+def _trial_error(row: TrialRow, options: list[str] | None) -> TrialError:
+    # The team does not have a course baseline's code, but `debug` needs only the replay.
+    if "submission" in row.match or (options is None and row.url):
         arguments = ["debug", absolute_url(row.url), LOCAL_TEAM_FOLDER]
     else:
-        arguments = [*rerun_arguments(row.match, LOCAL_TEAM_FOLDER), *options]
+        arguments = [*rerun_arguments(row.match, LOCAL_TEAM_FOLDER), *(options or ())]
     return TrialError(
         **dict(_error(row.match["fault"])),
         command=shlex.join(["pacman-engine", *arguments]),

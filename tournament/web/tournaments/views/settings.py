@@ -53,7 +53,7 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
     if data is not None and "preview" not in data and new.is_valid():
         with flash_result(request, "Tournament created."):
             source = new.save(request.user)
-            for warning in new.form.warnings_about_dates():
+            for warning in (*new.form.game_warnings, *new.form.warnings_about_dates()):
                 messages.warning(request, warning)
             return redirect(source)
     summary = form_summary(new.form, new.marks if new.is_graded else None)
@@ -117,7 +117,7 @@ def edit(request: SignedInRequest, slug: str) -> HttpResponse:
                 "Nothing was saved. This tournament is no longer a draft, so its format and rules"
                 " cannot be edited. To play with other settings, copy it on the Settings tab."
             ) from error
-        for warning in warnings:
+        for warning in (*form.game_warnings, *warnings):
             messages.warning(request, warning)
     return redirect(tournament)
 

@@ -1,0 +1,46 @@
+"""The words in which pages describe a game."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pacman_engine.rules.options import PRESETS, Rules
+from pacman_engine.rules.text import PRESET_SUMMARIES, changes_phrase, title
+from tournament.core.plurals import counted, listed
+from tournament.domain.games.models import CourseGame
+
+
+def rules_label(name: str) -> str:
+    """Return the text of a choice, such as "Full sight: agents see every opponent"."""
+    summary = f": {PRESET_SUMMARIES[name]}" if name in PRESET_SUMMARIES else ""
+    return title(Rules.named(name)) + summary
+
+
+def rules_phrase(name: str) -> str:
+    """Return a phrase such as "full-sight rules" or "modern rules with 3 points per kill"."""
+    if name in PRESETS:
+        return f"{name} rules"
+    rules = Rules.named(name)
+    return f"{rules.base} rules with {changes_phrase(rules)}"
+
+
+def joined(names: Sequence[str], limit: int = 5) -> str:
+    """Return "a, b and c". A list longer than `limit` ends with the number of further names."""
+    if len(names) > limit or len(names) < 2:
+        return listed(names, limit)
+    return f"{', '.join(names[:-1])} and {names[-1]}"
+
+
+def difference_note(labels: Sequence[str]) -> str:
+    """Return a sentence about the settings in which a tournament differs from the game, or ""."""
+    return f"This differs from the course's game in its {joined(labels)}." if labels else ""
+
+
+def game_summary(game: CourseGame) -> str:
+    parts = (
+        title(game.rule_set),
+        f"{game.length:,} moves",
+        counted(len(game.layouts), "layout") if game.layouts else "all layouts",
+        "course library" if game.library else "no library",
+    )
+    return " · ".join(parts)

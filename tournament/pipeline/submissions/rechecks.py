@@ -1,0 +1,170 @@
+"""Checking submissions again after the course's rules, time limits or library have changed.
+
+An accepted submission that now fails stays accepted, so that undoing the change repairs everything.
+A team's newest submission that was rejected and now passes is accepted. It keeps its time of
+submission, so it meets the deadlines that it met then.
+
+One re-check runs at a time across the site, and it yields to the checks of new submissions. No
+tournament waits for it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import Any
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef, QuerySet
+
+from pacman_engine.check.report import Report
+from pacman_engine.teams.faults import FaultKind
+from tournament.core.background import work
+from tournament.core.background.work import WorkState
+from tournament.core.sanitize import plain_document
+from tournament.domain.agents.models import PLAYS, Agent, Check, Team
+from tournament.domain.agents.selectors import ready_agents
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.models import AnyCourse
+from tournament.domain.files.references import release
+from tournament.domain.games.models import Recheck
+from tournament.results.notices.services import Notification, notify_teams
+
+from . import checks, trials
+
+KIND = "rechecks"
+
+
+def discard(course: AnyCourse) -> None:
+    """Delete the course's re-checks. One that is running loses its lease, and stores nothing."""
+    keys = Recheck.objects.filter(agent__team__course=course).values_list("pk", flat=True)
+    Recheck.objects.filter(pk__in=list(keys)).delete()
+
+
+def queue(course: AnyCourse) -> int:
+    """Queue the re-checks after `discard`, and return their number. Hold the course's lock."""
+    later = Agent.objects.filter(team=OuterRef("team"), version__gt=OuterRef("version"))
+    teams = Team.objects.filter(PLAYS, course=course)
+    newest = Agent.objects.filter(~Exists(later), team__in=teams)
+    rejected = set(newest.filter(state=AgentState.REJECTED).values_list("pk", flat=True))
+    keys = sorted({*rejected, *ready_agents(course).values_list("pk", flat=True)})
+    rows = [Recheck(agent_id=key, was_rejected=key in rejected) for key in keys]
+    Recheck.objects.bulk_create(rows, batch_size=200)
+    transaction.on_commit(lambda: work.wake_next(KIND), robust=True)
+    return len(rows)
+
+
+def startable_rechecks(waiting: QuerySet[Recheck]) -> QuerySet[Recheck]:
+    """Return the next one of the `waiting` re-checks, if it may start now."""
+    keys = list(waiting.order_by("-was_rejected", "pk").values_list("pk", flat=True)[:1])
+    if not keys or _running() or trials.is_check_waiting(timedelta(0)):
+        return waiting.none()
+    return waiting.filter(pk__in=keys)
+
+
+def run_recheck(recheck: Recheck) -> None:
+    if any(work.started_before(other, recheck) for other in _running()):
+        work.postpone(recheck)
+        return
+    inputs = checks.CheckInputs.of(recheck.agent)
+    if inputs.numpy_step():
+        work.renew_lease(recheck, needs_numpy=True)
+        work.back_off(recheck, "The server is setting up numpy.")
+        return
+    try:
+        result = inputs.run(_yield_to_checks)
+    except trials.Preempted:
+        work.postpone(recheck)
+        return
+    _store(recheck, inputs, result)
+    work.wake_next(KIND)
+
+
+def _running() -> list[Recheck]:
+    running = Recheck.objects.filter(state=WorkState.RUNNING)
+    return [one for one in running if not work.is_abandoned(one)]
+
+
+def _yield_to_checks(report: Report) -> None:
+    if report["verdict"] is None and trials.is_check_waiting(trials.MAX_CHECK_WAIT):
+        raise trials.Preempted
+
+
+def _store(recheck: Recheck, inputs: checks.CheckInputs, result: Report) -> None:
+    agent, fault = recheck.agent, _fault(recheck.agent, result)
+    notes = inputs.notes(list(inputs.archive.notes))
+    is_accepted = agent.state == AgentState.REJECTED and not fault
+    gif = checks.store_gif(result.get("replay"), agent.check_row) if is_accepted else ""
+    with transaction.atomic():
+        work.finish(
+            recheck,
+            fault=plain_document(fault) if fault else None,
+            needs_numpy=notes[checks.HAD_NUMPY],
+        )
+        if is_accepted:
+            check = Check.objects.filter(pk=agent.check_row.pk)
+            release(check)
+            check.update(report=checks.storable_report(result, notes), gif_sha256=gif)
+            checks.conclude(agent, result)
+            transaction.on_commit(lambda: _notify(agent), robust=True)
+
+
+def _fault(agent: Agent, result: Report) -> dict[str, Any] | None:
+    """Return the error that the submission would have in a tournament, if any."""
+    fault: dict[str, Any] | None = result.get("layout_fault") or result.get("fault")
+    if fault:
+        return fault
+    if result["verdict"] != "ready":
+        message = "The submission did not pass the check."
+    elif result.get("native_only") and agent.state == AgentState.READY and not agent.native_only:
+        message = f"The sandbox does not have the module {', '.join(result['lacks'])}."
+    else:
+        return None
+    return {"kind": str(FaultKind.CRASH), "message": message, "traceback": []}
+
+
+@transaction.atomic
+def _notify(agent: Agent) -> None:
+    text = (
+        f"The course's game has changed, and v{agent.version} now passes its check. It is accepted"
+        " with its original time of submission. Tournaments that have started are not affected."
+    )
+    notification = Notification(
+        f"recheck-{agent.pk}", f"v{agent.version} is accepted", text, "my-team/", "My team"
+    )
+    notify_teams(agent.team.course_id, {agent.team_id: notification})
+
+
+@dataclass(frozen=True)
+class RecheckStatus:
+    """The re-checks since the game last changed, with their submissions and teams loaded."""
+
+    rows: list[Recheck]
+
+    @classmethod
+    def of(cls, course: AnyCourse) -> RecheckStatus:
+        rows = Recheck.objects.filter(agent__team__course=course).select_related("agent__team")
+        return cls(sorted(rows, key=lambda one: one.agent.team.name_key))
+
+    @property
+    def pending(self) -> list[Recheck]:
+        return [one for one in self.rows if not one.is_over]
+
+    @property
+    def unchecked(self) -> list[Recheck]:
+        """The re-checks that ended in a server error."""
+        return [one for one in self.rows if one.state == WorkState.FAILED]
+
+    def done(self, *, was_rejected: bool, passes: bool) -> list[Recheck]:
+        return [
+            one
+            for one in self.rows
+            if one.state == WorkState.DONE
+            and (one.was_rejected, not one.fault) == (was_rejected, passes)
+        ]
+
+    def broken_among(self, agents: Iterable[Agent]) -> list[Recheck]:
+        """Return the re-checks that failed, for those of `agents` that had been accepted."""
+        keys = {agent.pk for agent in agents}
+        return [one for one in self.done(was_rejected=False, passes=False) if one.agent_id in keys]

@@ -1,0 +1,183 @@
+"""The form for a course's game. Most of its fields come from the table of tournament settings."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.core.exceptions import ValidationError
+from django.core.files.uploadedfile import UploadedFile
+
+from pacman_engine.rules.options import OPTIONS, PRESETS, Rules
+from pacman_engine.rules.text import title
+from pacman_engine.teams.library import Library
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.library_upload import LIMITS, read_library_upload
+from pacman_engine.teams.upload.unzip import megabytes
+from tournament.domain.courses.models import Course
+from tournament.domain.games.labels import rules_label
+from tournament.domain.games.models import CourseGame
+from tournament.domain.tournaments.settings_table import GAME, SETTINGS
+from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
+from tournament.pipeline.planning.setting_validation import validate_game
+from tournament.web.common import number_fields
+from tournament.web.tournaments.setting_fields import form_field, shown_value
+
+_FROM_PRESET = "As in the preset"
+_OPTION_LABELS = {
+    "sight": "Sight",
+    "distances": "Distance readings",
+    "food": "Food scores",
+    "starter": "First move",
+    "kill_points": "Points per kill",
+    "forfeit_points": "Points for a forfeit",
+}
+_VALUE_LABELS = {
+    "5": "Within 5 cells",
+    "all": "Full sight",
+    "noisy": "Noisy",
+    "exact": "Exact",
+    "none": "None",
+    "returned": "When carried home",
+    "eaten": "When eaten",
+    "eaten-legacy": "When eaten (legacy)",
+    "random": "Random team",
+    "red": "Red",
+}
+
+
+def max_library_size() -> str:
+    return megabytes(min(LIMITS.upload_bytes, settings.UPLOAD_MAX_BYTES))
+
+
+def too_large_message() -> str:
+    return f"The file is larger than the limit of {max_library_size()}."
+
+
+def read_library(file: UploadedFile[Any]) -> Library:
+    """Return the library in an upload. Raises ValidationError with a message for staff."""
+    try:
+        return read_library_upload(file.read(), file.name or "")
+    except ArchiveError as error:
+        raise ValidationError(error.sentence) from error
+
+
+def version_of(game: CourseGame) -> str:
+    text = json.dumps([game.document(), sorted(game.layouts)], sort_keys=True)
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+class GameForm(forms.Form):
+    """Each option of the rules that is not blank replaces the preset's value."""
+
+    use_required_attribute = False  # a browser cannot point to an empty field that is folded away
+
+    # The `version_of` the game that the page showed.
+    seen = forms.CharField(required=False, widget=forms.HiddenInput)
+    library = forms.FileField(required=False, max_length=1000)
+    remove_library = forms.BooleanField(label="Remove the library", required=False)
+
+    def __init__(
+        self,
+        data: Mapping[str, Any] | None = None,
+        files: Any = None,
+        *,
+        course: Course,
+        was_too_large: bool = False,
+    ) -> None:
+        self.choices, self._was_too_large = SettingChoices(course), was_too_large
+        self.game = self.choices.game
+        super().__init__(data, files, initial=_initial(self.game))
+        self.fields["preset"] = forms.ChoiceField(
+            label="Preset",
+            choices={name: self._preset_label(name) for name in PRESETS},
+            widget=forms.RadioSelect,
+        )
+        self.fields |= {name: _option_field(name) for name in _OPTION_LABELS}
+        self.fields |= {name: form_field(SETTINGS[name]) for name in GAME if name != "rules"}
+        layouts = self.fields["layouts"]
+        assert isinstance(layouts, forms.ChoiceField)  # noqa: S101 - the kind of the setting
+        layouts.choices = self.choices.offered["layouts"]
+        layouts.help_text = (
+            "With no layout ticked and no random maze, the game uses every layout that the course"
+            " offers, including those that you add later."
+        )
+        library = self.fields["library"]
+        library.label = "Replace the library" if self.game.library else "Upload a library"
+        library.help_text = f"A zip, a pure-Python wheel or a .py file, up to {max_library_size()}."
+
+    def _preset_label(self, name: str) -> str:
+        length = PRESETS[name].length
+        is_unusual = length not in (self.game.length, SETTINGS["length"].default)
+        return rules_label(name) + (f" (usually {length:,} moves)" if is_unusual else "")
+
+    def clean_library(self) -> Library | None:
+        if self._was_too_large:
+            raise ValidationError(too_large_message())
+        file = self.cleaned_data["library"]
+        return read_library(file) if file else None
+
+    def clean(self) -> dict[str, Any]:
+        data = self.cleaned_data
+        if data.get("library") and data.get("remove_library"):
+            self.add_error("remove_library", "Either upload a library or remove it, not both.")
+        changes = {name: data[name] for name in OPTIONS if data.get(name) not in (None, "")}
+        rules = Rules.named(data.get("preset", self.game.rules)).changed(changes)
+        try:
+            given = {**data, "rules": rules.name}
+            self._values = validate_game(given, self.choices, skip=set(self.errors))
+        except ValidationError as error:
+            self.add_error(None, error)
+        return data
+
+    def values(self) -> dict[str, Any]:
+        """Return a valid form's keyword arguments for `update_game`."""
+        library = self.cleaned_data["library"]
+        is_touched = library or self.cleaned_data["remove_library"]
+        return self._values | ({"library": library} if is_touched else {})
+
+    def reject_if_outdated(self, game: CourseGame) -> None:
+        """Add an error unless the page showed `game`. The next attempt then succeeds."""
+        if self.cleaned_data["seen"] not in ("", version_of(game)):
+            self.data = self.data.copy()  # type: ignore[attr-defined]
+            self.data["seen"] = version_of(game)  # type: ignore[index]
+            self.add_error(
+                None,
+                "Nothing was saved, because someone else changed the game while you were editing."
+                f" Its rules are now “{title(game.rule_set)}”, with {game.length:,} moves. The"
+                " activity log lists each change. If you save again, your values replace theirs.",
+            )
+
+
+def _initial(game: CourseGame) -> dict[str, Any]:
+    values = {name: shown_value(value) for name, value in as_settings(vars(game)).items()}
+    rules = game.rule_set
+
+    def changes_from(preset: str) -> dict[str, Any]:
+        usual = Rules.named(preset).options
+        return {name: value for name, value in rules.options.items() if value != usual[name]}
+
+    # The closest preset whose own changes all apply, so that no option undoes one of them.
+    presets = [
+        name
+        for name, one in PRESETS.items()
+        if one.base == rules.base and one.changes.items() <= rules.options.items()
+    ]
+    preset = min(presets, key=lambda name: len(changes_from(name)))
+    return {**values, **changes_from(preset), "preset": preset, "seen": version_of(game)}
+
+
+def _option_field(name: str) -> forms.Field:
+    values, label = OPTIONS[name].values, _OPTION_LABELS[name]
+    if not isinstance(values, range):
+        choices = {"": _FROM_PRESET} | {value: _VALUE_LABELS[value] for value in values}
+        return forms.ChoiceField(label=label, choices=choices, required=False)
+    field = number_fields.IntegerField(
+        label=label, min_value=values[0], max_value=values[-1], required=False
+    )
+    field.widget.attrs["placeholder"] = _FROM_PRESET
+    return field

@@ -1,0 +1,135 @@
+"""Display data for the *Game* page."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+from django.forms import BoundField
+
+from pacman_engine.match.fault_text import describe_fault
+from pacman_engine.rules.options import OPTIONS
+from pacman_engine.rules.text import title
+from pacman_engine.teams.diagnosis.fault_messages import readable_message
+from pacman_engine.teams.library import Library
+from tournament.core.files import store
+from tournament.core.plurals import counted, listed
+from tournament.domain.agents.models import Agent
+from tournament.domain.games.libraries import load_library
+from tournament.domain.games.models import Recheck
+from tournament.domain.tournaments.settings_table import LIMITS
+from tournament.pipeline.submissions.rechecks import RecheckStatus
+
+from .forms import GameForm
+
+MAX_MODULES = 30
+
+
+@dataclass(frozen=True)
+class GamePage:
+    form: GameForm
+
+    @property
+    def rules(self) -> str:
+        return title(self.form.game.rule_set)
+
+    @property
+    def options(self) -> list[BoundField]:
+        return [field for field in self.form if field.name in OPTIONS]
+
+    @property
+    def shows_options(self) -> bool:
+        """An option that replaces the preset's value is never folded away."""
+        return any(field.value() not in (None, "") for field in self.options)
+
+    @property
+    def limits(self) -> list[BoundField]:
+        return [self.form[name] for name in LIMITS]
+
+    @property
+    def has_field_errors(self) -> bool:
+        return any(field.errors for field in self.form)
+
+    @property
+    def has_lost_file(self) -> bool:
+        """True if a valid file was sent with other invalid values. Browsers do not keep it."""
+        return bool(self.form.errors and self.form.cleaned_data.get("library"))
+
+    @property
+    def modules(self) -> str:
+        return listed(self._library.modules, MAX_MODULES) if self._library else ""
+
+    @property
+    def is_library_missing(self) -> bool:
+        return bool(self.form.game.library) and self._library is None
+
+    @cached_property
+    def _library(self) -> Library | None:
+        try:
+            return load_library(self.form.game.library)
+        except store.Missing:
+            return None
+
+
+@dataclass(frozen=True)
+class RecheckRow:
+    agent: Agent
+    outcome: str
+    tone: str
+    error: str = ""
+
+
+@dataclass(frozen=True)
+class RechecksCard:
+    """The progress and the outcome of the checks that followed the last change."""
+
+    status: RecheckStatus
+
+    @property
+    def total(self) -> int:
+        return len(self.status.rows)
+
+    @property
+    def checked(self) -> int:
+        return self.total - len(self.status.pending)
+
+    @property
+    def is_live(self) -> bool:
+        return self.checked < self.total
+
+    @property
+    def progress(self) -> str:
+        return f"{self.checked} of {counted(self.total, 'submission')} checked"
+
+    @property
+    def headline(self) -> str:
+        passing = sum(len(self.status.done(was_rejected=one, passes=True)) for one in (False, True))
+        verb = "passes" if passing == 1 else "pass"
+        return f"{passing} of {counted(self.total, 'submission')} {verb} the check."
+
+    @property
+    def has_broken(self) -> bool:
+        return bool(self.status.done(was_rejected=False, passes=False))
+
+    @cached_property
+    def rows(self) -> list[RecheckRow]:
+        """The submissions worth a look. Those that passed before and still pass are left out."""
+        done = self.status.done
+        groups = (
+            (done(was_rejected=False, passes=False), "Now fails", "tone-bad"),
+            (self.status.unchecked, "Not checked (server error)", "tone-warn"),
+            (done(was_rejected=True, passes=True), "Now accepted", "tone-good"),
+            (done(was_rejected=True, passes=False), "Still rejected", ""),
+        )
+        return [
+            RecheckRow(one.agent, outcome, tone, error_text(one))
+            for rechecks, outcome, tone in groups
+            for one in rechecks
+        ]
+
+
+def error_text(recheck: Recheck) -> str:
+    if not (fault := recheck.fault):
+        return ""
+    message = readable_message(fault["message"])
+    return describe_fault({**fault, "message": message, "own_move": None})
