@@ -34,6 +34,7 @@ from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.agents.models import Agent, Check, Membership, Team, Trial
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
+from tournament.domain.games.models import Recheck
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import (
     Accommodation,
@@ -144,6 +145,7 @@ def _add_files(job, agent, member):
     report["matches"][0] |= {"state": "played", "end": "length", "moves": 12, "score": 0}
     report["matches"][0] |= {"replay": replay, "logs": {Side.RED: logs}}
     Trial.objects.create(agent=agent, report=report, state="done")
+    Recheck.objects.create(agent=agent, state="done")
     practice = Practice.objects.create(
         team=agent.team,
         agent=agent,

@@ -29,6 +29,7 @@ class Note:
 class StartCard:
     tournament: Tournament
     plan: Plan
+    rechecks: RecheckStatus | None = None
 
     @property
     def is_waiting(self) -> bool:
@@ -102,7 +103,9 @@ class StartCard:
         )
 
     def _recheck_warnings(self) -> Iterator[str]:
-        status = RecheckStatus.of(self.tournament.course_id)
+        status = self.rechecks
+        if status is None or not status.rows:
+            return
         if broken := status.broken_among(self.plan.agents):
             yield (
                 f"Since the course's game changed, {counted(len(broken), 'submission')} no longer"

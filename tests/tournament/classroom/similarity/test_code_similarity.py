@@ -13,6 +13,7 @@ import pytest
 from pacman_engine import distances
 from pacman_engine.cli.new import starter
 from pacman_engine.layouts import mazes
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from tests.tournament.classroom.rosters.import_helpers import text_of
 from tests.tournament.factories import enter_teams, make_tournament
@@ -20,8 +21,10 @@ from tests.tournament.pipeline.submissions.upload_factories import SOURCE, uploa
 from tournament.classroom.similarity.code_selection import MAX_CHARACTERS, select
 from tournament.classroom.similarity.fingerprints import compare, fingerprints_of
 from tournament.classroom.similarity.groups import groups_of
+from tournament.classroom.similarity.library_code import library_digests, without_library_files
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.pipeline.games import replace_library
 from tournament.pipeline.submissions.uploads import upload
 
 # Two unrelated programs.
@@ -181,3 +184,14 @@ def test_own_code_in_a_file_named_like_a_framework_module_is_compared():
     assert found["util.py"] == "\ndef step(): pass\ndef route():\n    step()"
     assert "pacman.py" in found
     assert selected({"baselineTeam.py": util}, "baselineTeam.py") == {"baselineTeam.py": util}
+
+
+def test_copies_of_current_and_earlier_libraries_are_ignored(staff, course):
+    assert len(staff.get(PAGE).context["page"]) == 1
+    for text in (OWN, OTHER):
+        replace_library(course, None, Library({"plans.py": text.encode()}))
+    assert len(staff.get(PAGE).context["page"]) == 0
+
+    files = {"myTeam.py": b"import copied, own", "copied.py": OWN.encode(), "own.py": b"X = 1"}
+    kept = without_library_files(TeamArchive(files, "myTeam.py"), library_digests(course.pk))
+    assert sorted(kept.files) == ["myTeam.py", "own.py"]

@@ -7,10 +7,13 @@ import json
 import pytest
 
 import pacman_engine.check
+from pacman_engine.layout import load_layout
 from pacman_engine.match.evidence import library_of
+from pacman_engine.match.game import Game
 from pacman_engine.teams.library import Library
-from pacman_engine.trials.plan import game_document
+from pacman_engine.trials.plan import game_document, new_trial, next_match, with_result
 from tests.tournament.factories import make_tournament
+from tests.tournament.pipeline.real_tournament import run_master
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     SOURCE,
@@ -18,6 +21,9 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     ready_agent,
     upload_agent,
 )
+from tournament.classroom.practice import opponents
+from tournament.classroom.practice.models import PracticeMatch
+from tournament.classroom.practice.services import practise
 from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.core.files import store
@@ -180,3 +186,32 @@ def test_a_team_that_needs_the_library_is_accepted_and_its_trial_keeps_the_game(
     assert library_of(replay) == LIBRARY.sha256
     run_rechecks()
     assert "plans" in Recheck.objects.get().fault["message"]
+
+
+@pytest.mark.parametrize(("length", "is_over"), [(600, True), (3000, False)])
+def test_a_trial_s_time_budget_grows_with_the_length(length, is_over):
+    trial = new_trial(game=Game(length=length).document())
+    for _ in range(2):
+        won = {**next_match(trial), "state": "played", "score": 1, "seconds": 400}
+        trial = with_result(trial, won)
+    assert trial["level"]["is_final"] == is_over
+
+
+@pytest.mark.slow
+def test_practice_plays_the_game_that_the_course_had_when_it_was_requested(course, bob, bobs_team):
+    update_game(course, None, rules="legacy", length=8, library=LIBRARY)
+    code = b"import plans\nassert plans.DEPTH\n" + SOURCE
+    agent = complete_check(upload_agent(bobs_team, bob, code), READY)
+    practise(
+        agent=agent,
+        opponent=opponents.by_key(["baseline"])["baseline"],
+        boards=[load_layout("glowworm")],
+    )
+    update_game(course, None, rules="modern", library=None)
+    run_master(1)
+    replay = json.loads(store.get(PracticeMatch.objects.first().replay_sha256))
+    assert (replay["rules"], replay["end"], library_of(replay)) == (
+        "legacy",
+        "length",
+        LIBRARY.sha256,
+    )

@@ -64,7 +64,7 @@ NOT_REFERENCES = {
     "tournaments.Job": "former hosts",
     "tournaments.Match": "digest evidence_digest fuel pruned_replay_digest",
     "tournaments.ReplacedSubmission": "image secret",
-    "tournaments.Tournament": "baselines image layouts limits secret",
+    "tournaments.Tournament": "baselines image layouts library limits secret",
     "volunteers.Host": "ip",
     "volunteers.ProjectEvent": "parts",
     "volunteers.Result": "digest",

@@ -3,12 +3,15 @@
 import pytest
 
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
+from pacman_engine.teams.library import Library
+from pacman_engine.trials.plan import new_trial
 from tests.pacman_engine.trials.trial_results import released_trial, trial_after
 from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE, store_trial
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.uploading import checked, submit
 from tournament.core.background import work
 from tournament.domain.agents.models import Check, Trial
+from tournament.pipeline.games import update_game
 from tournament.pipeline.submissions import checks
 
 OLD_FAULT = {
@@ -119,3 +122,19 @@ def test_only_the_team_and_the_staff_can_read_a_submission(api, eve, eves_team, 
         statuses = [one.get(f"{API}/submissions/{pk}{rest}").status_code for one in clients]
         assert statuses == [200, 403, 403, 401]
     assert api_client(eve).post(f"{API}/submissions/{pk}/check").status_code == 403
+
+
+def test_the_command_for_a_trial_s_error_plays_the_trial_s_game(api, course):
+    fault = {**OLD_FAULT, "own_move": 3, "agent": 0, "move": 9, "traceback": []}
+    trial = new_trial()
+    trial["matches"][0].update(state="played", end="fault", score=-1, fault=fault, replay="a" * 64)
+    agent = store_trial(checked(submit(api), READY), trial)
+
+    def command():
+        return report_of(api, agent.pk)["trial"]["errors"][0]["command"]
+
+    assert command().endswith("--watch")
+    update_game(course, None, rules="legacy", length=3000, limits={"move": 5})
+    assert command().endswith("--length 1200 --rules modern --default-limits")
+    update_game(course, None, library=Library({"plans.py": b""}))
+    assert command().startswith("pacman-engine debug ")

@@ -103,7 +103,7 @@ def test_a_draft_can_be_edited_and_a_started_tournament_cannot(
         ("name", "x" * 200),
         ("field", "some"),
         ("rules", "house"),
-        ("layouts", layout_names()[:1]),
+        ("layouts", []),
         ("layouts", ["../../etc/passwd", "meadow"]),
         ("mazes", "seven"),
         ("mazes", "-1"),

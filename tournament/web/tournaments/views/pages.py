@@ -22,6 +22,7 @@ from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
+from tournament.pipeline.submissions.rechecks import RecheckStatus
 from tournament.results.exports import tables
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of, current_access
@@ -213,7 +214,7 @@ def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
     seeds = range(entering.start_index(), entering.start_index() + len(entering))
     return {
         "plan": plan,
-        "start": StartCard(tournament, plan),
+        "start": StartCard(tournament, plan, RecheckStatus.of(tournament.course_id)),
         "no_host": host_shortage.host_shortage_stall(tournament),
         "entering": entering,
         "versions": list(zip(seeds, entering, agents_of(entering), strict=True)),
