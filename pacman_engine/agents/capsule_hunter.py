@@ -5,10 +5,13 @@ timer allows, and bring it home when time runs out. If there are no capsules lef
 the middle of the border while the raider keeps collecting the nearest food.
 """
 
+from capture import DUMP_FOOD_ON_DEATH as CARRIES_FOOD
 from captureAgents import CaptureAgent
 from game import Actions, Directions
+from util import manhattanDistance
 
 ENOUGH = 5
+NEARBY = 5
 
 
 def createTeam(firstIndex, secondIndex, isRed):
@@ -40,17 +43,24 @@ class CapsuleAgent(CaptureAgent):
     def home(self, here):
         return min(self.doors, key=lambda door: self.getMazeDistance(here, door))
 
+    def bag(self, gameState):
+        """Return the amount of food that still has to be brought home."""
+        return gameState.getAgentState(self.index).numCarrying if CARRIES_FOOD else 0
+
     def calmTime(self, gameState):
         """Return the number of moves for which both enemies will stay scared."""
         enemies = [gameState.getAgentState(i) for i in self.getOpponents(gameState)]
         return min(enemy.scaredTimer for enemy in enemies)
 
     def hunters(self, gameState):
+        """Return the dangerous ghosts' positions, except far ones that full sight reveals."""
+        team = [gameState.getAgentPosition(i) for i in self.getTeam(gameState)]
         enemies = [gameState.getAgentState(i) for i in self.getOpponents(gameState)]
         return [
             e.getPosition()
             for e in enemies
             if e.getPosition() and not e.isPacman and e.scaredTimer <= 2
+            if any(manhattanDistance(e.getPosition(), cell) <= NEARBY for cell in team)
         ]
 
     def raid(self, gameState, here):
@@ -58,7 +68,7 @@ class CapsuleAgent(CaptureAgent):
         dots = self.getFood(gameState).asList()
         home = self.home(here)
         calm = self.calmTime(gameState)
-        bag = gameState.getAgentState(self.index).numCarrying
+        bag = self.bag(gameState)
         timeUp = bag and calm <= self.getMazeDistance(here, home) + 2
         if len(dots) <= 2 or (bag >= ENOUGH and timeUp) or (timeUp and self.hunters(gameState)):
             return home
@@ -72,7 +82,7 @@ class CapsuleHunter(CapsuleAgent):
             return self.raid(gameState, here)
         if capsules:
             return min(capsules, key=lambda capsule: self.getMazeDistance(here, capsule))
-        if gameState.getAgentState(self.index).numCarrying:
+        if self.bag(gameState):
             return self.home(here)
         enemies = [gameState.getAgentState(i) for i in self.getOpponents(gameState)]
         invaders = [e.getPosition() for e in enemies if e.isPacman and e.getPosition()]

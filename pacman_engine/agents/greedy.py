@@ -2,9 +2,11 @@
 
 One prefers the upper half of the layout and the other the lower half, so they do not follow each
 other. They ignore ghosts and go home only when they are carrying a lot or the food is nearly gone.
-They eat plenty of food, but lose most of it when they are caught.
+They eat plenty of food, but lose most of it when they are caught. If food scores as soon as it
+is eaten, they keep eating.
 """
 
+from capture import DUMP_FOOD_ON_DEATH as CARRIES_FOOD
 from captureAgents import CaptureAgent
 from game import Actions
 
@@ -28,7 +30,7 @@ class GreedyAgent(CaptureAgent):
     def chooseAction(self, gameState):
         dots = self.getFood(gameState).asList()
         bag = gameState.getAgentState(self.index).numCarrying
-        if bag >= FULL_BAG or len(dots) <= 2:
+        if (CARRIES_FOOD and bag >= FULL_BAG) or len(dots) <= 2:
             return self.stepTo(gameState, self.start)
         here = gameState.getAgentPosition(self.index)
         mine = [(x, y) for x, y in dots if (y >= self.middle) == self.upper] or dots

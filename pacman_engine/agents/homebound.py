@@ -1,9 +1,11 @@
 """Two cautious attackers that collect a little food and take it straight home.
 
 Each carries at most three pieces of food, and heads home as soon as a ghost that is not scared
-comes near. The team scores slowly but rarely loses the food it is carrying.
+comes near. The team scores slowly but rarely loses the food it is carrying. If food scores as soon
+as it is eaten, only ghosts send them home.
 """
 
+from capture import DUMP_FOOD_ON_DEATH as CARRIES_FOOD
 from captureAgents import CaptureAgent
 from game import Actions
 
@@ -28,7 +30,8 @@ class Collector(CaptureAgent):
         ghosts = self.dangerousGhosts(gameState)
         afraid = any(self.getMazeDistance(here, ghost) <= TOO_NEAR for ghost in ghosts)
         dots = self.getFood(gameState).asList()
-        if me.numCarrying >= SMALL_BAG or len(dots) <= 2 or (me.isPacman and afraid):
+        full = CARRIES_FOOD and me.numCarrying >= SMALL_BAG
+        if full or len(dots) <= 2 or (me.isPacman and afraid):
             target = min(self.doors, key=lambda door: self.getMazeDistance(here, door))
         else:
             target = min(dots, key=lambda dot: self.cost(gameState, here, dot))

@@ -7,6 +7,7 @@ unless more food is within two steps. This team is written in the snake_case nam
 """
 
 import contest.util as util
+from contest.capture import DUMP_FOOD_ON_DEATH as CARRIES_FOOD
 from contest.capture_agents import CaptureAgent
 from contest.game import Actions, Directions
 
@@ -47,12 +48,14 @@ class Pathfinder(CaptureAgent):
         dots = self.get_food(game_state).as_list()
         home = min(self.doors, key=lambda door: self.get_maze_distance(here, door))
         way_home = self.get_maze_distance(here, home)
-        if len(dots) <= 2 or game_state.data.timeleft / 4 < way_home + 4:
+        late = CARRIES_FOOD and game_state.data.timeleft / 4 < way_home + 4
+        if len(dots) <= 2 or late:
             return home
         dots.sort(key=lambda dot: self.get_maze_distance(here, dot))
         # The second agent leaves the nearest food for the first agent.
         dot = dots[min(self.rank * 3, len(dots) - 1)]
-        if me.num_carrying * 2 > way_home and self.get_maze_distance(here, dot) > 2:
+        loaded = CARRIES_FOOD and me.num_carrying * 2 > way_home
+        if loaded and self.get_maze_distance(here, dot) > 2:
             return home
         return dot
 

@@ -8,7 +8,7 @@ LADDER = {
     "greedy": "Two attackers that ignore ghosts.",
     "sentinels": "Two defenders. You have to get past them.",
     "pathfinder": "Two attackers that plan paths around ghosts.",
-    "homebound": "Takes a little food and runs straight home.",
+    "homebound": "Two cautious attackers that run home from ghosts.",
     "tactician": "Plans raids and escapes, and guards its food.",
     "capsule_hunter": "Eats a capsule and raids while you are scared.",
 }

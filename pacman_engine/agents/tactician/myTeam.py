@@ -6,6 +6,7 @@ on food that disappears. The rest of the time it makes short raids, away from th
 """
 
 from board import Board
+from capture import DUMP_FOOD_ON_DEATH as CARRIES_FOOD
 from captureAgents import CaptureAgent
 from game import Actions, Directions
 
@@ -98,7 +99,7 @@ class Raider(Tactician):
         return self.raid(gameState, here, ghosts)
 
     def raid(self, gameState, here, ghosts):
-        carried = gameState.getAgentState(self.index).numCarrying
+        carried = gameState.getAgentState(self.index).numCarrying if CARRIES_FOOD else 0
         door = self.nearest(here, self.board.doors)
         wayHome = self.getMazeDistance(here, door)
         dots = len(self.getFood(gameState).asList())

@@ -4,15 +4,18 @@ Both agents work the same way: `chooseTarget` picks a cell to go
 to, and `chooseAction` takes one step along the shortest path to
 it. To try your own strategy, start by editing `chooseTarget`.
 
-Ideas: carry more food, guard the border, eat capsules, avoid dead
-ends, or find a way around a ghost that blocks the path.
+Ideas: collect more food, guard the border, eat capsules, avoid
+dead ends, or find a way around a ghost that blocks the path.
 """
 
 import random
 
+from capture import DUMP_FOOD_ON_DEATH
 from captureAgents import CaptureAgent
 from game import Actions, Directions
 
+# Food must be carried home, unless your course scores it at once.
+CARRY_HOME = DUMP_FOOD_ON_DEATH
 # The attacker heads home once it is carrying this much food.
 FULL_BAG = 2
 # A cell is unsafe if a ghost is fewer than this many steps away.
@@ -33,7 +36,7 @@ class Walker(CaptureAgent):
     def registerInitialState(self, gameState):
         """Called once before the first move.
 
-        Do any slow set-up here (the limit is 15 seconds).
+        Do any slow set-up here (usually up to 15 seconds).
         """
         # The base class sets up getMazeDistance.
         CaptureAgent.registerInitialState(self, gameState)
@@ -42,10 +45,14 @@ class Walker(CaptureAgent):
     def chooseAction(self, gameState):
         """Called on every turn.
 
-        Return one of the legal actions within 1 second.
+        Return a legal action, usually within 1 second.
         """
         here = gameState.getAgentPosition(self.index)
         target = self.chooseTarget(gameState, here)
+        isPacman = gameState.getAgentState(self.index).isPacman
+        if isPacman and here in self.getFood(gameState).asList():
+            # Under legacy rules, food on the border takes a turn.
+            return Directions.STOP
 
         def cost(action):
             cell = Actions.getSuccessor(here, action)
@@ -75,10 +82,7 @@ class Walker(CaptureAgent):
         return False
 
     def findBorder(self, gameState):
-        """Return the open cells on our side of the border.
-
-        Food scores when we carry it there.
-        """
+        """Return the open cells on our side of the border."""
         middle = gameState.data.layout.width // 2
         x = middle - 1 if self.red else middle
         return [cell for cell in gameState.getWalls().asList(False) if cell[0] == x]
@@ -89,7 +93,7 @@ class Walker(CaptureAgent):
 
 
 class Attacker(Walker):
-    """Eats the nearest food, and carries it home to score."""
+    """Eats the nearest food, and carries it home if necessary."""
 
     def chooseTarget(self, gameState, here):
         dots = self.getFood(gameState).asList()
@@ -98,7 +102,8 @@ class Attacker(Walker):
         # The four agents take turns.
         ownMovesLeft = gameState.data.timeleft // 4
         late = ownMovesLeft < self.getMazeDistance(here, home) + 5
-        if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
+        full = carried >= FULL_BAG or (carried and late)
+        if (CARRY_HOME and full) or len(dots) <= 2:
             return home
         return self.nearest(here, dots)
 

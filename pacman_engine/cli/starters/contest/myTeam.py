@@ -4,15 +4,18 @@ Both agents work the same way: `choose_target` picks a cell to go
 to, and `choose_action` takes one step along the shortest path to
 it. To try your own strategy, start by editing `choose_target`.
 
-Ideas: carry more food, guard the border, eat capsules, avoid dead
-ends, or find a way around a ghost that blocks the path.
+Ideas: collect more food, guard the border, eat capsules, avoid
+dead ends, or find a way around a ghost that blocks the path.
 """
 
 import random
 
+from contest.capture import DUMP_FOOD_ON_DEATH
 from contest.capture_agents import CaptureAgent
 from contest.game import Actions, Directions
 
+# Food must be carried home, unless your course scores it at once.
+CARRY_HOME = DUMP_FOOD_ON_DEATH
 # The attacker heads home once it is carrying this much food.
 FULL_BAG = 2
 # A cell is unsafe if a ghost is fewer than this many steps away.
@@ -33,7 +36,7 @@ class Walker(CaptureAgent):
     def register_initial_state(self, game_state):
         """Called once before the first move.
 
-        Do any slow set-up here (the limit is 15 seconds).
+        Do any slow set-up here (usually up to 15 seconds).
         """
         # The base class sets up get_maze_distance.
         CaptureAgent.register_initial_state(self, game_state)
@@ -42,10 +45,14 @@ class Walker(CaptureAgent):
     def choose_action(self, game_state):
         """Called on every turn.
 
-        Return one of the legal actions within 1 second.
+        Return a legal action, usually within 1 second.
         """
         here = game_state.get_agent_position(self.index)
         target = self.choose_target(game_state, here)
+        is_pacman = game_state.get_agent_state(self.index).is_pacman
+        if is_pacman and here in self.get_food(game_state).as_list():
+            # Under legacy rules, food on the border takes a turn.
+            return Directions.STOP
 
         def cost(action):
             cell = Actions.get_successor(here, action)
@@ -75,10 +82,7 @@ class Walker(CaptureAgent):
         return False
 
     def find_border(self, game_state):
-        """Return the open cells on our side of the border.
-
-        Food scores when we carry it there.
-        """
+        """Return the open cells on our side of the border."""
         middle = game_state.data.layout.width // 2
         x = middle - 1 if self.red else middle
         return [cell for cell in game_state.get_walls().as_list(False) if cell[0] == x]
@@ -89,7 +93,7 @@ class Walker(CaptureAgent):
 
 
 class Attacker(Walker):
-    """Eats the nearest food, and carries it home to score."""
+    """Eats the nearest food, and carries it home if necessary."""
 
     def choose_target(self, game_state, here):
         dots = self.get_food(game_state).as_list()
@@ -98,7 +102,8 @@ class Attacker(Walker):
         # The four agents take turns.
         own_moves_left = game_state.data.timeleft // 4
         late = own_moves_left < self.get_maze_distance(here, home) + 5
-        if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
+        full = carried >= FULL_BAG or (carried and late)
+        if (CARRY_HOME and full) or len(dots) <= 2:
             return home
         return self.nearest(here, dots)
 
