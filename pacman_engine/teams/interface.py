@@ -8,7 +8,7 @@ from typing import Protocol, TypedDict
 
 from pacman_engine.layout import Layout
 from pacman_engine.observation import Observation
-from pacman_engine.rules import Rules
+from pacman_engine.rules import MODERN, Rules
 from pacman_engine.state import State
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.library import Library
@@ -62,13 +62,14 @@ class TeamFault(Exception):
     - `missing` lists all required modules that are unavailable, if a failed import caused the
       fault.
 
-    The referee's process sets three more attributes, which are used to choose advice for the
+    The referee's process sets more attributes, which are used to choose advice for the
     student:
 
     - `files` maps each path in the submission to the file's contents.
     - `main` is the path of the submission's main file.
     - `python` is the Python version that ran the team, or None if the team ran in the WebAssembly
       sandbox.
+    - `rules` and `library` are those of the match.
     """
 
     def __init__(
@@ -93,6 +94,12 @@ class TeamFault(Exception):
         self.files: Mapping[str, bytes] = {}
         self.main = ""
         self.python: tuple[int, int] | None = None
+        self.rules: Rules = MODERN
+        self.library: Library | None = None
+
+    @property
+    def library_modules(self) -> list[str]:
+        return self.library.modules if self.library else []
 
     @property
     def is_syntax_error(self) -> bool:

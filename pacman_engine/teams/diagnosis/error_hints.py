@@ -76,8 +76,8 @@ _BY_MESSAGE = (
      r"|Cannot choose from an empty sequence",
      Hint(HintCode.EMPTY_LIST,
           "The list is empty. This can happen when no food or capsules are left, or when no "
-          "opponent is in sight. Check for an empty list first, or pass default=... to min or "
-          "max.")),
+          "opponent matches your condition. Check for an empty list first, or pass default=... to "
+          "min or max.")),
     (r"'PriorityQueue' object has no attribute '(put|get|empty|qsize)'",
      Hint(HintCode.WRONG_PRIORITY_QUEUE,
           "util.PriorityQueue has the methods push(item, priority), pop(), update() and isEmpty(). "

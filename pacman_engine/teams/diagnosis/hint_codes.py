@@ -35,6 +35,8 @@ class HintCode(StrEnum):
     MISSING_METHOD = "missing-method"
     ENEMY_OUT_OF_SIGHT = "enemy-out-of-sight"
     NONE_VALUE = "none-value"
+    UNEXPECTED_NONE = "unexpected-none"
+    NO_DISTANCE_READINGS = "no-distance-readings"
     NO_PREVIOUS_OBSERVATION = "no-previous-observation"
     POSITION_NOT_IN_MAZE = "position-not-in-maze"
     FLOAT_INDEX = "float-index"

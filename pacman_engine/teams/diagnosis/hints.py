@@ -7,6 +7,7 @@ import sys
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
 from pacman_engine.teams.diagnosis.error_hints import BREAKPOINT, DAMAGED_PICKLE, error_hint
+from pacman_engine.teams.diagnosis.game_hints import readings_hint, sight_hint
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode, format_hint
 from pacman_engine.teams.diagnosis.illegal_action import action_hint
 from pacman_engine.teams.diagnosis.missing_modules import missing_hint
@@ -32,7 +33,7 @@ _BY_KIND = {
     FaultKind.MOVE_TIME: Hint(
         HintCode.MOVE_TIMEOUT,
         "Look for an infinite loop, or a search that takes too long. Check time.time() inside the "
-        "search, and return the best action so far before one second has passed. Threads do not "
+        "search, and return the best action so far well within the time limit. Threads do not "
         "help, because they do not run in parallel.",
     ),
     FaultKind.WARNINGS: Hint(
@@ -179,6 +180,8 @@ def _missing_name(fault: TeamFault) -> Hint | None:
         return None
     if fault.module.removeprefix("contest.") in FLAT_NAMES:
         advice = "Check the spelling in the API reference."
+    elif _is_from_library(fault):
+        advice = "Check the spelling in the course library."
     else:
         advice = (
             "Check the spelling. If the module is one of your own files, look for a circular "
@@ -186,6 +189,12 @@ def _missing_name(fault: TeamFault) -> Hint | None:
         )
     text = f"The module {fault.module} does not define this name. {advice}"
     return Hint(HintCode.MISSING_NAME, text)
+
+
+def _is_from_library(fault: TeamFault) -> bool:
+    package = fault.module.partition(".")[0]
+    own = {part.removesuffix(".py") for path in fault.files for part in path.split("/")}
+    return package in fault.library_modules and package not in own
 
 
 def _parameters(fault: TeamFault) -> Hint | None:
@@ -213,5 +222,6 @@ def _by_kind(fault: TeamFault) -> Hint | None:
 _RULES = (
     *(action_hint, _debugger, other_framework_hint, newer_python_hint, pasted_hint),
     *(_mixed_indentation, removed_hint, python2_hint, _memory, _pickle_hint, missing_hint),
-    *(_parameters, error_hint, _stdlib_name_clash, _missing_name, _by_time, _by_kind),
+    *(_parameters, readings_hint, sight_hint, error_hint, _stdlib_name_clash, _missing_name),
+    *(_by_time, _by_kind),
 )

@@ -15,6 +15,11 @@ _AVAILABLE = (
     "Agents can import their own files, the game's modules and most of Python's standard library."
 )
 _OWN_FILE = "If the module is your own code, put it next to your main file in the zip."
+_NEEDED_BY_LIBRARY = (
+    "The part of the course library that you used needs it. Avoid that part, or tell your "
+    "instructor."
+)
+_MAX_NAMED_MODULES = 8
 _TRAINING_ONLY = (
     "If you need the module only for training or plotting, import it inside the function that "
     "uses it. Save trained weights and tables in files that json or numpy can read. You can also "
@@ -63,12 +68,32 @@ def missing_hint(fault: TeamFault) -> Hint | None:
     names = [f"{each['module']}{_location_text(each)}" for each in found]
     sentences = [f"{_join_with_and(names)} {'is' if len(names) == 1 else 'are'} not available."]
     advice: dict[str, list[str]] = {}
+    library = fault.library_modules
     for each in found:
-        advice.setdefault(_advice(each["module"]), []).append(each["module"])
+        text = _library_advice(each["module"], fault) or _advice(each["module"], library)
+        advice.setdefault(text, []).append(each["module"])
     for text, modules in advice.items():
         sentences.append(text if len(advice) == 1 else f"For {_join_with_and(modules)}: {text}")
     code = HintCode.MISSING_NUMPY if _NUMPY in advice else HintCode.MISSING_MODULE
-    return Hint(code, " ".join([*sentences, _AVAILABLE]))
+    return Hint(code, " ".join([*sentences, _AVAILABLE, *_library_note(library)]))
+
+
+def _library_advice(module: str, fault: TeamFault) -> str:
+    """Return advice if the module should be part of the library, or the library imported it."""
+    package = module.partition(".")[0]
+    if package in fault.library_modules:
+        return f"Check the spelling against the files of {package} in the course library."
+    importer = fault.traceback[-1]["file"] if fault.traceback else ""
+    path = importer.removeprefix(fault.main[: fault.main.rfind("/") + 1])
+    in_library = fault.library and path in fault.library.files and importer not in fault.files
+    return _NEEDED_BY_LIBRARY if in_library and package != "numpy" else ""
+
+
+def _library_note(modules: list[str]) -> list[str]:
+    names = modules[:_MAX_NAMED_MODULES]
+    if len(modules) > len(names):
+        names.append(f"{len(modules) - len(names)} more")
+    return [f"The course library adds {_join_with_and(names)}."] if names else []
 
 
 def unused_imports_note(spared: Iterable[MissingModule]) -> str:
@@ -119,7 +144,7 @@ def _join_with_and(names: list[str]) -> str:
     return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
 
 
-def _advice(module: str) -> str:
+def _advice(module: str, library: list[str]) -> str:
     package = module.partition(".")[0]
     if package == "numpy":
         return _NUMPY
@@ -137,6 +162,7 @@ def _advice(module: str) -> str:
     from difflib import get_close_matches  # Imported only after a fault, to save start-up time.
 
     known = [
+        *library,
         *FLAT_NAMES,
         *(f"contest.{name}" for name in FLAT_NAMES),
         *COMMON_PACKAGES,

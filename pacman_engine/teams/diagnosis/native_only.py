@@ -22,12 +22,15 @@ def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
     - `fault` is a `ModuleNotFoundError`.
     - Every missing package is in the standard library, installed on this machine, or in
       `COMMON_PACKAGES`.
-    - No missing package has the name of a Python file or folder in `archive`.
+    - No missing package has the name of a Python file or folder in `archive`, or of a module
+      in the course's library.
     """
     if fault is None or fault.error != "ModuleNotFoundError" or not fault.module:
         return []
     missing = [fault.module, *(each["module"] for each in fault.missing)]
     names = list(dict.fromkeys(module.partition(".")[0] for module in missing))
+    if not set(names).isdisjoint(fault.library_modules):
+        return []
     return names if all(_exists_natively(name, archive) for name in names) else []
 
 

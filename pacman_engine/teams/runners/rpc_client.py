@@ -223,6 +223,7 @@ class RpcTeam(ABC):
         fault = fault_in(reply, KIND_OF_CALL[request[0]], taken)
         if fault is not None:
             fault.files, fault.main, fault.python = self._files, self._main, self._python
+            fault.rules, fault.library = self._setup.rules, self._setup.library
             for frame in fault.traceback:
                 if frame["file"] in self.files and frame["file"] not in self._files:
                     frame["own"] = False  # the student cannot change the library

@@ -50,6 +50,8 @@ LINKS_BY_CODE = {
     HintCode.SOURCE_TOO_LARGE: "recipes.md#load-data-files",
     HintCode.ENEMY_OUT_OF_SIGHT: "recipes.md#handle-an-enemy-that-is-out-of-sight",
     HintCode.NONE_VALUE: "recipes.md#handle-an-enemy-that-is-out-of-sight",
+    HintCode.UNEXPECTED_NONE: "recipes.md#common-python-mistakes",
+    HintCode.NO_DISTANCE_READINGS: "rules.md#what-agents-can-see",
     HintCode.SLOW_LOAD: "troubleshooting.md#timeouts-and-infinite-loops",
     HintCode.SLOW_START: "troubleshooting.md#timeouts-and-infinite-loops",
     HintCode.MOVE_TIMEOUT: "troubleshooting.md#timeouts-and-infinite-loops",
