@@ -18,6 +18,7 @@ from pacman_engine.render.gif import GifWriter, image_data
 from pacman_engine.render.header import Header
 from pacman_engine.render.palette import Ink, colour_table
 from pacman_engine.render.sprites import draw_cell
+from pacman_engine.rules import Rules
 
 CLOCK_STEP = 10
 """The move counter is redrawn after this many moves, and whenever the score changes."""
@@ -81,7 +82,10 @@ def render_still(replay: Mapping[str, Any], move: int | None = None) -> bytes:
 
 def _create_renderers(position: Frame, playback: Playback) -> tuple[FrameRenderer, Header]:
     picture = FrameRenderer(position.layout)
-    return picture, Header(picture.width, playback["red"], playback["blue"], playback["length"])
+    rules = Rules.named(playback["rules"]["name"])
+    caption = f"Rules: {playback['rules']['title']}" if rules.changes else ""
+    names = playback["red"], playback["blue"]
+    return picture, Header(picture.width, *names, playback["length"], caption)
 
 
 def _banner(picture: FrameRenderer, playback: Playback) -> Patch:

@@ -49,9 +49,13 @@ def display_name(text: str, side: Side) -> str:
 
 
 class Header:
-    """Renders the header above the board, for a canvas that is `width` pixels wide."""
+    """Renders the header above the board, for a canvas that is `width` pixels wide.
 
-    def __init__(self, width: int, red: str, blue: str, length: int) -> None:
+    `rules` is a caption for the rules, which is shown below red's name.
+    """
+
+    def __init__(self, width: int, red: str, blue: str, length: int, rules: str = "") -> None:
+        self._rules = rules
         self._width = width
         self._names = {
             Side.RED: display_name(red, Side.RED),
@@ -61,8 +65,15 @@ class Header:
         self._left = (width - SCORE_AREA_WIDTH) // 2
 
     def names(self) -> list[Patch]:
-        """Render both team names with their symbols, which stay the same throughout a match."""
-        return [patch for side in Side for patch in self._name(side)]
+        """Render the team names, their symbols and the rules, which never change in a match."""
+        return [patch for side in Side for patch in self._name(side)] + self._caption()
+
+    def _caption(self) -> list[Patch]:
+        if not self._rules:
+            return []
+        width = self._left - MARGIN
+        text = truncate_to_width(self._rules, CLOCK_SIZE, width)
+        return [_mask_to_patch(text_mask(text, CLOCK_SIZE, width, 14), Ink.SOFT, MARGIN, 34)]
 
     def _name(self, side: Side) -> list[Patch]:
         max_width = (self._width - SCORE_AREA_WIDTH) // 2 - MARGIN - MARK_SIZE - 2 * GAP

@@ -44,6 +44,12 @@ def title(rules: Rules) -> str:
     return f"{rules.base.capitalize()} with {changes_phrase(rules)}"
 
 
+def full_title(rules: Rules) -> str:
+    """Return the `title`, followed by a preset's options in brackets."""
+    is_explained = rules.name not in PRESETS or not rules.changes
+    return title(rules) if is_explained else f"{title(rules)} ({changes_phrase(rules)})"
+
+
 def changes_phrase(rules: Rules) -> str:
     """Return the options that differ from the defaults, such as "full sight", or ""."""
     *others, last = [_phrase(*change) for change in rules.changes.items()] or [""]

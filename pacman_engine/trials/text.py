@@ -13,8 +13,9 @@ from pacman_engine.teams.faults import Side
 
 IDLE_WARNING_MOVES = 150
 """An agent gets a warning if it chooses Stop this many times in a row, which is half of its moves
-in a match.
+in a match of the default length. In a shorter match, half of its moves are enough.
 """
+_MIN_IDLE_WARNING_MOVES = 50
 STOPPED, GIVEN_UP = "stopped", "given up"
 """The ways in which a trial match can end, in addition to the values of `replay.End`."""
 _STOPS = re.compile(re.escape(LETTERS["Stop"]) + "+")
@@ -56,13 +57,15 @@ def rerun_arguments(match: Mapping[str, Any], team: str) -> list[str]:
 
 
 def idle_warnings(replay: Replay, side: Side) -> Iterator[str]:
-    """Yield a warning if an agent of `side` stood still for `IDLE_WARNING_MOVES` moves."""
+    """Yield a warning if an agent of `side` stood still for much of the match."""
     still = {}
     for agent in range(AGENTS):
         if Side.of(agent) is side:
             own = replay["moves"][(agent - replay["starter"]) % AGENTS :: AGENTS]
             still[agent] = max(map(len, _STOPS.findall(own)), default=0)
-    long = {agent: moves for agent, moves in still.items() if moves >= IDLE_WARNING_MOVES}
+    half = replay["length"] // (2 * AGENTS)
+    limit = min(IDLE_WARNING_MOVES, max(_MIN_IDLE_WARNING_MOVES, half))
+    long = {agent: moves for agent, moves in still.items() if moves >= limit}
     if long:
         who = "Both agents" if len(long) > 1 else f"Agent {min(long)}"
         yield f"{who} stood still for {min(long.values())} moves in a row."

@@ -4,9 +4,10 @@ It is built from the output that the team produced during the match, and must be
 that output. Its main keys are:
 
 - `agents`: an entry for each of the team's agents. In an entry, `turns` lists the frames in which
-  the agent moved. `seconds` has the time for each turn (None if unknown). `told` has the noisy
-  distances to each enemy that the agent observed.
+  the agent moved. `seconds` has the time for each turn (None if unknown). `told` has the agent's
+  distance readings for each enemy, and is empty if the rules give none.
 - `seen`: for each enemy, whether the team could see it in each frame, run-length encoded.
+- `full_sight`: present and true if the rules hide nobody.
 - `calls`: the calls to the team's code that printed or drew something.
 """
 
@@ -69,6 +70,7 @@ def build_debug_log(
         "calls": list(_calls(log, states[0].layout, own, len(states), shorten)),
         "fault": _fault(log["fault"]),
         "moments": sorted(_slow_moves(log, agents, limits)),
+        **({"full_sight": True} if states[0].rules.sight == "all" else {}),
     }
 
 
@@ -91,6 +93,7 @@ def _agent(
     times: Mapping[int, float],
 ) -> dict[str, Any]:
     turns = range((agent - replay["starter"]) % AGENTS, _turns(replay), AGENTS)
+    measured = () if states[0].rules.distances == "none" else enemies
     readings = [
         observe(states[turn], agent, match_noise(replay["seed"], turn, agent)).distances
         for turn in turns
@@ -98,7 +101,7 @@ def _agent(
     return {
         "turns": list(turns),
         "seconds": [round(times[turn], 4) if turn in times else None for turn in turns],
-        "told": {str(enemy): [distances[enemy] for distances in readings] for enemy in enemies},
+        "told": {str(enemy): [distances[enemy] for distances in readings] for enemy in measured},
     }
 
 

@@ -10,6 +10,13 @@
 
 `dots` and `capsules` are lists of `[cell, first frame with the item, first frame without
 it]`. The agent to move at frame n is `order[n % 4]`.
+
+Documents of earlier releases lack these keys:
+
+- `rules`: the `name`, `title` and `full_title` of the rules.
+- `carries_food`: present and false if food scores when it is eaten. `carrying` is then always 0.
+- `points`: each side's points, run-length encoded. It is present only if kills score, because
+  both sides can then score in one move.
 """
 
 from __future__ import annotations
@@ -19,10 +26,11 @@ from typing import Any
 
 from pacman_engine.layout import bit_numbers
 from pacman_engine.match.digests import canonical_json
-from pacman_engine.match.playback.highlights import deciding_move, find_highlights
+from pacman_engine.match.playback.highlights import deciding_move, find_highlights, points_by_side
 from pacman_engine.match.playback.result_text import describe_ending
 from pacman_engine.match.playback.rle import encode_runs
 from pacman_engine.match.replay import LETTERS, play_through, unsupported_rules_error
+from pacman_engine.rules.text import full_title, title
 from pacman_engine.state import AGENTS, State
 
 PLAYBACK_FORMAT = "pacman-film/1"
@@ -50,9 +58,22 @@ def build_playback(replay: Mapping[str, Any]) -> Playback:
         "score": encode_runs(state.score for state in states),
         "moments": [list(moment) for moment in find_highlights(replay, states)],
         "decided": None if decided is None else {"move": decided[0], "text": list(decided[1])},
-        "end": describe_ending(replay),
+        "end": describe_ending(replay, states[0].rules),
         "remark": unsupported_rules_error(replay) or "",
+        **_rule_keys(replay, states),
     }
+
+
+def _rule_keys(replay: Mapping[str, Any], states: Sequence[State]) -> dict[str, Any]:
+    rules = states[0].rules
+    keys: dict[str, Any] = {
+        "rules": {"name": rules.name, "title": title(rules), "full_title": full_title(rules)}
+    }
+    if not rules.carries_food:
+        keys["carries_food"] = False
+    if rules.kill_points:
+        keys["points"] = [encode_runs(points) for points in points_by_side(replay, states)]
+    return keys
 
 
 def as_json(document: Mapping[str, Any]) -> bytes:
@@ -62,12 +83,13 @@ def as_json(document: Mapping[str, Any]) -> bytes:
 
 def _agent(states: Sequence[State], agent: int) -> dict[str, Any]:
     height, seen = states[0].layout.height, [state.agents[agent] for state in states]
+    carries_food = states[0].rules.carries_food
     return {
         "cell": encode_runs(one.x * height + one.y for one in seen),
         "faces": encode_runs(LETTERS[one.direction] for one in seen),
         "pacman": encode_runs(int(one.is_pacman) for one in seen),
         "scared": encode_runs(one.scared for one in seen),
-        "carrying": encode_runs(one.carrying for one in seen),
+        "carrying": encode_runs(one.carrying if carries_food else 0 for one in seen),
     }
 
 

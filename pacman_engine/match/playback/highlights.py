@@ -8,15 +8,16 @@ from typing import Any, NamedTuple
 from pacman_engine.layout import STEPS
 from pacman_engine.match.playback.result_text import TeamText, describe_forfeit
 from pacman_engine.match.replay import ACTIONS, End, faults_of
-from pacman_engine.state import State
+from pacman_engine.match.text import format_count
+from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.faults import Side
 
 
 class Highlight(NamedTuple):
     """A notable event in a match, with its first frame, the agent concerned and a description.
 
-    `kind` is "home" (food brought home), "lead" (food that changes the lead), "death", "capsule" or
-    "fault".
+    `kind` is "home" (food brought home), "lead" (a change of the lead), "death", "capsule" or
+    "fault". Food that scores when it is eaten is a highlight only if it changes the leader.
     """
 
     move: int
@@ -27,6 +28,7 @@ class Highlight(NamedTuple):
 
 def find_highlights(replay: Mapping[str, Any], states: Sequence[State]) -> Iterator[Highlight]:
     """Yield the highlights of a match in order. `states` has the state of each frame."""
+    last_leader = ""
     for move, letter in enumerate(replay["moves"], start=1):
         before, after = states[move - 1], states[move]
         if after is before:  # a move from another rules version that is illegal here
@@ -35,8 +37,14 @@ def find_highlights(replay: Mapping[str, Any], states: Sequence[State]) -> Itera
             eater = after.agent_moved
             yield Highlight(move, "capsule", eater, f"{_agent_label(eater)} eats a capsule")
         yield from _deaths(move, before, after, ACTIONS[letter])
-        if after.score != before.score and after.agent_moved is not None:
-            yield _food_return(move, before.score, after.score, after.agent_moved)
+        leader, mover = leading_side(after.score), after.agent_moved
+        if mover is not None and after.rules.carries_food and _food_scored(before, after):
+            yield _food_return(move, before, after, mover)
+        elif mover is not None and leader not in ("", last_leader):
+            scorer = mover if Side.of(mover) == leader else (mover + 1) % AGENTS
+            text = f"{leader.capitalize()} takes the lead by {abs(after.score)}"
+            yield Highlight(move, "lead", scorer, text)
+        last_leader = leader or last_leader
     for fault in faults_of(replay):
         text = f"{_agent_label(fault.agent)}{describe_forfeit(fault)[1]}"
         yield Highlight(fault.move, "fault", fault.agent, text)
@@ -46,10 +54,31 @@ def _agent_label(agent: int) -> str:
     return f"Agent {agent} ({Side.of(agent)})"
 
 
-def _food_return(move: int, before: int, after: int, agent: int) -> Highlight:
-    dots, leader = abs(after - before), leading_side(after)
-    turned = leader != leading_side(before)
-    text = f"{_agent_label(agent)} brings {_food_text(dots)} home and {_lead_text(after)}"
+def _food_scored(before: State, after: State) -> int:
+    """Return the points that the moving agent has scored with food."""
+    if not after.rules.carries_food:
+        return int(after.food != before.food)
+    return sum(one.returned for one in after.agents) - sum(one.returned for one in before.agents)
+
+
+def points_by_side(replay: Mapping[str, Any], states: Sequence[State]) -> list[list[int]]:
+    """Return red's and blue's points in each frame. Their difference is always the score."""
+    points = [[0], [0]]
+    for letter, before, after in zip(replay["moves"], states, states[1:], strict=False):
+        mover = after.agent_moved or 0
+        gain = (after.score - before.score) * (-1 if mover % 2 else 1)
+        died = after is not before and _died(mover, before, after, ACTIONS[letter])
+        conceded = max(died * after.rules.kill_points, -gain)
+        own, other = points[mover % 2], points[1 - mover % 2]
+        own.append(own[-1] + gain + conceded)
+        other.append(other[-1] + conceded)
+    return points
+
+
+def _food_return(move: int, before: State, after: State, agent: int) -> Highlight:
+    food = _food_text(_food_scored(before, after))
+    turned = leading_side(after.score) != leading_side(before.score)
+    text = f"{_agent_label(agent)} brings {food} home and {_lead_text(after.score)}"
     return Highlight(move, "lead" if turned else "home", agent, text)
 
 
@@ -70,7 +99,9 @@ def _deaths(move: int, before: State, after: State, action: str) -> Iterator[Hig
     dead = [agent for agent in range(len(after.agents)) if _died(agent, before, after, action)]
     for agent in dead:
         lost = len(after.food_added) if len(dead) == 1 else before.agents[agent].carrying
-        loss = f" and loses {_food_text(lost)}" if lost else ""
+        loss = f" and loses {_food_text(lost)}" if lost and after.rules.carries_food else ""
+        if points := after.rules.kill_points:
+            loss += f", which gives {Side.of(agent).other} {format_count(points, 'point')}"
         yield Highlight(move, "death", agent, f"{_agent_label(agent)} is eaten{loss}")
 
 
@@ -101,5 +132,8 @@ def deciding_move(
     move = 1 + max(n for n, state in enumerate(states) if leading_side(state.score) != winner)
     if move == len(states):  # a match from another rules version can end differently here
         return None
-    food = _food_text(abs(states[move].score - states[move - 1].score))
-    return move, (winner, f" brought {food} home at move {move} and led from then on")
+    before, after = states[move - 1], states[move]
+    dots = _food_scored(before, after)
+    if not after.rules.carries_food or dots != abs(after.score - before.score):
+        return move, (winner, f" took the lead at move {move} and kept it")
+    return move, (winner, f" brought {_food_text(dots)} home at move {move} and led from then on")

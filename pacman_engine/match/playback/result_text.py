@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from pacman_engine.match.replay import End, Winner, faults_of
+from pacman_engine.rules import Rules
 from pacman_engine.teams.faults import Fault, FaultKind
 
 TeamText = tuple[str, str]
@@ -31,7 +32,7 @@ _FAULT_DESCRIPTIONS: dict[FaultKind, str] = {
 }
 
 
-def describe_ending(replay: Mapping[str, Any]) -> dict[str, Any]:
+def describe_ending(replay: Mapping[str, Any], rules: Rules) -> dict[str, Any]:
     """Return the `score`, `winner` (empty if none), `headline` and `reason` for the end of a match.
 
     Raises `ReplayError` if a fault in the replay is malformed.
@@ -40,28 +41,31 @@ def describe_ending(replay: Mapping[str, Any]) -> dict[str, Any]:
     return {
         "score": replay["score"],
         "winner": winner,
-        "headline": _headline(replay, winner),
-        "reason": _reason(replay),
+        "headline": _headline(replay, winner, rules),
+        "reason": _reason(replay, rules),
     }
 
 
-def _headline(replay: Mapping[str, Any], winner: str) -> TeamText:
+def _headline(replay: Mapping[str, Any], winner: str, rules: Rules) -> TeamText:
     if replay["end"] == End.VOID:
         return "", "No result"
     if not winner:
         return "", "Draw"
-    by = "forfeit" if replay["end"] == End.FAULT else str(abs(replay["score"]))
+    by = str(abs(replay["score"]))
+    if replay["end"] == End.FAULT:
+        by = "forfeit" if rules.forfeit_points == 1 else f"{by} (forfeit)"
     return winner, f" wins by {by}"
 
 
-def _reason(replay: Mapping[str, Any]) -> TeamText:
+def _reason(replay: Mapping[str, Any], rules: Rules) -> TeamText:
     moves, faults = len(replay["moves"]), faults_of(replay)
     if replay["end"] == End.VOID:
         return "", "Neither team could start"
     if faults:
         return describe_forfeit(faults[0])
     if replay["end"] == End.RETURNED:
-        return "", f"Enough food brought home after {moves} moves"
+        collected = "brought home" if rules.carries_food else "eaten"
+        return "", f"Enough food {collected} after {moves} moves"
     return "", f"Move limit of {moves} reached"
 
 

@@ -1,13 +1,12 @@
 // Describes the outcome of a match from the point of view of the user's team.
-import { expandRuns } from "../viewer/playback.js";
+import { expandRuns, pointsOf } from "../viewer/playback.js";
 
 export const against = ({ url, label }) => `against ${url ? label : "itself"}`;
 
 // Return the title of the result card, such as "You won 14–6". In a mirror match, the title names the side.
 export function resultTitle(played, side, isMirror = false) {
-  const { score } = outcomeOf(played, side), scores = expandRuns(played.film.score);
-  const pointsOf = (sign) => scores.reduce((sum, now, frame) => sum + Math.max(0, sign * (now - (scores[frame - 1] ?? 0))), 0);
-  const points = (side === "red" ? [1, -1] : [-1, 1]).map(pointsOf).join("–");
+  const { score } = outcomeOf(played, side), [red, blue] = pointsOf({ ...played.film, score: expandRuns(played.film.score) }).at(-1);
+  const points = side === "red" ? `${red}–${blue}` : `${blue}–${red}`;
   if (!score) return `Draw ${points}`;
   const subject = isMirror ? { red: "Red", blue: "Blue" }[side] : "You";
   return `${subject} ${score > 0 ? "won" : "lost"} ${played.replay.faults.length ? "by forfeit" : points}`;

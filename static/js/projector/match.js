@@ -3,19 +3,10 @@
 import { Board } from "../viewer/board.js";
 import { Clock, MOVES_PER_SECOND } from "../viewer/clock.js";
 import { element } from "../viewer/elements.js";
+import { pointsOf } from "../viewer/playback.js";
 import { box, emblemOf, nameOf } from "./parts.js";
 
 const SIDES = ["red", "blue"];
-
-// Return each side's points in each frame. A playback has only their difference.
-function pointsOf(score) {
-  const points = [[0, 0]];
-  for (let frame = 1; frame < score.length; frame += 1) {
-    const [[red, blue], change] = [points.at(-1), score[frame] - score[frame - 1]];
-    points.push([red + Math.max(0, change), blue + Math.max(0, -change)]);
-  }
-  return points;
-}
 
 export class MatchSlide {
   // `onFrame(frame)` is called for each new frame, and `onEnd()` once the result is on screen.
@@ -36,7 +27,7 @@ export class MatchSlide {
   // Call this once the elements are in the page.
   open(frame) {
     if (!this.playback) return this.finish();
-    this.points = pointsOf(this.playback.score);
+    this.points = pointsOf(this.playback);
     this.board = new Board(this.playback);
     this.board.canvas.setAttribute("aria-label", "The board");
     this.area.append(this.board.element);

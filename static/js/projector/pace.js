@@ -14,6 +14,8 @@ const sum = (values) => values.reduce((total, value) => total + value, 0);
 // Return the weight of each move. Every change of the lead is equally slow, whether or not it is the last.
 export function weightsOf({ moves, length, moments, score }) {
   const events = moments.filter(([, kind]) => kind in WEIGHTS).map(([move, kind]) => [move, WEIGHTS[kind]]);
+  // Food that scores when it is eaten has no moments, but the match has not stalled.
+  score.forEach((now, move) => move && now !== score[move - 1] && events.push([move, QUIET]));
   if (Math.abs(score[length - LEAD_IN]) <= CLOSE_SCORE) events.push([length, WEIGHTS.home]);
   const weights = Array.from({ length: moves + 1 }, (_, move) => (move < STALLED_AFTER ? QUIET : STALLED));
   for (const [at, weight] of events) {

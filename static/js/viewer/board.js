@@ -123,7 +123,7 @@ export class Board {
     context.globalAlpha = 1;
   }
 
-  // Draw each noisy distance reading as a ring through all cells at that Manhattan distance.
+  // Draw each distance reading as a ring through all cells at that Manhattan distance.
   drawRings(context, rings) {
     context.lineWidth = 0.12;
     context.setLineDash([0.3, 0.2]);

@@ -69,14 +69,14 @@ export class DebugLog {
   }
 
   // Return an agent's view at `frame`. `hidden` lists the enemies that are out of sight, and `rings` contains
-  // the agent's noisy distance reading for each of them.
+  // the agent's distance reading for each of them, if it has readings.
   agentView(agent, frame) {
     const hidden = this.seen.filter(([, seen]) => !seen[frame]).map(([enemy]) => enemy);
     const turn = this.turn(agent, frame);
     if (turn < 0) return { hidden, rings: [] };
     const { turns, told: readings } = this.agents[agent];
     const cell = this.playback.agents[agent].cell[turns[turn]];
-    return { hidden, rings: hidden.map((enemy) => ({ cell, agent: enemy, distance: Math.max(0, readings[enemy][turn]) })) };
+    return { hidden, rings: hidden.filter((enemy) => readings[enemy]).map((enemy) => ({ cell, agent: enemy, distance: Math.max(0, readings[enemy][turn]) })) };
   }
 }
 

@@ -57,13 +57,13 @@ export class DebugPanel {
     this.player.refresh();
   }
 
-  options() {
+  options(log) {
     const option = (name, label) => {
       const box = element("input", { type: "checkbox", checked: this[name] });
       box.addEventListener("change", () => { this[name] = box.checked; this.player.refresh(); });
       return element("label", {}, box, label);
     };
-    return element("div", { className: "viewer-options" }, option("eyes", "Agent's view"), option("drawings", "Debug drawings"));
+    return element("div", { className: "viewer-options" }, log.full_sight ? "" : option("eyes", "Agent's view"), option("drawings", "Debug drawings"));
   }
 
   // Return the indices of the agents that the "My team's next move" button follows.

@@ -22,6 +22,21 @@ export function expandRuns(runs) {
   return values;
 }
 
+// Return [red's points, blue's points] for each frame. A document has `points` only if they do not follow from
+// `score`, which must already be expanded.
+export function pointsOf({ score, points }) {
+  if (points) {
+    const [red, blue] = points.map(expandRuns);
+    return red.map((value, frame) => [value, blue[frame]]);
+  }
+  const found = [[0, 0]];
+  for (let frame = 1; frame < score.length; frame += 1) {
+    const [[red, blue], change] = [found.at(-1), score[frame] - score[frame - 1]];
+    found.push([red + Math.max(0, change), blue + Math.max(0, -change)]);
+  }
+  return found;
+}
+
 const presentAt = (spans, frame) => spans.filter(([, from, until]) => from <= frame && frame < until);
 
 export class Film {

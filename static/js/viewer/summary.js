@@ -33,6 +33,7 @@ export class Summary {
     else if (isReason) ended.append(" ", decided);
     else if (reason[1]) ended.append(` ${formatSentence(playback, reason)}.`);
     if (decided && !isReason) this.element.append(element("p", {}, "Deciding moment: ", decided));
+    if (playback.rules) this.element.append(element("p", { className: "viewer-soft" }, `Rules: ${playback.rules.full_title}`));
     if (playback.remark) this.element.append(element("p", { className: "viewer-soft" }, `This match is shown using the current rules. ${playback.remark}`));
   }
 

@@ -38,7 +38,7 @@ export class Timeline {
     this.marks.replaceChildren(...this.moments.map((moment) => this.mark(moment)));
     const kinds = Object.keys(LEGEND).filter((kind) => all.some((moment) => moment[1] === kind));
     this.legend.replaceChildren(...kinds.map((kind) => element("li", { className: `viewer-legend-${kind}` }, icon(kind), LEGEND[kind])));
-    const lanes = [scoreLane(this.playback), carriedLane(this.playback), logs.length ? timeLane(this.playback, logs) : null];
+    const lanes = [scoreLane(this.playback), this.playback.carries_food === false ? null : carriedLane(this.playback), logs.length ? timeLane(this.playback, logs) : null];
     this.lanes.replaceChildren(...lanes.filter(Boolean));
     this.revealUntil(this.revealed);
   }

@@ -8,13 +8,14 @@ from pacman_engine.match.playback.result_text import describe_ending
 from pacman_engine.render.banner import BANNER_HEIGHT, banner
 from pacman_engine.render.banner import banner_text as verdict
 from pacman_engine.render.text_drawing import printable, text_width, truncate_to_width
+from pacman_engine.rules import MODERN
 from pacman_engine.teams.faults import Fault, FaultKind, Side
 
 
 def ended(end, score=0, faults=(), moves="N" * 12):
     documents = [fault.document() for fault in faults]
     replay = {"end": end, "score": score, "moves": moves, "faults": documents}
-    return {"red": "Ada's", "blue": "Bob's", "end": describe_ending(replay)}
+    return {"red": "Ada's", "blue": "Bob's", "end": describe_ending(replay, MODERN)}
 
 
 def banner_text(film):

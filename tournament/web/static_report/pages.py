@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from pacman_engine.rules import Rules
+from pacman_engine.rules.text import full_title
 from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.selectors import images_used
 from tournament.domain.tournaments.states import TournamentState
@@ -111,6 +113,7 @@ class Pages:
             "ranking_rules": RankingRules(tournament),
             "has_ratings": bool(self.ratings),
             "has_movement": bool(self.previous_ranks),
+            "rules": full_title(Rules.named(tournament.rules)),
             "images": images,
             "has_several_images": len(images) > 1,
         }

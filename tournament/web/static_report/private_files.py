@@ -1,4 +1,4 @@
-"""A private folder for each team, with its source code, check report, results and logs."""
+"""A private folder for each team, with its code, the library, check report, results and logs."""
 
 from __future__ import annotations
 
@@ -35,6 +35,7 @@ from tournament.web.static_report.team_results import (
 from tournament.web.tournaments.views.job import verdict_of
 
 INDEX = "teams.csv"
+_LIBRARY = "library.zip"
 _STYLE_SHEET = "assets/style.css"
 
 
@@ -63,7 +64,7 @@ def write_check_reports(name: str, folder: Path, agents: Sequence[Agent]) -> Non
     for agent in agents:
         stem = file_stem(agent.team)
         if agent.state != AgentState.READY or not (folder / stem / _source_name(agent)).exists():
-            own = _team_files({"tournament": {"name": name}}, [agent], checks)
+            own = _team_files({"tournament": {"name": name}}, [agent], checks, library="")
             files |= {f"{stem}/{path}": file for path, file in own.items()}
     update_folder(folder, PRIVATE, files, keep=True)
 
@@ -79,7 +80,7 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
     by_team: dict[int, list[Agent]] = {team: [] for team in lines}
     for agent in Agent.objects.filter(pk__in=wanted).select_related("team"):
         by_team.setdefault(agent.team_id, []).append(agent)
-    files, index = {}, []
+    files, index, library = {}, [], contents.tournament.library
     for own in by_team.values():
         team, line = own[0].team, lines.get(own[0].team_id)
         logs: Files = {}
@@ -87,7 +88,7 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
         if line:
             context |= team_context(contents, line, partial(_add_log, logs, line.entry))
             context["errors"] = match_errors(contents, line.entry)
-        for path, file in (logs | _team_files(context, own, checks)).items():
+        for path, file in (logs | _team_files(context, own, checks, library)).items():
             files[f"{file_stem(team)}/{path}"] = file
         index.append(
             {
@@ -102,9 +103,13 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
     return files
 
 
-def _team_files(results: dict[str, Any], agents: list[Agent], checks: dict[int, Check]) -> Files:
+def _team_files(
+    results: dict[str, Any], agents: list[Agent], checks: dict[int, Check], library: str
+) -> Files:
     files = {f"assets/{name}": file for name, file in font_files().items()}
     files[_STYLE_SHEET] = style_sheet()
+    if store.has(library):
+        files[_LIBRARY] = OutputFile(library[:20], partial(store.get, library))
     submissions = []
     for agent in agents:
         source = _source_name(agent) if store.has(agent.sha256) else ""
@@ -115,6 +120,7 @@ def _team_files(results: dict[str, Any], agents: list[Agent], checks: dict[int, 
         "team": agents[0].team,
         "page": PrivatePage(submissions, results.get("line")),
         "errors": [],
+        "library": _LIBRARY if _LIBRARY in files else "",
         "assets": {"style": _STYLE_SHEET},
     }
     files["index.html"] = render_page("private.html", context | results)

@@ -19,6 +19,7 @@ from pacman_engine.match.log import TeamLog
 from tests.tournament.factories import add_agent, make_teams, make_tournament, store_totals
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
+from tests.tournament.web.library.games import LIBRARY
 from tests.tournament.web.static_report.reports import (
     all_bytes,
     broken_links,
@@ -201,6 +202,17 @@ def test_each_private_folder_has_only_its_teams_files(cup, out):
         kinds = ("source", "check", "output", "code", "message", "hint")
         assert found == {f"PRIVATE-{folder}-{kind}" for kind in kinds}
         assert broken_links(out / folder) == []
+
+
+def test_the_report_names_the_rules_and_teams_get_the_library_with_their_code(cup, out, tmp_path):
+    change(cup, rules="full-sight", library=store.put(LIBRARY.to_zip()))
+    write_report(cup, out)
+    assert "Rules: Full sight (full sight and no" in (out / "index.html").read_text("utf-8")
+    assert not list(out.rglob("*.zip"))
+    write_private_files(Tournament.objects.get(pk=cup.pk), tmp_path / "teams")
+    library = next((tmp_path / "teams").glob("*/library.zip"))
+    assert library.read_bytes() == LIBRARY.to_zip()
+    assert 'href="library.zip"' in library.with_name("index.html").read_text("utf-8")
 
 
 def test_a_private_page_starts_with_the_teams_own_error(rivals, out):
