@@ -2,6 +2,8 @@
 import * as cm from "../../vendor/codemirror.js";
 import { element } from "../viewer/elements.js";
 import { AgentApi, loadApi, namingStyle } from "./agent-api.js";
+import { config } from "./game.js";
+import { libraryFiles } from "./library.js";
 import { MAX_SOURCE_LENGTH, Project, SourceFile, closest, named } from "./python-names.js";
 import { workspace } from "./workspace.js";
 
@@ -12,7 +14,7 @@ export async function analyse(text) {
   const data = await loadApi(), { files, main } = workspace.versions.current;
   if (!data || text.length > MAX_SOURCE_LENGTH) return undefined;
   const style = namingStyle(data, text) ?? namingStyle(data, String(files.get(main))) ?? "camel";
-  return new SourceFile(new Project(new AgentApi(data, style), files), text);
+  return new SourceFile(new Project(new AgentApi(data, style), files, config.library?.modules, libraryFiles), text);
 }
 
 export const parameterList = ({ parameters }) => (parameters ? `(${parameters.join(", ")})` : "");

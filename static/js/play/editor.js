@@ -101,14 +101,15 @@ export class Editor {
   }
 
   // Show a file. `content` is a string, or a Blob for a file that cannot be edited.
-  show(path, content) {
+  show(path, content, isReadOnly = false) {
     const isText = typeof content === "string";
-    const doc = isText ? content.replace(/^\ufeff/, "") : `This data file (${content.size.toLocaleString("en")} bytes) cannot be edited here. It is included unchanged when you run or submit your code.`;
+    const doc = isText ? content.replace(/^\ufeff/, "") : `This data file (${content.size.toLocaleString("en")} bytes) cannot be ${isReadOnly ? "shown here." : "edited here. It is included unchanged when you run or submit your code."}`;
     const extensions = [
       isText && path.endsWith(".py") ? python : [], // First, so that its Enter binding has priority.
       this.baseExtensions,
       cm.EditorView.contentAttributes.of({ "aria-label": `Code of ${path}`, "aria-describedby": "editor-keys", tabindex: "0" }),
-      cm.EditorState.readOnly.of(!isText),
+      cm.EditorState.readOnly.of(isReadOnly || !isText),
+      cm.EditorState.changeFilter.of(() => isText && !isReadOnly), // Our own commands ignore `readOnly`.
     ];
     const { state } = this.view;
     this.states.set(this.path, { state, scroll: this.view.scrollSnapshot() });

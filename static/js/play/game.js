@@ -16,18 +16,32 @@ export async function zipOf({ files }) {
   return new File([zip(all)], "agent.zip");
 }
 
-// Choose the runtime image. The larger numpy image is used only if the code mentions numpy, or if a team has
-// binary data that might need numpy.
-function imageFor(teams, opponents) {
+// True once a library has failed to import numpy inside a function, which the server cannot foresee.
+export let libraryNeedsNumpy = false;
+
+// Choose the runtime image. The larger numpy image is used only if the code mentions numpy or a library module
+// that needs it, or if a team has binary data that might need numpy.
+function imageFor(teams, opponents, library = config.library) {
   const contents = [...teams.flatMap(({ files }) => [...files.values()]), ...opponents.map((opponent) => latin(opponent))];
-  const mayUseNumpy = contents.some((content) => typeof content !== "string" || content.includes("numpy"));
+  const names = ["numpy", ...(library?.numpyModules ?? [])];
+  const mayUseNumpy = libraryNeedsNumpy || contents.some((content) => typeof content !== "string" || names.some((name) => content.includes(name)));
   return (mayUseNumpy && config.images.numpy) || config.images.plain;
 }
+
+// Call the engine with a library's file. `library` is { sha256, url, modules, numpyModules }, or null.
+async function callWithLibrary(library, images, request, files, options) {
+  if (!library) return callEngine(images, request, files, options);
+  const response = await callEngine(images, request, { ...files, library: await fetchBytes(library.url, options.signal) }, options);
+  libraryNeedsNumpy ||= missesNumpy(response.fault) && request.image === config.images.plain;
+  return response;
+}
+
+export const missesNumpy = (fault) => /No module named 'numpy/.test(fault?.message);
 
 async function callWithOpponent(url, team, request, options) {
   const opponent = url ? await fetchBytes(url, options.signal) : new Uint8Array();
   const image = imageFor([team], [opponent]), file = await zipOf(team);
-  return callEngine([image], { ...request, image, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, options);
+  return callWithLibrary(config.library, [image], { ...request, image, game: config.game, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, options);
 }
 
 // Play one match. `opponent.url` is the URL of the opponent's code, or empty if the team plays against itself.
@@ -36,13 +50,13 @@ export function play(team, { opponent, board, side, seed }, options) {
   return callWithOpponent(opponent.url, team, { do: "play", match }, options);
 }
 
-// Play a team on `side` against the opponent's moves in a recorded match. `recorded` is { replay, image }. The
-// teams run in the match's own runtime image if there is one, and the referee runs in the current image.
-export async function repeat(team, { replay, image: recordedImage }, side, options) {
+// Play a team on `side` against the opponent's moves in a recorded match. `recorded` is { replay, image,
+// library }. The teams run in the match's own runtime image if there is one, and the referee in the current image.
+export async function repeat(team, { replay, image: recordedImage, library }, side, options) {
   const opponent = await fetchBytes(config.baseline, options.signal), file = await zipOf(team);
-  const image = recordedImage || imageFor([team], []);
+  const image = recordedImage || imageFor([team], [], library);
   const images = Object.values(config.images).includes(image) ? [image] : [config.images.plain, image];
-  return callEngine(images, { do: "debug", replay, side, image, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, options);
+  return callWithLibrary(library, images, { do: "debug", replay, side, image, library: library?.sha256, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, options);
 }
 
 export function check(team, board, options) {
@@ -56,7 +70,7 @@ export async function compare(teams, urls, request, options) {
   const image = imageFor(teams, opponents), [old, recent] = await Promise.all(teams.map(async (team) => bytesOf(await zipOf(team))));
   const files = { old, new: recent, ...Object.fromEntries(opponents.map((bytes, index) => [`opponent-${index}`, bytes])) };
   const versions = teams.map(({ main }) => ({ name: "agent.zip", main }));
-  return callEngine([image], { ...request, do: "compare", image, game: config.conditions, versions, opponents: opponents.length, layouts: Object.entries(config.boards) }, files, options);
+  return callWithLibrary(config.library, [image], { ...request, do: "compare", image, game: config.game, versions, opponents: opponents.length, layouts: Object.entries(config.boards) }, files, options);
 }
 
 // Read a team from a file in the same way as the server does. The result also includes `warnings`.

@@ -1,9 +1,10 @@
 // The ladder of opponents: remembers which ones have been beaten, and offers the next one.
+import { config } from "./game.js";
 import { opponentChoices, opponentOf, selectOpponent } from "./match-settings.js";
 import { byId } from "./page.js";
 import { Remembered } from "./remembered.js";
 
-const beaten = new Remembered("play-beaten", []);
+const beaten = new Remembered(config.ladderKey, []);
 
 const isBeaten = ({ value }) => Array.from(beaten.get()).includes(value);
 const ladder = () => opponentChoices().filter(({ type }) => type === "radio");

@@ -10,6 +10,8 @@ const TYPES_BY_NAME = [
   [/(state|successor|observation)$/i, "GameState"],
 ];
 
+const isParsable = (text) => typeof text === "string" && text.length <= MAX_SOURCE_LENGTH;
+
 export const named = (symbols, name) => symbols.filter((symbol) => symbol.name === name || symbol.alias === name);
 export const membersOf = (type) => type?.members?.() ?? [];
 
@@ -49,19 +51,42 @@ function once(compute, fallback) {
 
 // The Python files of a team, and the modules that they can import.
 export class Project {
-  // `files` maps each path to a string or a Blob.
-  constructor(api, files) {
-    this.api = api;
-    const sources = [...files].filter(([path, text]) => path.endsWith(".py") && typeof text === "string" && text.length <= MAX_SOURCE_LENGTH);
+  // `files` and `libraryFiles` map each path to a string or a Blob. `libraryNames` are the library's top-level modules.
+  constructor(api, files, libraryNames = [], libraryFiles = new Map()) {
+    Object.assign(this, { api, libraryFiles });
+    this.libraryModules = libraryNames.map((name) => this.libraryModule(name));
+    const sources = [...files].filter(([path, text]) => path.endsWith(".py") && isParsable(text));
     this.ownModules = sources.map(([path, text]) => {
       const members = once(() => new SourceFile(this, text).globals, []);
       return { name: path.replace(/(\/__init__)?\.py$/, "").split("/").at(-1), kind: "module", type: () => ({ members }) };
     });
-    this.modules = [...api.modules, ...this.ownModules, { name: "contest", kind: "module", type: () => ({ members: () => api.modules }) }];
+    this.modules = [...api.modules, ...this.ownModules, ...this.libraryModules, { name: "contest", kind: "module", type: () => ({ members: () => api.modules }) }];
   }
 
-  // Return the names that `from MODULE import` can import. Only the last part of a dotted name is used.
+  // Return the symbol for a module or package of the course library. `path` has no `.py`.
+  libraryModule(path) {
+    const members = once(() => {
+      const text = this.libraryFiles.get(`${path}/__init__.py`) ?? this.libraryFiles.get(`${path}.py`);
+      const inside = [...this.libraryFiles.keys()].filter((file) => file.startsWith(`${path}/`) && file.endsWith(".py"));
+      const children = new Set(inside.map((file) => file.slice(path.length + 1, -".py".length).split("/")[0]));
+      children.delete("__init__");
+      return [...[...children].map((name) => this.libraryModule(`${path}/${name}`)), ...(isParsable(text) ? new SourceFile(this.forLibrary(), text).globals : [])];
+    }, []);
+    return { name: path.split("/").at(-1), kind: "module", type: () => ({ members }) };
+  }
+
+  // Imports between a library's files are not followed, because a large package would take seconds to parse.
+  forLibrary() {
+    return new Project(this.api, new Map());
+  }
+
+  // Return the names that `from MODULE import` can import. Outside the library, only the last part of a dotted
+  // name is used.
   exportsOf(module) {
+    const [first] = module.split(".");
+    if (named(this.libraryModules, first).length && !named(this.ownModules, module.split(".").at(-1)).length) {
+      return membersOf(this.libraryModule(module.replaceAll(".", "/")).type());
+    }
     const name = module.split(".").at(-1);
     return name ? membersOf(typeOfAny(named(this.modules, name))) : this.ownModules;
   }

@@ -1,6 +1,6 @@
 // Renders the errors and warnings from a match or a check. Text from an agent is never parsed as HTML.
 import { element } from "../viewer/elements.js";
-import { config } from "./game.js";
+import { config, libraryNeedsNumpy, missesNumpy } from "./game.js";
 
 const MAX_FRAMES = 4;
 
@@ -27,12 +27,14 @@ export function ownFrames({ traceback }) {
   return [...new Map(own.map((frame) => [`${frame.file} ${frame.line}`, frame])).values()].slice(0, MAX_FRAMES);
 }
 
-export const lacksNumpy = (fault) => !config.images.numpy && /No module named 'numpy/.test(fault?.message);
+export const lacksNumpy = (fault) => !config.images.numpy && missesNumpy(fault);
 
 // Render the hint for an agent's error. Return null if there is no hint.
 function hintParagraph(fault) {
   const { text, href } = readHint(fault.hint);
-  const hint = lacksNumpy(fault) ? `numpy works on this page only after the server has set it up. ${config.withoutNumpy}` : text;
+  let hint = text;
+  if (lacksNumpy(fault)) hint = `numpy works on this page only after the server has set it up. ${config.withoutNumpy}`;
+  else if (libraryNeedsNumpy && missesNumpy(fault)) hint = "The course library uses numpy here. Try again, and this page will load numpy.";
   if (!hint) return null;
   const more = element("a", { href, target: "_blank", className: "nowrap" }, "Learn more");
   return element("p", { className: "hint" }, element("strong", {}, "Hint:"), ` ${hint} `, more);

@@ -9,10 +9,11 @@ let running;
 const verdict = (tone, message) => element("p", { className: `tone-${tone}` }, element("strong", {}, message));
 
 async function verifyMatch(url, options) {
-  const { replay, images, archives, reason } = JSON.parse(new TextDecoder().decode(await fetchBytes(url, options.signal)));
+  const { replay, images, archives, library, reason } = JSON.parse(new TextDecoder().decode(await fetchBytes(url, options.signal)));
   if (!images[0]) throw new Refusal("This match cannot be verified yet because the site's sandbox has not been set up.");
-  const [red, blue] = await Promise.all(archives.map((archive) => fetchBytes(archive, options.signal)));
-  const { difference, note } = await callEngine(images, { do: "prove", replay, agents: !reason }, reason ? {} : { red, blue }, options);
+  const urls = Object.entries({ red: archives[0], blue: archives[1], library }).filter(([, file]) => file);
+  const files = Object.fromEntries(await Promise.all(urls.map(async ([name, file]) => [name, await fetchBytes(file, options.signal)])));
+  const { difference, note } = await callEngine(images, { do: "prove", replay, agents: !reason }, files, options);
   if (difference && note) return [verdict("warn", "Not verified: your browser got a different result."), element("p", {}, `${difference} ${note}`)];
   if (difference) return [verdict("bad", "Verification failed: your browser got a different result."), element("p", {}, `${difference} Please tell an instructor.`)];
   const moves = `${replay.moves.length} move${replay.moves.length === 1 ? "" : "s"}`;

@@ -3,7 +3,7 @@
 import { element } from "../viewer/elements.js";
 import { DraftNotices } from "./draft-notices.js";
 import { Editor } from "./editor.js";
-import { showFileTabs } from "./file-tabs.js";
+import { LIBRARY_PREFIX, showFileTabs } from "./file-tabs.js";
 import { config, zipOf } from "./game.js";
 import { initialCode } from "./initial-code.js";
 import { nameOf, optionGroups, summaryOf } from "./labels.js";
@@ -82,10 +82,17 @@ class Workspace {
 
   showFile(path) {
     const { files, main } = this.versions.current;
-    this.editor.show(path, files.get(path));
-    showFileTabs(byId("files"), this.versions.current, path);
-    byId("menu").querySelector("[value=remove]").disabled = path === main;
-    byId("menu").querySelector("[value=main]").disabled = path === main || !path.endsWith(".py");
+    const isLibrary = path === this.libraryFile?.path;
+    this.editor.show(path, isLibrary ? this.libraryFile.content : files.get(path), isLibrary);
+    showFileTabs(byId("files"), this.versions.current, path, this.libraryFile?.path);
+    byId("menu").querySelector("[value=remove]").disabled = isLibrary || path === main;
+    byId("menu").querySelector("[value=main]").disabled = isLibrary || path === main || !path.endsWith(".py");
+  }
+
+  // Show a file of the course library in a read-only tab, which replaces that of the previous library file.
+  showLibraryFile(path, content) {
+    this.libraryFile = { path: LIBRARY_PREFIX + path, content };
+    this.showFile(this.libraryFile.path);
   }
 
   // Highlight a line from a traceback, if the current draft contains that file. `fault` is optional.
@@ -123,6 +130,7 @@ class Workspace {
   setUpMenu(menu) {
     const actions = {
       open: () => byId("chosen").click(),
+      library: () => withModule("./library-dialog.js", (module) => module.chooseLibraryFile()),
       download: () => this.download(),
       main: () => this.rearrange((version) => { version.main = this.editor.path; }),
       remove: () => this.rearrange(({ files }) => files.delete(this.editor.path)),

@@ -11,12 +11,14 @@ from typing import TYPE_CHECKING, Any
 
 from django.urls import reverse
 
+from pacman_engine.match.evidence import library_of
 from pacman_engine.match.replay import Replay
 from pacman_engine.match.rerun import unsupported_version_error
 from pacman_engine.runtime.versions import METERED_BACKEND
 from tournament.core.files.runtime_images import store
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent
+from tournament.domain.games.libraries import has_library
 from tournament.domain.permissions import Resource, allowed, hidden_courses
 
 if TYPE_CHECKING:
@@ -28,7 +30,8 @@ def verification_plan(replay: Replay, agents: Sequence[Agent], user: Person) -> 
 
     `images` lists the digests of the WebAssembly runtime images to load. The first one runs the
     referee, which applies the rules. `archives` has the URLs of the red and the blue team's code.
-    If the agents cannot be re-run, `archives` is empty and `reason` explains why.
+    If the agents cannot be re-run, `archives` is empty and `reason` explains why. Otherwise
+    `library` is the URL of the match's library, or empty if it had none.
     """
     current_images = public_sources.image_digests()
     rules_only = {"replay": replay, "images": [current_images["plain"]], "archives": []}
@@ -38,9 +41,13 @@ def verification_plan(replay: Replay, agents: Sequence[Agent], user: Person) -> 
     private = [replay[side] for side, url in zip(("red", "blue"), archives, strict=True) if not url]
     if private:
         return {**rules_only, "reason": f"The code of {' and '.join(private)} is not published."}
+    library = library_of(replay)
+    if library and not any(has_library(agent.team.course_id, library) for agent in agents):
+        return {**rules_only, "reason": "The course does not have the library of this match."}
     image = replay["evidence"]["runtime"]["image"]
     images = [image] if image in current_images.values() else [current_images["plain"], image]
-    return {"replay": replay, "images": images, "archives": archives, "reason": ""}
+    url = reverse("library:archive", args=[library]) if library else ""
+    return {"replay": replay, "images": images, "archives": archives, "library": url, "reason": ""}
 
 
 def rerun_blocker(replay: Replay) -> str:

@@ -12,12 +12,15 @@ from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
 
 from pacman_engine.teams.upload.unzip import megabytes
+from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import may
+from tournament.web.common.current_course import course_of, current_access
 from tournament.web.guide import loader
 from tournament.web.guide.contents import Reader
 from tournament.web.guide.redirects import MOVED_PAGES, moved_sections
 from tournament.web.guide.search import ranking
+from tournament.web.play.game_description import GameDescription
 
 MAX_QUESTION_LENGTH = 500
 
@@ -58,8 +61,16 @@ def page(request: HttpRequest, name: str) -> HttpResponse:
         "name": name,
         "shelves": loader.pages_by_reader(),
         "moved": moved_sections(name),
+        "differences": _differences(request) if name == "rules" else "",
     }
     return render(request, "guide/page.html", context)
+
+
+def _differences(request: HttpRequest) -> str:
+    """Return how the visitor's course differs from the default game, or ""."""
+    if not current_access(request).is_visible:
+        return ""
+    return GameDescription(game_of(course_of(request))).differences
 
 
 @require_safe

@@ -22,8 +22,10 @@ from django.views.decorators.http import require_safe
 from tournament import __version__
 from tournament.core.files.downloads import download as send_file
 from tournament.core.sandbox_backends import missing_numpy
+from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import requires
+from tournament.web.common.current_course import course_of
 
 PROJECT = "pacman-tournament"
 WHEEL = f"{PROJECT.replace('-', '_')}-{__version__}-py3-none-any.whl"
@@ -43,6 +45,7 @@ def get_started(request: HttpRequest) -> HttpResponse:
         "file": WHEEL,
         "site_url": settings.SITE_URL,
         "missing_numpy": missing_numpy(),
+        "has_library": bool(game_of(course_of(request)).library),
     }
     return render(request, "get_started.html", context)
 

@@ -1,15 +1,11 @@
-"""The opponents, the default match and the summary of the rules on the *Play* page."""
+"""The opponents and the default match on the *Play* page."""
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Any
 
-from pacman_engine.match.game import DEFAULT_LENGTH
-from pacman_engine.observation import NOISE_VALUES
-from pacman_engine.rules import MIN_FOOD, SCARED_TIME, SIGHT_RANGE
-from pacman_engine.state import AGENTS
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trials.comparison import OPPONENTS, TYPICAL_MATCHES
 from pacman_engine.trials.ladder import LADDER, label
 from tournament.domain.agents import public_sources
@@ -33,25 +29,16 @@ class Opponent:
     url: str
 
 
-def page_context(course: AnyCourse) -> dict[str, Any]:
-    """Return the context for the match settings, the Rules panel and the comparison dialog."""
+def page_context(course: AnyCourse, layouts: Collection[str]) -> dict[str, Any]:
+    """Return the context for the match settings and the comparison dialog."""
     return {
         "ladder": _ladder(),
         "published": _published(course),
         "mirror": Opponent("self", "Self", "A mirror match: your code plays both sides.", ""),
         "first_opponent": FIRST_OPPONENT,
-        "first_layout": FIRST_LAYOUT,
+        "first_layout": FIRST_LAYOUT if FIRST_LAYOUT in layouts else next(iter(layouts)),
         "usual_opponents": OPPONENTS,
         "usual_matches": TYPICAL_MATCHES,
-        "rules": {
-            "length": DEFAULT_LENGTH,
-            "agent_moves": DEFAULT_LENGTH // AGENTS,
-            "min_food": MIN_FOOD,
-            "scared_time": SCARED_TIME,
-            "sight_range": SIGHT_RANGE,
-            "noise": max(NOISE_VALUES),
-            "limits": TimeLimits(),
-        },
     }
 
 

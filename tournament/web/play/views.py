@@ -14,15 +14,17 @@ from django.views.decorators.http import require_safe
 from pacman_engine.agents import BASELINE
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.layout import DEFAULT_LAYOUT
+from pacman_engine.match.digests import canonical_json
+from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.match.replay import ReplayError
 from pacman_engine.teams.faults import Side
-from tournament.classroom.practice.selectors import conditions_of
 from tournament.core.files import store
 from tournament.core.http.csp import with_editor
 from tournament.core.sandbox_backends import missing_numpy
 from tournament.domain.agents import public_sources
 from tournament.domain.agents.models import Agent
-from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.games.models import CourseGame
+from tournament.domain.games.selectors import game_layouts, game_of
 from tournament.domain.permissions import Resource, hidden_courses, require
 from tournament.web.agents.check_progress import STEP_TITLES
 from tournament.web.agents.forms import UploadForm
@@ -32,6 +34,8 @@ from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.match_viewer import FindMatch
 from tournament.web.guide.hint_links import hint_urls
 from tournament.web.play import opponents
+from tournament.web.play.game_description import GameDescription
+from tournament.web.play.library_details import library_details
 from tournament.web.play.recorded_match import recorded_match
 from tournament.web.play.submissions import check_fault, submission_files, team_submissions
 
@@ -80,7 +84,7 @@ def debug_match(request: HttpRequest, find: FindMatch, side: str, **url_args: An
         agent = next(one for one in match.load_agents() if one.team_id == team.pk)
         return _page(request, agent, debug_side=side)
     try:
-        return _private_json(recorded_match(match, Side(side)))
+        return _private_json(recorded_match(match, Side(side), course_of(request)))
     except ReplayError as error:
         raise Http404(f"This replay cannot be loaded: {error}") from error
 
@@ -106,23 +110,36 @@ def _private_json(document: dict[str, Any]) -> HttpResponse:
     return response
 
 
+def _ladder_key(game: CourseGame) -> str:
+    """Return the browser's storage key for the ladder's progress, which is separate for each game.
+
+    A new library keeps the progress, because it changes neither the opponents nor the rules.
+    """
+    played = {key: value for key, value in game.document().items() if key != "library"}
+    suffix = "" if played == DEFAULT_GAME.document() else f" {canonical_json(played).decode()}"
+    return f"play-beaten{suffix}"
+
+
 def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> HttpResponse:
     baselines = public_sources.baselines()
     team = agent.team_id if agent else current_access(request).team
+    game = game_of(course_of(request))
+    boards = {layout.name: layout.text for layout in game_layouts(game)}
     context = {
         "debug_side": debug_side,
-        **opponents.page_context(course_of(request)),
+        **opponents.page_context(course_of(request), boards),
+        "game": GameDescription(game),
         "upload": UploadForm(),
         "given": {
             "images": public_sources.image_digests(),
             "withoutNumpy": missing_numpy(),
-            "board": DEFAULT_LAYOUT,
+            "board": DEFAULT_LAYOUT if DEFAULT_LAYOUT in boards else next(iter(boards)),
             "starter": starter(STYLES[0]),
             "baseline": public_sources.download_url(baselines[BASELINE].sha256),
-            "boards": {
-                layout.name: layout.text for layout in offered_layouts(course=course_of(request))
-            },
-            "conditions": conditions_of(course_of(request).pk),
+            "boards": boards,
+            "game": game.document(),
+            "library": library_details(game.library),
+            "ladderKey": _ladder_key(game),
             "team": team_submissions(team),
             "teamUrl": f"{reverse('play:page')}?data",
             "submission": agent.pk if agent else None,

@@ -190,7 +190,7 @@ def test_rules_are_previewed_saved_linked_and_removed(staff, course, client_of, 
     for path in ("/my-team/", "/tournaments/", "/guide/"):
         assert 'href="/rules/"' in student.get(path).text
     staff.post(RULES_URL, rules_form(staff, ""))
-    assert 'href="/rules/"' not in student.get("/my-team/").text
+    assert shown not in student.get("/rules/").text
     assert course.events.count() == 2
 
 

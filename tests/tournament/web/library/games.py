@@ -20,7 +20,7 @@ LIBRARY = Library(
 
 @transaction.atomic
 def set_game(course, library=None, **fields):
-    lock(course)
+    course = lock(course)
     sha256 = store_library(course, library) if library else ""
     CourseGame.objects.filter(course=course).delete()
     return CourseGame.objects.create(course=course, library=sha256, **fields)

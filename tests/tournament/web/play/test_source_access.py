@@ -10,11 +10,15 @@ import re
 import pytest
 
 from pacman_engine.layout import load_layout
+from pacman_engine.match.log import TeamLog
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.earlier_teams import earlier_teams
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pacman_engine.trials.practice import practise
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
+from tests.tournament.web.api.test_matches import store_logs
+from tests.tournament.web.library.games import LIBRARY, set_game
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Tournament
@@ -120,6 +124,29 @@ def test_the_verification_plan_explains_why_a_browser_cannot_rerun_a_match(
         reason
         in match_verification.verification_plan({**replay, "evidence": evidence}, [], ada)["reason"]
     )
+
+
+def test_verifying_and_debugging_use_the_library_of_the_replay(
+    match, replay, course, client_of, ada
+):
+    def stored(changes):
+        return store.put(json.dumps(replay | {"evidence": replay["evidence"] | changes}).encode())
+
+    def show(document):
+        match.job.matches.update(replay_sha256=store.put(json.dumps(document).encode()))
+        return client.get(f"/matches/{match.pk}/debug/red/?data").json()["library"]
+
+    client = client_of(ada)
+    store_logs(match.job, TeamLog().document())
+    set_game(course, LIBRARY)
+    current = set_game(course, Library({"newer.py": b""})).library
+    assert show(replay) is None
+    assert show({key: replay[key] for key in replay if key != "evidence"})["sha256"] == current
+    older = show({**replay, "evidence": replay["evidence"] | {"library": LIBRARY.sha256}})
+    assert older["sha256"] == LIBRARY.sha256
+    assert plan(client, match)["library"] == older["url"]
+    match.job.matches.update(replay_sha256=stored({"library": "0" * 64}))
+    assert "library" in plan(client, match)["reason"]
 
 
 def test_the_csp_allows_wasm_only_where_needed_and_gives_guests_no_network(match, anonymous):

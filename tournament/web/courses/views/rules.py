@@ -1,4 +1,4 @@
-"""Views for reading and editing a course's own rules."""
+"""Views for reading a course's rules, and for editing the instructor's text below them."""
 
 from __future__ import annotations
 
@@ -9,19 +9,33 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.courses.lifecycle import change_rules, rules_digest
 from tournament.core.errors import Refusal
+from tournament.core.plurals import listed
 from tournament.domain.courses.models import Course
+from tournament.domain.games.libraries import load_library
+from tournament.domain.games.selectors import game_layouts, game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.markdown import render_untrusted
 from tournament.web.courses.forms import RulesForm
+from tournament.web.play.game_description import GameDescription
+
+_MAX_LISTED = 20
 
 
 @require_safe
 @requires(Resource.STANDINGS)
 def show(request: HttpRequest) -> HttpResponse:
-    html = render_untrusted(course_of(request).rules or "")
-    return render(request, "courses/rules.html", {"rules": html})
+    course = course_of(request)
+    game = game_of(course)
+    library = load_library(game.library)
+    context = {
+        "game": GameDescription(game),
+        "layouts": listed([layout.name for layout in game_layouts(game)], _MAX_LISTED),
+        "modules": listed(library.modules, _MAX_LISTED) if library else "",
+        "rules": render_untrusted(course.rules or "", top_level=3),
+    }
+    return render(request, "courses/rules.html", context)
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
