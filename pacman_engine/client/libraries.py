@@ -16,7 +16,6 @@ from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import config_folder
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.errors import ArchiveError
-from pymw_bridge.atomic_file import write_atomically
 
 if TYPE_CHECKING:
     from pacman_engine.client.connection import Connection
@@ -59,7 +58,7 @@ def download_library(connection: Connection, course: str, sha256: str) -> Librar
         )
     with suppress(OSError):  # The next command downloads it again.
         _make_folder()
-        write_atomically(_folder() / f"{sha256}.zip", data)
+        (_folder() / f"{sha256}.zip").write_bytes(data)  # A partial file fails the hash check.
     return library
 
 

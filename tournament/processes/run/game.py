@@ -61,7 +61,8 @@ def engine_notes(download: Download, options: Options) -> list[str]:
     notice = rules_notice(download.engines, options.rules)
     if notice is None:
         return []
-    advice = notice.suggestion and f"Use `--rules {notice.suggestion.name}` to play these rules."
+    rules = notice.suggestion
+    advice = f"Use `--rules {rules.name}` to play these rules." if rules else ""
     return [" ".join(filter(None, (notice.finding, advice, notice.rest)))]
 
 

@@ -8,6 +8,9 @@ from typing import NamedTuple
 
 from django.template.defaultfilters import pluralize
 
+from pacman_engine.rules import MODERN, Rules
+from pacman_engine.rules.text import title
+from pacman_engine.teams.engine_copies.summary import RulesNotice, rules_notice
 from tournament.classroom.rosters.import_questions import Question
 from tournament.classroom.submission_downloads.contents import Download
 from tournament.classroom.submission_import.import_plan import Outcome, Plan
@@ -30,6 +33,16 @@ class Tile(NamedTuple):
 class ImportReview:
     plan: Plan
     download: Download
+    rules: Rules = MODERN
+
+    @cached_property
+    def other_rules(self) -> RulesNotice | None:
+        return rules_notice(self.download.engines, self.rules)
+
+    @property
+    def suggested_rules(self) -> str:
+        suggestion = self.other_rules and self.other_rules.suggestion
+        return title(suggestion) if suggestion else ""
 
     @property
     def tiles(self) -> list[Tile]:
@@ -57,7 +70,7 @@ class ImportReview:
 
     @property
     def has_warnings(self) -> bool:
-        return bool(self.download.warnings or self.retired)
+        return bool(self.other_rules or self.download.warnings or self.retired)
 
     @property
     def has_unused_files(self) -> bool:

@@ -17,6 +17,7 @@ from tournament.classroom.submission_import import staging
 from tournament.classroom.submission_import.import_plan import plan_import
 from tournament.classroom.submission_import.services import import_submissions
 from tournament.core.errors import Refusal
+from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
@@ -94,7 +95,7 @@ def review(request: SignedInRequest, token: str) -> HttpResponse:
     plan = plan_import(course, staged.download, answers)
     context = {
         "plan": plan,
-        "review": ImportReview(plan, staged.download),
+        "review": ImportReview(plan, staged.download, game_of(course).rule_set),
         "staged": staged,
         "problem": problem,
         "is_numbered": answers.get("names") == "numbers",
