@@ -103,8 +103,9 @@ def update_game(course: AnyCourse, actor: User | None, **fields: Any) -> GameCha
         _update_drafts(row, locked, actor, old, new, change)
     if change.baselines:
         sentences.append(f"Updated the built-in code of {joined(change.baselines)}.")
-    for sentence in sentences if actor else ():
-        CourseEvent.objects.create(course=row, actor=actor, sentence=sentence)
+    if actor:
+        for sentence in sentences:
+            CourseEvent.objects.create(course=row, actor=actor, sentence=sentence)
     return change
 
 

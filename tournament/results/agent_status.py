@@ -18,6 +18,7 @@ from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course, DeletedTournament
+from tournament.domain.games.models import Recheck
 from tournament.domain.tournaments.models import AuditEvent, Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility import SETTLED, not_hidden, public_jobs
@@ -59,8 +60,15 @@ def failing_ids(agents: Iterable[Agent]) -> frozenset[int]:
 
 
 def failing_in_public(keys: list[int]) -> frozenset[int]:
-    """Return the submissions among `keys` that often forfeit, according to public results."""
-    return _failing([*_in_trials(keys), *_in_tournaments(keys)])
+    """Return the submissions among `keys` that often forfeit, according to public results.
+
+    Those that fail their check since the course's game changed count too.
+    """
+    rows = Agent.objects.filter(pk__in=keys).order_by()
+    own = list(rows.values_list("pk", "trial__report", "recheck__fault"))
+    trials = (_in_trial(key, report) for key, report, _ in own if report)
+    broken = {key for key, _, fault in own if fault}
+    return _failing([*trials, *_in_tournaments(keys)]) | broken
 
 
 def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
@@ -85,12 +93,13 @@ def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
 
 
 def _latest_results(course: int) -> QuerySet[Course, Any]:
-    """Return a query for one row that changes with every trial, fault, event and deletion."""
+    """Return a query for one row that changes with each trial, check, fault, event or deletion."""
     trials = Trial.objects.order_by("-finished_at").values("finished_at")
+    rechecks = Recheck.objects.order_by("-finished_at").values("finished_at")
     events = AuditEvent.objects.order_by("-pk").values("pk")
     faults = Fault.objects.order_by("-pk").values("pk")
     deletions = DeletedTournament.objects.order_by("-pk").values("pk")
-    latest = [Subquery(rows[:1]) for rows in (trials, events, faults, deletions)]
+    latest = [Subquery(rows[:1]) for rows in (trials, rechecks, events, faults, deletions)]
     return Course.objects.filter(pk=course).values_list(*latest)
 
 
@@ -105,10 +114,9 @@ def _failing(counts: Iterable[Counts]) -> frozenset[int]:
     )
 
 
-def _in_trials(keys: list[int]) -> Iterator[Counts]:
-    for key, report in Trial.objects.filter(agent__in=keys).values_list("agent", "report"):
-        played = [match for match in report.get("matches", []) if match["state"] == "played"]
-        yield key, len(played), sum(bool(match["fault"]) for match in played)
+def _in_trial(key: int, report: dict[str, Any]) -> Counts:
+    played = [match for match in report.get("matches", []) if match["state"] == "played"]
+    return key, len(played), sum(bool(match["fault"]) for match in played)
 
 
 def _in_tournaments(keys: list[int]) -> Iterator[Counts]:

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from contextlib import suppress
 from functools import cache
 
-from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
+from pacman_engine.layout import Layout, layout_names, load_layout
 from tournament.domain.courses.models import AnyCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import LIVE_STATES, UPCOMING_STATES
 
 
 def offered_layouts(
@@ -50,25 +48,6 @@ def layouts_named(names: Iterable[str], course: AnyCourse) -> list[Layout]:
         row.name: row.layout for row in CourseLayout.objects.filter(course=course, name__in=wanted)
     }
     return [own.get(name) or load_layout(name) for name in wanted]
-
-
-def upcoming_layouts(course: AnyCourse) -> list[Layout]:
-    """Return the layouts of running and upcoming tournaments, with the course's own layouts first.
-
-    Layouts that no longer exist are skipped.
-    """
-    ahead = Tournament.objects.filter(
-        course=course, state__in=(*LIVE_STATES, *UPCOMING_STATES)
-    ).order_by("pk")
-    names = {name: None for layouts in ahead.values_list("layouts", flat=True) for name in layouts}
-    own = {
-        row.name: row.layout for row in CourseLayout.objects.filter(course=course, name__in=names)
-    }
-    found = [own[name] for name in names if name in own]
-    for name in names:
-        with suppress(LayoutError):
-            found += [load_layout(name)] if name not in own else []
-    return found
 
 
 def tournaments_using(

@@ -18,7 +18,7 @@ from tournament.classroom.practice.models import Practice, PracticeState
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import team_of
-from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.games.selectors import game_layouts, game_of
 from tournament.domain.permissions import Resource, allowed, is_member, require
 from tournament.web.agents.team_header import team_header
 from tournament.web.common.access import SignedInRequest, may, requires, sign_in_reason
@@ -46,7 +46,7 @@ def index(request: SignedInRequest) -> HttpResponse:
     if team is None:
         return redirect("agents:my_team")
     versions, offered = selectors.own_versions(team.pk), opponents.available_to(team)
-    boards, posted = offered_layouts(course=team.course_id), request.method == "POST"
+    boards, posted = game_layouts(game_of(team.course_id)), request.method == "POST"
     compares = "old" in request.POST
     forms = {
         "practice": PracticeForm(

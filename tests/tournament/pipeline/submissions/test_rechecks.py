@@ -33,6 +33,7 @@ from tournament.domain.games.models import Recheck
 from tournament.pipeline.games import replace_library, update_game
 from tournament.pipeline.submissions import checks, rechecks, trials
 from tournament.pipeline.submissions.uploads import upload_once
+from tournament.results.agent_status import failing_ids
 from tournament.results.notices.models import Notice
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image")]
@@ -75,6 +76,7 @@ def test_a_submission_that_breaks_stays_active_and_is_repaired_by_going_back(
     run_rechecks()
 
     assert playing_agent(bobs_team) == agent
+    assert failing_ids([agent]) == {agent.pk}
     page = staff.get("/instructor/game/").text
     assert "Now fails" in page
     assert "No module named &lt;plans&gt;" in page

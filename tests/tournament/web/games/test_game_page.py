@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
 from django.utils import timezone
 
 from pacman_engine.teams.library import Library
 from tests.tournament.factories import make_tournament
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.domain.courses.models import Course
@@ -150,3 +152,10 @@ def test_the_api_changes_only_what_it_is_sent(course, ada):
         "('modern,sight=all', ['meadow'])",
     }
     assert api.delete(f"{url}/game/library").json()["library"] is None
+
+
+def test_practice_offers_the_game_s_layouts(course, bob, bobs_team, client_of):
+    ready_agent(bobs_team, bob)
+    update_game(course, None, layouts=["meadow", "RANDOM7"])
+    page = client_of(bob).get(reverse("practice:index"))
+    assert form_with(page, "boards")["boards"] == ["meadow", "RANDOM7"]

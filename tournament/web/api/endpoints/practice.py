@@ -13,7 +13,7 @@ from tournament.classroom.practice.models import Practice
 from tournament.domain.accounts.models import TokenScope
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import team_of
-from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.games.selectors import game_layouts, game_of
 from tournament.domain.permissions import Resource, allowed, require
 from tournament.web.api.access import BearerToken
 from tournament.web.api.error_handlers import cleaned_data
@@ -58,7 +58,7 @@ def get_practice_options(request: SignedInRequest, course: str) -> PracticeOptio
             for group, members in opponents.available_to(team).items()
             for one in members
         ],
-        layouts=[layout.name for layout in offered_layouts(course=team.course_id)],
+        layouts=[layout.name for layout in game_layouts(game_of(team.course_id))],
         matches_left=selectors.quota_of(team).matches_left,
         matches_per_day=team.course.practice_matches,
     )
@@ -83,7 +83,7 @@ def request_practice(
         {},
         versions=versions,
         offered=opponents.available_to(team),
-        boards=offered_layouts(course=team.course_id),
+        boards=game_layouts(game_of(team.course_id)),
     )
     given = {name: getattr(body, _FIELD_NAMES.get(name, name)) for name in form.fields}
     form.data = {

@@ -55,7 +55,9 @@ class SubmissionSummary(Schema):
     team: TeamReference
     status: SubmissionStatus
     is_active: bool = Field(description="Whether this is the team's active submission.")
-    is_failing: bool = Field(description="Whether it was accepted but often forfeits matches.")
+    is_failing: bool = Field(
+        description="Whether it was accepted, but often forfeits or fails under a changed game."
+    )
     is_native_only: bool = Field(description="Whether it needs a module that the sandbox lacks.")
     level: SubmissionLevel | None = Field(description="Null until the first opponent is decided.")
     sha256: str = Field(description="The digest of the zip file that the site stores.")
