@@ -7,7 +7,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from statistics import fmean
-from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.utils import timezone
@@ -15,7 +14,6 @@ from django.utils import timezone
 from pacman_engine.trials.comparison import TYPICAL_MATCHES, Comparison, Setup
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Course
-from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Tournament
@@ -83,10 +81,6 @@ class Quota:
 def quota_of(team: Team) -> Quota:
     recent = Q(created_at__gt=timezone.now() - DAY) | Q(state=PracticeState.WAITING)
     return Quota(team.course, list(team.practices.filter(recent).defer("boards")))
-
-
-def conditions_of(course: int) -> dict[str, Any]:
-    return game_of(course).document()
 
 
 def queue() -> list[Practice]:
