@@ -88,7 +88,7 @@ def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | Non
 
 
 _ENDS = {
-    "returned": "enough food was brought home",
+    "returned": "enough food was collected",
     "length": "move limit reached",
     "fault": "by forfeit",
     "void": "neither team could be loaded",

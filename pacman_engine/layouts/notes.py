@@ -2,5 +2,5 @@
 
 OTHER_MAZES = (
     "A seed does not give the maze that the original Berkeley generator makes. To play your "
-    "course's mazes, use their layout files."
+    "course's mazes, supply their layout files instead."
 )

@@ -6,7 +6,7 @@ that has started, or is waiting to start, keeps its game.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from copy import copy
 from dataclasses import dataclass, field
 from typing import Any
@@ -17,7 +17,6 @@ from pacman_engine.layout import LayoutError
 from pacman_engine.rules import Rules
 from pacman_engine.rules.text import title
 from pacman_engine.teams.earlier_teams import earlier_teams
-from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
@@ -58,27 +57,11 @@ class GameChange:
     rechecks: int = 0
 
 
-def change_game(
-    course: AnyCourse,
-    actor: User | None,
-    rules: str,
-    length: int,
-    limits: Mapping[str, Any],
-    layouts: Sequence[str],
-) -> GameChange:
-    """Store validated settings. Empty `layouts` stand for all that the course offers."""
-    return update_game(course, actor, rules=rules, length=length, limits=limits, layouts=layouts)
-
-
-def replace_library(course: AnyCourse, actor: User | None, library: Library | None) -> GameChange:
-    """Make `library` the course's library, or remove the library."""
-    return update_game(course, actor, library=library)
-
-
 @transaction.atomic
-def update_game(course: AnyCourse, actor: User | None, **fields: Any) -> GameChange:
-    """Change any of the arguments of `change_game` and `replace_library` at once.
+def change_game(course: AnyCourse, actor: User | None, **fields: Any) -> GameChange:
+    """Store validated values for any of `rules`, `length`, `limits`, `layouts` and `library`.
 
+    Empty `layouts` stand for all that the course offers, and `library` is a `Library` or None.
     Without an `actor`, nothing is logged or checked again, because `run` checks its submissions
     itself. Raises Refusal if the course is archived.
     """
@@ -114,7 +97,7 @@ def copy_game(*, former: Course, course: Course) -> None:
     game = game_of(former)
     if game.pk:
         fields = {name: getattr(game, name) for name in LABELS}
-        update_game(course, None, library=load_library(game.library), **fields)
+        change_game(course, None, library=load_library(game.library), **fields)
 
 
 def _with_fields(before: CourseGame, fields: Mapping[str, Any]) -> CourseGame:

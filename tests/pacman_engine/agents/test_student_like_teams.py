@@ -16,6 +16,7 @@ import pytest
 from pacman_engine.agent_api.from_engine_state import full_state
 from pacman_engine.cli import shared_rng
 from pacman_engine.layout import load_layout
+from pacman_engine.match.game import Game
 from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.match.replay import actions_md5, play_through, verify
 from pacman_engine.rules import CLASSIC, MODERN, Rules
@@ -49,7 +50,9 @@ def play_shared_rng(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tupl
     Return the replay and the generator's next number.
     """
     teams: Any = tuple(SimpleNamespace(archive=team, folder=None) for team in (red, blue))
-    replay, extra = shared_rng.play(options(**changes), teams, load_layout(BOARD))
+    given = options(**changes)
+    game = Game(Rules.named(given.rules), given.length)
+    replay, extra = shared_rng.play(given, teams, load_layout(BOARD), game)
     assert verify(replay) == []
     return replay, extra["rng_after"]
 

@@ -152,15 +152,15 @@ def test_a_built_in_team_of_an_earlier_release_is_still_found(tmp_path):
 
 RELEASED = {
     "baseline": "78cb2edf 768caa27",
-    "capsule_hunter": "7705cb12 86f74797",
+    "capsule_hunter": "7705cb12 86f74797 15bf5843",
     "crasher": "09889f77 23c71162",
-    "greedy": "91fd1bae da8c8914",
-    "homebound": "0dc753c8 9eb6c7ab",
-    "pathfinder": "d7831c0f 8db034ca",
+    "greedy": "91fd1bae da8c8914 61a5368d",
+    "homebound": "0dc753c8 9eb6c7ab 4889680b",
+    "pathfinder": "d7831c0f 8db034ca aba6213e",
     "rulebreaker": "81ca1938 07818940",
     "sentinels": "71868369 121ce652",
     "sleeper": "b87c3770 420c7527",
-    "tactician": "bc3aa40b d6747c7e",
+    "tactician": "bc3aa40b d6747c7e c21947ce",
     "wanderer": "a305818e 16822b4e",
 }
 

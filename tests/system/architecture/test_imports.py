@@ -126,7 +126,9 @@ def text_of(path: Path) -> str:
     return data.decode("utf-16" if data.startswith(b"\xff\xfe") else "utf-8")
 
 
-MACHINE_SPECIFIC = re.compile(r"(?<!\w)/(root|work)/|\.library|--(extra-)?index-url|file:///opt")
+MACHINE_SPECIFIC = re.compile(
+    r"(?<!\w)/(root|work)/|/\.library|\.library/|--(extra-)?index-url|file:///opt"
+)
 """Matches machine-specific paths and package index options."""
 
 

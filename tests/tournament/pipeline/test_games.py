@@ -29,7 +29,7 @@ from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import check_layouts, game_of
 from tournament.domain.layouts import services as layouts
 from tournament.domain.tournaments.models import Tournament
-from tournament.pipeline.games import change_game, replace_library, update_game
+from tournament.pipeline.games import change_game
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import (
     request_auto_start,
@@ -51,7 +51,14 @@ def game_in(tournament):
 
 
 def test_a_new_tournament_gets_the_game(course, ada):
-    change_game(course, ada, "Classic, sight=all, distances=none", 600, {"move": 5}, ["meadow"])
+    change_game(
+        course,
+        ada,
+        rules="Classic, sight=all, distances=none",
+        length=600,
+        limits={"move": 5},
+        layouts=["meadow"],
+    )
     assert game_in(draft(course, "Usual")) == ("full-sight", 600, 5, ["meadow"])
     assert game_in(draft(course, "Own", length=8, limits={"total": 9}))[1:3] == (8, 5)
 
@@ -67,7 +74,9 @@ def test_each_setting_follows_unless_it_differed_or_the_tournament_has_started(c
         course=course, name="League", at=time(9), also=[str(day)], pattern=pattern
     )
 
-    change = change_game(course, ada, "legacy", 3000, {"move": 5}, ["meadow"])
+    change = change_game(
+        course, ada, rules="legacy", length=3000, limits={"move": 5}, layouts=["meadow"]
+    )
 
     assert game_in(usual) == game_in(series.nights.get()) == ("legacy", 3000, 5, ["meadow"])
     assert game_in(own) == ("legacy", 300, 5, ["harbour"])
@@ -78,12 +87,14 @@ def test_each_setting_follows_unless_it_differed_or_the_tournament_has_started(c
     assert change.differing == {"Own": ["match length", "layouts"]}
     assert change.running == ["starting", "running"]
     assert course.events.filter(sentence__contains="from “Modern” to “Legacy”").exists()
-    assert not change_game(course, ada, "legacy", 3000, {"move": 5}, ["meadow"]).is_changed
+    assert not change_game(
+        course, ada, rules="legacy", length=3000, limits={"move": 5}, layouts=["meadow"]
+    ).is_changed
 
 
 def test_a_draft_s_warning_threshold_never_follows_above_its_move_limit(course):
     own = draft(course, "Own", limits={"move": 1.5})
-    update_game(course, None, limits={"move": 9, "warning": 4, "startup": 5})
+    change_game(course, None, limits={"move": 9, "warning": 4, "startup": 5})
     own.refresh_from_db()
     assert [own.limits[name] for name in ("move", "warning", "startup")] == [1.5, 1, 5]
 
@@ -96,10 +107,10 @@ def test_a_tournament_keeps_the_library_that_the_course_had_when_it_was_started(
     deadline = timezone.now() - timedelta(hours=1)
     Agent.objects.update(uploaded_at=deadline - timedelta(hours=1))
     waiting = draft(course, "Waiting", submissions_close_at=deadline, starts_itself=True)
-    replace_library(course, None, FIRST_LIBRARY)
+    change_game(course, None, library=FIRST_LIBRARY)
     start_tournament(tournament=manual, actor=None)
     request_auto_start(waiting)
-    replace_library(course, None, SECOND_LIBRARY)
+    change_game(course, None, library=SECOND_LIBRARY)
     start_ready_tournaments()
     for tournament in (manual, waiting):
         assert library_in(tournament.jobs.get().spec) == FIRST_LIBRARY.sha256
@@ -109,24 +120,24 @@ def test_a_tournament_keeps_the_library_that_the_course_had_when_it_was_started(
 def test_an_archived_course_keeps_its_game(course, ada):
     Course.objects.update(archived_at=timezone.now())
     with pytest.raises(Refusal, match="archived"):
-        replace_library(course, ada, FIRST_LIBRARY)
+        change_game(course, ada, library=FIRST_LIBRARY)
 
 
 def test_a_layout_of_the_game_is_neither_deleted_nor_retired(course):
     assert check_layouts(game_of(course)) == []
     layout = make_layout("Yard")
     assert check_layouts(game_of(course))[0].name == "Yard"
-    update_game(course, None, layouts=["Yard"])
+    change_game(course, None, layouts=["Yard"])
     for action in (layouts.remove, layouts.retire):
         with pytest.raises(layouts.InUse, match="the course's game uses it"):
             action(layout)
     with pytest.raises(Refusal, match="no longer exists"):
-        update_game(course, None, layouts=["Gone"])
+        change_game(course, None, layouts=["Gone"])
 
 
 def test_the_next_course_inherits_the_game(course, ada):
     make_layout("Yard")
-    update_game(course, ada, rules="legacy", layouts=["Yard"], library=FIRST_LIBRARY)
+    change_game(course, ada, rules="legacy", layouts=["Yard"], library=FIRST_LIBRARY)
     later = create_course(name="Next", owner=ada, follows=course)
     assert game_of(later).document() == game_of(course).document()
     assert game_of(later).layouts == ["Yard"]
@@ -137,8 +148,8 @@ def test_the_next_course_inherits_the_game(course, ada):
 def test_old_built_in_baselines_are_updated_once_food_scores_when_eaten(course, ada):
     for name, archive in (("Old", earlier_teams("greedy")[0]), ("New", builtin_team("greedy"))):
         baselines.add(course=course, name=name, archive=archive, filename="greedy")
-    assert update_game(course, ada, rules="full-sight").baselines == []
-    assert update_game(course, ada, rules="legacy").baselines == ["Old"]
+    assert change_game(course, ada, rules="full-sight").baselines == []
+    assert change_game(course, ada, rules="legacy").baselines == ["Old"]
     assert Agent.objects.get(version=2).sha256 == builtin_team("greedy").sha256
 
 

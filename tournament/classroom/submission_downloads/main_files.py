@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from functools import cache
 
@@ -12,6 +13,8 @@ from pacman_engine.teams.upload.main_file import FRAMEWORK
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 from tournament.classroom.submission_downloads.agent_files import base_name, is_agent
 
+_EARLIER_STARTERS = ("92306743204ad617", "9522456fb7df156f")
+"""Digests of the `_squashed` starters of release 0.11.0, which students may still hand in."""
 _STATEMENT = re.compile(r"\b(?:if|for|while|lambda|min|max)\b")
 
 
@@ -37,7 +40,9 @@ def is_starter(team: TeamArchive) -> bool:
         for path, source in team.files.items()
         if base_name(path) in FRAMEWORK and path != team.main
     )
-    if _squashed(text) in {*_starters(), *samples}:
+    code = _squashed(text)
+    digest = hashlib.sha256(code.encode(errors="replace")).hexdigest()[:16]
+    if code in {*_starters(), *samples} or digest in _EARLIER_STARTERS:
         return True
     if "return random.choice(" not in text or _STATEMENT.search(text):
         return False

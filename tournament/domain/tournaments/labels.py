@@ -88,7 +88,7 @@ def computed_by_alternatives(tournament: Tournament) -> list[ComputedBy]:
 
 
 END_LABELS = {
-    "returned": "enough food was brought home",
+    "returned": "enough food was collected",
     "length": "move limit reached",
     "fault": "decided by forfeit",
     "void": "void (neither team could be loaded)",

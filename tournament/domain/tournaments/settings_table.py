@@ -14,6 +14,7 @@ from typing import Any
 
 from django.db import models
 
+from pacman_engine.layouts.notes import OTHER_MAZES
 from pacman_engine.rules.options import MODERN, OPTIONS, PRESETS
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS
@@ -24,10 +25,6 @@ MAX_ROUNDS = 10
 MAX_NAME = 60
 MAX_MAZES = 20
 MAX_SEED = 10**9
-MAZE_SEEDS_NOTE = (
-    "These are not the mazes that the original Berkeley generator makes for the same seeds. To"
-    " play your course's own mazes, upload them as layouts."
-)
 
 
 class Backend(models.TextChoices):
@@ -253,8 +250,8 @@ _TABLE = (
     ),
     Setting(
         "mazes", Kind.SEEDS, Section.FORMAT, "Random mazes",
-        f"Each seed generates one extra layout, such as 7, 42. {MAZE_SEEDS_NOTE}",
-        api=ApiKey("maze_seeds", f"Each seed generates one extra layout. {MAZE_SEEDS_NOTE}"),
+        f"Seeds, such as 7, 42. Each generates one extra layout. {OTHER_MAZES}",
+        api=ApiKey("maze_seeds", f"Each seed generates one extra layout. {OTHER_MAZES}"),
         flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS"),
     ),
     Setting(

@@ -16,11 +16,12 @@ from pacman_engine.teams.upload.unzip import Member
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
+from tournament.domain.games.comparison import LABELS
 from tournament.domain.games.models import CourseGame
 from tournament.domain.layouts.batches import add_layouts, is_layout_file, is_zip
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.settings_table import SETTINGS
-from tournament.pipeline.games import change_game, replace_library
+from tournament.pipeline.games import change_game
 from tournament.pipeline.planning.setting_choices import SettingChoices
 from tournament.pipeline.planning.setting_validation import validate
 from tournament.processes.run import output
@@ -62,11 +63,9 @@ def tournament_settings(options: Options) -> dict[str, Any]:
     return {name: value for name, value in fields.items() if name in (*_FLAGS, "limits")}
 
 
-@transaction.atomic
 def set_game(settings: Mapping[str, Any], library: Library | None) -> None:
     """Make the run's game that of its private course, so that checks and matches both play it."""
-    change_game(FIRST, None, *(settings[name] for name in ("rules", "length", "limits", "layouts")))
-    replace_library(FIRST, None, library)
+    change_game(FIRST, None, library=library, **{name: settings[name] for name in LABELS})
 
 
 def _read(name: str, text: Any) -> Any:

@@ -135,7 +135,7 @@ class GameForm(forms.Form):
         return data
 
     def values(self) -> dict[str, Any]:
-        """Return a valid form's keyword arguments for `update_game`."""
+        """Return a valid form's keyword arguments for `change_game`."""
         library = self.cleaned_data["library"]
         is_touched = library or self.cleaned_data["remove_library"]
         return self._values | ({"library": library} if is_touched else {})

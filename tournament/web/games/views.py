@@ -12,7 +12,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
-from tournament.pipeline.games import GameChange, update_game
+from tournament.pipeline.games import GameChange, change_game
 from tournament.pipeline.submissions.rechecks import RecheckStatus
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
@@ -54,7 +54,7 @@ def rechecks(request: HttpRequest) -> HttpResponse:
 def _save(request: SignedInRequest, form: GameForm) -> GameChange | None:
     course = lock(course_of(request))
     form.reject_if_outdated(game_of(course))
-    return None if form.errors else update_game(course, request.user, **form.values())
+    return None if form.errors else change_game(course, request.user, **form.values())
 
 
 def _page(request: HttpRequest, form: GameForm, status: int = 200) -> HttpResponse:

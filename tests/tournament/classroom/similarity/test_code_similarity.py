@@ -24,7 +24,7 @@ from tournament.classroom.similarity.groups import groups_of
 from tournament.classroom.similarity.library_code import library_digests, without_library_files
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Tournament
-from tournament.pipeline.games import replace_library
+from tournament.pipeline.games import change_game
 from tournament.pipeline.submissions.uploads import upload
 
 # Two unrelated programs.
@@ -189,7 +189,7 @@ def test_own_code_in_a_file_named_like_a_framework_module_is_compared():
 def test_copies_of_current_and_earlier_libraries_are_ignored(staff, course):
     assert len(staff.get(PAGE).context["page"]) == 1
     for text in (OWN, OTHER):
-        replace_library(course, None, Library({"plans.py": text.encode()}))
+        change_game(course, None, library=Library({"plans.py": text.encode()}))
     assert len(staff.get(PAGE).context["page"]) == 0
 
     files = {"myTeam.py": b"import copied, own", "copied.py": OWN.encode(), "own.py": b"X = 1"}

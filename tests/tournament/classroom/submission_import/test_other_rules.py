@@ -23,5 +23,5 @@ def test_other_rules_are_suggested_until_the_course_plays_them(staff):
     assert review.page.text.count(FINDING) == 1
     assert f'“Full sight” in the <a href="{reverse("games:settings")}">' in review.page.text
     assert game_of(FIRST).rules == "modern"
-    change_game(FIRST, None, "full-sight", 1200, {}, [])
+    change_game(FIRST, None, rules="full-sight", length=1200, limits={}, layouts=[])
     assert FINDING not in staff.get(review.url).text

@@ -6,6 +6,7 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 
+from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.upload.archive import builtin_team
 from tests.tournament.factories import add_agent
 from tournament.classroom.courses.lifecycle import create_course
@@ -40,7 +41,7 @@ def test_the_order_can_be_changed_and_is_copied(course, ada, client_of):
 def test_the_upgrade_repairs_an_alphabetical_copy(course, ada):
     later = create_course(name="Next", owner=ada)
     codes = {
-        "Tactician": builtin_team("tactician").sha256,
+        "Tactician": earlier_teams("tactician")[-1].sha256,
         "Wanderer": builtin_team("wanderer").sha256,
     }
     codes |= {"Rookie": "1" * 64, "Boss": "2" * 64}

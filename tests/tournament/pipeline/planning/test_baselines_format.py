@@ -144,13 +144,14 @@ def test_every_team_gets_the_same_layouts_and_sides_in_a_round(db, runtime_image
     for job in cup.jobs.all():
         matches = job.spec["matches"]
         assert job.second.team.is_baseline
-        assert matches[0]["layout"] == matches[1]["layout"] != matches[2]["layout"]
+        assert matches[0]["layout"] == matches[1]["layout"]
+        assert (matches[1]["layout"] == matches[2]["layout"]) == (len(layouts) == 1)
         draws.add(
             (job.round, *((one["layout_name"], one["red"], one["starter"]) for one in matches))
         )
         seeds.add(matches[0]["seed"])
     assert (len(draws), len(seeds)) == (3, 30)
-    assert {match[0] for _, *matches in draws for match in matches} >= set(layouts)
+    assert {match[0] for _, *matches in draws for match in matches} == set(layouts)
     assert not cup.unplayed_layouts_note
     cup.rounds = 2
     assert bool(cup.unplayed_layouts_note) == (len(layouts) == 5)

@@ -153,7 +153,9 @@ def test_checks_use_the_layouts_of_the_game_and_not_of_tournaments(
 ) -> None:
     settings.WHOLE_MATCHES = True
     make_layout("Course board")
-    change_game(FIRST, None, "modern", 1200, {}, ["harbour", "Course board"])
+    change_game(
+        FIRST, None, rules="modern", length=1200, limits={}, layouts=["harbour", "Course board"]
+    )
     make_tournament("Now", state="running", layouts=["citadel"])
     make_tournament("Soon", state="draft", layouts=["meadow", "gone"])
     given: list[str] = []

@@ -30,7 +30,7 @@ from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.selectors import playing_agent
 from tournament.domain.games.models import Recheck
-from tournament.pipeline.games import replace_library, update_game
+from tournament.pipeline.games import change_game
 from tournament.pipeline.submissions import checks, rechecks, trials
 from tournament.pipeline.submissions.uploads import upload_once
 from tournament.results.agent_status import failing_ids
@@ -66,11 +66,11 @@ def run_rechecks():
 def test_a_submission_that_breaks_stays_active_and_is_repaired_by_going_back(
     course, ada, bob, bobs_team, eve, eves_team, client_of
 ):
-    replace_library(course, ada, LIBRARY)
+    change_game(course, ada, library=LIBRARY)
     agent, _ = ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
     draft, staff, student = make_tournament(), client_of(ada), client_of(bob)
 
-    assert replace_library(course, ada, None).rechecks == 2
+    assert change_game(course, ada, library=None).rechecks == 2
     assert "0 of 2 submissions checked" in staff.get("/instructor/game/checks/").text
     assert "yet to check 2 submissions" in staff.get(draft.get_absolute_url()).text
     run_rechecks()
@@ -84,7 +84,7 @@ def test_a_submission_that_breaks_stays_active_and_is_repaired_by_going_back(
     assert "v1 fails its check since" in student.get("/my-team/").text
     assert "v1 fails its check since" in staff.get(agent.get_absolute_url()).text
 
-    replace_library(course, ada, LIBRARY)
+    change_game(course, ada, library=LIBRARY)
     run_rechecks()
     assert "2 of 2 submissions pass" in staff.get("/instructor/game/checks/").text
     assert "fails its check" not in student.get("/my-team/").text
@@ -97,7 +97,7 @@ def test_a_rejected_submission_that_now_passes_is_accepted_with_its_own_time(
 ):
     monkeypatch.setattr(work, "wake", lambda *_: None)
     older, newest = (complete_check(upload_agent(bobs_team, bob), REJECTED) for _ in range(2))
-    replace_library(course, ada, LIBRARY)
+    change_game(course, ada, library=LIBRARY)
     with django_capture_on_commit_callbacks(execute=True):
         run_rechecks()
     active = playing_agent(bobs_team)
@@ -109,13 +109,13 @@ def test_a_rejected_submission_that_now_passes_is_accepted_with_its_own_time(
 
 def test_rechecks_wait_for_new_checks_and_a_later_change_replaces_them(course, ada, bob, bobs_team):
     ready_agent(bobs_team, bob)
-    assert update_game(course, ada, length=600).rechecks == 0
-    update_game(course, ada, rules="full-sight")
+    assert change_game(course, ada, length=600).rechecks == 0
+    change_game(course, ada, rules="full-sight")
     fresh = upload_agent(bobs_team, bob)
     assert startable() == []
     complete_check(fresh, READY)
     running = work.claim(Recheck, startable()[0].pk)
-    update_game(course, ada, rules="legacy")
+    change_game(course, ada, rules="legacy")
     with pytest.raises(work.LeaseLost):
         work.finish(running)
     assert [one.agent for one in startable()] == [fresh]
@@ -128,7 +128,7 @@ def test_a_check_starts_again_if_the_game_changes_while_it_runs(
 
     def check_agent(archive, *, rules, **options):
         played.append(rules)
-        update_game(course, ada, rules="full-sight")
+        change_game(course, ada, rules="full-sight")
         return READY
 
     monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
@@ -151,7 +151,7 @@ def test_a_lab_machine_gets_the_game_and_the_server_steps_in_if_it_refuses(
         raise lab_workers.LabUnavailable
 
     monkeypatch.setattr(lab_workers, "run_in_lab", refuse)
-    update_game(course, None, rules="legacy", library=LIBRARY)
+    change_game(course, None, rules="legacy", library=LIBRARY)
     work.run(checks.KIND, upload_agent(bobs_team, bob).check_row.pk)
     assert sent == [("legacy", f"{LIBRARY.sha256}.zip")]
     assert Agent.objects.get().state == "ready"
@@ -161,7 +161,7 @@ def test_accepted_code_can_be_submitted_again_for_a_level_in_the_new_game(course
     ready_agent(bobs_team, bob)
     again = {"team": bobs_team, "user": bob, "filename": "myTeam.py", "data": SOURCE}
     assert not upload_once(**again)[1]
-    update_game(course, None, length=600)
+    change_game(course, None, length=600)
     assert upload_once(**again)[1]
 
 
@@ -170,15 +170,15 @@ def test_a_team_that_needs_the_library_is_accepted_and_its_trial_keeps_the_game(
     course, ada, bob, bobs_team, settings
 ):
     settings.WHOLE_MATCHES = True
-    update_game(course, ada, rules="full-sight", length=40, layouts=["glowworm"])
+    change_game(course, ada, rules="full-sight", length=40, layouts=["glowworm"])
     code = b"import plans, capture\nassert capture.SIGHT_RANGE > 100 * plans.DEPTH\n" + SOURCE
     work.run(checks.KIND, upload_agent(bobs_team, bob, code).check_row.pk)
     assert Agent.objects.get().state == "rejected"
-    replace_library(course, ada, LIBRARY)
+    change_game(course, ada, library=LIBRARY)
     run_rechecks()
     assert Agent.objects.get().state == "ready"
 
-    update_game(course, ada, rules="modern", library=None)
+    change_game(course, ada, rules="modern", library=None)
     work.run(trials.KIND, Trial.objects.get().pk)
     report = Trial.objects.get().report
     match = report["matches"][0]
@@ -201,7 +201,7 @@ def test_a_trial_s_time_budget_grows_with_the_length(length, is_over):
 
 @pytest.mark.slow
 def test_practice_plays_the_game_that_the_course_had_when_it_was_requested(course, bob, bobs_team):
-    update_game(course, None, rules="legacy", length=8, library=LIBRARY)
+    change_game(course, None, rules="legacy", length=8, library=LIBRARY)
     code = b"import plans\nassert plans.DEPTH\n" + SOURCE
     agent = complete_check(upload_agent(bobs_team, bob, code), READY)
     practise(
@@ -209,7 +209,7 @@ def test_practice_plays_the_game_that_the_course_had_when_it_was_requested(cours
         opponent=opponents.by_key(["baseline"])["baseline"],
         boards=[load_layout("glowworm")],
     )
-    update_game(course, None, rules="modern", library=None)
+    change_game(course, None, rules="modern", library=None)
     run_master(1)
     replay = json.loads(store.get(PracticeMatch.objects.first().replay_sha256))
     assert (replay["rules"], replay["end"], library_of(replay)) == (

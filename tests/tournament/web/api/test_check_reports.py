@@ -11,7 +11,7 @@ from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.uploading import checked, submit
 from tournament.core.background import work
 from tournament.domain.agents.models import Check, Trial
-from tournament.pipeline.games import update_game
+from tournament.pipeline.games import change_game
 from tournament.pipeline.submissions import checks
 
 OLD_FAULT = {
@@ -134,7 +134,7 @@ def test_the_command_for_a_trial_s_error_plays_the_trial_s_game(api, course):
         return report_of(api, agent.pk)["trial"]["errors"][0]["command"]
 
     assert command().endswith("--watch")
-    update_game(course, None, rules="legacy", length=3000, limits={"move": 5})
+    change_game(course, None, rules="legacy", length=3000, limits={"move": 5})
     assert command().endswith("--length 1200 --rules modern --default-limits")
-    update_game(course, None, library=Library({"plans.py": b""}))
+    change_game(course, None, library=Library({"plans.py": b""}))
     assert command().startswith("pacman-engine debug ")

@@ -17,7 +17,7 @@ from tests.pacman_engine.cli.cli_runner import run
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.api.test_local_play import TALKER, change_saved
 from tournament.domain.courses.models import FIRST, Course
-from tournament.pipeline.games import change_game, replace_library
+from tournament.pipeline.games import change_game
 
 LIBRARY, NEWER = (Library({"plans.py": b"PLAN = %d\n" % number}) for number in (1, 2))
 NONE = ("--sandbox", "none")
@@ -29,8 +29,8 @@ VERIFY = ("verify", "m.json", "--replay-agents", "--red", "mine", *NONE)
 def login(log_in, bob, tmp_path, monkeypatch):
     """Log in to a course with its own game, and write a team that needs the library."""
     monkeypatch.chdir(tmp_path)
-    change_game(FIRST, None, "legacy", 12, {}, ["RANDOM7", "glowworm"])
-    replace_library(FIRST, None, LIBRARY)
+    change_game(FIRST, None, rules="legacy", length=12, limits={}, layouts=["RANDOM7", "glowworm"])
+    change_game(FIRST, None, library=LIBRARY)
     Path("mine").mkdir()
     Path("mine/myTeam.py").write_text(f"from plans import PLAN\n{TALKER}")
     found = log_in(bob)
@@ -78,11 +78,11 @@ def test_play_uses_the_course_s_game_and_rarely_waits_offline(login, monkeypatch
 
 
 def test_a_changed_game_is_announced_once(login, capsys):
-    change_game(FIRST, None, "full-sight", 12, {}, ["glowworm"])
+    change_game(FIRST, None, rules="full-sight", length=12, limits={}, layouts=["glowworm"])
     age_settings()
     assert played()[:2] == played()[:2] == ("full-sight", "glowworm")
     assert capsys.readouterr().err.count("has changed") == 1
-    replace_library(FIRST, None, NEWER)
+    change_game(FIRST, None, library=NEWER)
     assert run("status") == 0
     printed = capsys.readouterr()
     assert "library has been replaced" in printed.err
@@ -93,7 +93,7 @@ def test_a_changed_game_is_announced_once(login, capsys):
 
 def test_verify_and_debug_find_the_library_that_a_replay_names(login, capsys):
     played()
-    replace_library(FIRST, None, NEWER)
+    change_game(FIRST, None, library=NEWER)
     for command in (VERIFY, ("debug", "m.json", "mine", *NONE)):
         forget_libraries()
         assert run(*command) == 0
@@ -124,8 +124,8 @@ def test_unknown_rules_are_never_replaced_by_others(login, change, capsys):
 def test_an_old_client_is_refused_only_for_a_game_that_it_cannot_play(
     bob, rules, library, is_refused
 ):
-    change_game(FIRST, None, rules, 12, {}, [])
-    replace_library(FIRST, None, library)
+    change_game(FIRST, None, rules=rules, length=12, limits={}, layouts=[])
+    change_game(FIRST, None, library=library)
     client, url = api_client(bob), f"{API}/courses/{Course.objects.get().slug}/play-settings"
     old = client.get(url, headers={"User-Agent": "pacman-engine/1"}).json()
     assert (old["rules_version"] != RULES_VERSION) is ("CANNOT" in old["course_name"]) is is_refused

@@ -48,7 +48,7 @@ class Talker(CaptureAgent):
 
 
 def change(rules="classic", length=20, layouts=()):
-    change_game(FIRST, None, rules, length, {"move": 2.5}, layouts)
+    change_game(FIRST, None, rules=rules, length=length, limits={"move": 2.5}, layouts=layouts)
 
 
 @pytest.fixture

@@ -114,7 +114,7 @@ def test_rejected_code_is_new_only_if_the_checks_conditions_changed(api, monkeyp
     reject(submit(api))
     assert outcome(submit(api)) == (200, 1)
 
-    change_game(FIRST, None, "full-sight", 1200, {}, [])
+    change_game(FIRST, None, rules="full-sight", length=1200, limits={}, layouts=[])
     reject(submit(api))
     assert outcome(submit(api)) == (200, 2)
 

@@ -15,7 +15,7 @@ from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.domain.courses.models import Course
 from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.models import Tournament
-from tournament.pipeline.games import update_game
+from tournament.pipeline.games import change_game
 from tournament.pipeline.planning.drafts import create_tournament
 
 pytestmark = pytest.mark.django_db
@@ -62,7 +62,7 @@ def test_an_option_replaces_the_preset_s_value_and_the_length_is_only_suggested(
 )
 def test_bad_input_loses_nothing(course, staff, settings, changes, message):
     settings.UPLOAD_MAX_BYTES = 2000
-    update_game(course, None, library=LIBRARY)
+    change_game(course, None, library=LIBRARY)
     data = shown(staff) | {"length": "777", **changes}
     if "library" in changes:
         data["library"] = SimpleUploadedFile(*changes["library"])
@@ -84,7 +84,7 @@ def test_the_library_is_added_kept_and_removed(course, staff):
 
 def test_a_colleague_s_change_is_not_overwritten_without_notice(course, staff):
     stale = shown(staff) | {"length": "600"}
-    update_game(course, None, rules="legacy")
+    change_game(course, None, rules="legacy")
     page = staff.post(PAGE, stale)
     assert "someone else changed the game" in page.text
     assert game_of(course).rules == "legacy"
@@ -101,7 +101,7 @@ def test_an_archived_course_cannot_be_changed(course, staff):
 
 def test_the_tournament_form_has_the_game_and_follows_a_change_while_it_is_open(course, staff):
     rules = "modern,kill_points=3"
-    update_game(course, None, rules=rules, limits={"move": 5}, layouts=["meadow", "RANDOM7"])
+    change_game(course, None, rules=rules, limits={"move": 5}, layouts=["meadow", "RANDOM7"])
     page = staff.get("/tournaments/new/")
     data = form_with(page, "rules")
     assert [data[name][0] for name in ("rules", "move", "layouts", "mazes")] == [
@@ -112,7 +112,7 @@ def test_the_tournament_form_has_the_game_and_follows_a_change_while_it_is_open(
     preview = staff.post("/tournaments/new/", data | {"preview": "1"})
     assert preview.context["summary"].endswith("from the course's game in its match length.")
 
-    update_game(course, None, rules="legacy", length=3000)
+    change_game(course, None, rules="legacy", length=3000)
     assert (
         "changed while you were editing" in staff.post("/tournaments/new/", data, follow=True).text
     )
@@ -156,6 +156,6 @@ def test_the_api_changes_only_what_it_is_sent(course, ada):
 
 def test_practice_offers_the_game_s_layouts(course, bob, bobs_team, client_of):
     ready_agent(bobs_team, bob)
-    update_game(course, None, layouts=["meadow", "RANDOM7"])
+    change_game(course, None, layouts=["meadow", "RANDOM7"])
     page = client_of(bob).get(reverse("practice:index"))
     assert form_with(page, "boards")["boards"] == ["meadow", "RANDOM7"]

@@ -17,7 +17,7 @@ from tournament.domain.games.libraries import load_library
 from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.settings_table import GAME, SETTINGS
-from tournament.pipeline.games import GameChange, change_game, replace_library
+from tournament.pipeline.games import GameChange, change_game
 from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
 from tournament.pipeline.planning.setting_validation import validate_game
 from tournament.pipeline.submissions.rechecks import RecheckStatus
@@ -151,14 +151,14 @@ def upload_library(request: SignedInRequest, course: str) -> dict[str, Any]:
         except ValidationError as error:
             raise invalid(("file", error.messages[0])) from error
     own = course_of(request)
-    return _changed(own, replace_library(own, request.user, library))
+    return _changed(own, change_game(own, request.user, library=library))
 
 
 @router.delete(f"{_PATH}/library", auth=_INSTRUCTORS, response=ChangedGame)
 def remove_library(request: SignedInRequest, course: str) -> dict[str, Any]:
     """Remove the course's library, and check the active submissions again."""
     own = course_of(request)
-    return _changed(own, replace_library(own, request.user, None))
+    return _changed(own, change_game(own, request.user, library=None))
 
 
 def _changed(course: Course, change: GameChange) -> dict[str, Any]:

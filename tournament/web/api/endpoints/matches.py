@@ -86,7 +86,7 @@ class Match(Schema):
     score: int = Field(description="Red's lead over blue.")
     winner: Winner
     end: End = Field(
-        description="`returned`: enough food was brought home. `length`: the move limit was"
+        description="`returned`: enough food was collected. `length`: the move limit was"
         " reached. `fault`: a team forfeited. `void`: neither team's code could be loaded."
     )
     moves: int

@@ -1,0 +1,103 @@
+"""A course with full sight and networkx, from the Game page to a BOINC client and verification."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from tests import course_teams
+from tests.pymw_bridge.boinc.real_client import RealClient
+from tests.system.browser.accessibility import axe_violations
+from tests.system.browser.conftest import TIMEOUT_MS, screenshot, sign_in
+from tests.system.browser.test_play import press, visit, write
+from tests.system.volunteers.client_helpers import attach
+from tests.system.volunteers.conftest import run_site  # noqa: F401 - a fixture
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.long]
+TIMEOUT = 600.0  # seconds; a slow computer needs minutes for the job
+TEAMS = (("bob", "Minimax", course_teams.MINIMAX), ("eve", "Routes", course_teams.ROUTES))
+
+
+@pytest.fixture
+def tab(browser):
+    contexts = []
+
+    def tab(site, user):
+        contexts.append(browser.new_context(base_url=site.url))
+        contexts[-1].set_default_timeout(TIMEOUT_MS)
+        page = contexts[-1].new_page()
+        sign_in(page, user)
+        return page
+
+    yield tab
+    for context in contexts:
+        context.close()
+
+
+def set_game(page, library_file):
+    page.goto("/instructor/game/")
+    page.get_by_label("Full sight: ").check()
+    page.get_by_label("Moves per match").fill("160")
+    page.get_by_label("glowworm").check()
+    page.get_by_label("Upload a library").set_input_files(library_file)
+    press(page, "Save game")
+    expect(page.locator("#library")).to_contain_text("networkx, routes")
+    assert axe_violations(page) == []
+    screenshot(page, "own-game-settings")
+
+
+def run_and_submit(page, team, source):
+    visit(page)
+    write(page, source.decode())
+    press(page, "Run")
+    press(page, "Skip to result")
+    expect(page.locator(".play-result")).to_contain_text(re.compile(r"\d+\u2013\d+"))
+    expect(page.locator(".play-failure")).to_have_count(0)
+    screenshot(page, f"own-game-play-{team}")
+    press(page, "Submit")
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_label("Team name").fill(team)
+    press(page, "Create team")
+    dialog.get_by_label("I agree").check()
+    dialog.get_by_role("button", name="Submit").click()
+    page.wait_for_url("**/agents/*/")
+
+
+def test_teams_for_a_courses_own_game_play_on_a_boinc_client_and_verify(run_site, tab, tmp_path):  # noqa: F811
+    site = run_site()
+    ada, library = site.people(), course_teams.networkx_library()
+    staff = tab(site, "ada")
+    (tmp_path / "library.zip").write_bytes(library.to_zip())
+    set_game(staff, tmp_path / "library.zip")
+    for user, team, source in TEAMS:
+        run_and_submit(tab(site, user), team, source)
+    ready = "SELECT COUNT(*) FROM agents_agent WHERE state = 'ready'"
+    site.wait_for(lambda: site.value(ready) == len(TEAMS), "both teams pass the check")
+
+    (key,) = site.volunteer(ada, "vera")
+    with RealClient(tmp_path / "client") as client:
+        attach(client, f"{site.url}/", key, site.image())
+        host = client.wait_for(lambda: site.host_of(key), "the project knows the host")
+        ada.post(f"/volunteer/hosts/{host}/trust/")
+        staff.goto("/tournaments/new/")
+        staff.get_by_label("Name").first.fill("Own game")
+        press(staff, "Create tournament")
+        staff.locator("#start > summary").click()
+        staff.get_by_role("dialog").get_by_role("button", name="Start tournament").click()
+        client.wait_for(site.is_finished, "the tournament is finished", TIMEOUT)
+    assert host in json.loads(site.value("SELECT hosts FROM tournaments_job"))
+    assert site.value("SELECT COUNT(*) FROM tournaments_fault") == 0
+    assert site.evidence() == site.local_evidence()
+
+    replay = staff.request.get("/matches/3/replay.json").json()
+    assert (replay["rules"], replay["length"]) == ("full-sight", 160)
+    assert (replay["layout_name"], replay["evidence"]["library"]) == ("glowworm", library.sha256)
+    staff.goto("/matches/3/")
+    expect(staff.locator(".viewer")).to_contain_text("Full sight")
+    press(staff, "Verify in browser")
+    digest = replay["evidence"]["evidence_digest"]
+    expect(staff.locator("[data-proof]")).to_contain_text(re.compile(f"Verified: same.*{digest}"))
+    screenshot(staff, "own-game-verified")
