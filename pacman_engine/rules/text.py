@@ -7,9 +7,9 @@ from pacman_engine.rules.options import PRESETS, Rules, Value
 PRESET_SUMMARIES = {
     "modern": "the current Berkeley contest",
     "classic": "earlier Berkeley contests",
-    "full-sight": "agents see every opponent",
-    "mini-contest": "Berkeley's mini-contest, with full sight and 100 points for a forfeit",
-    "exact-distances": "full sight, and distances without noise",
+    "full-sight": "agents see every opponent, and get no distance readings",
+    "mini-contest": "like full sight, but a forfeit costs 100 points",
+    "exact-distances": "agents see every opponent, and get distances without noise",
     "points-for-kills": "food scores when it is eaten, and a kill gives 3 points",
     "legacy": "Berkeley's first contests, in which food scores when it is eaten",
 }
@@ -45,9 +45,9 @@ def title(rules: Rules) -> str:
 
 
 def full_title(rules: Rules) -> str:
-    """Return the `title`, followed by a preset's options in brackets."""
+    """Return the `title`, followed by a preset's summary in brackets."""
     is_explained = rules.name not in PRESETS or not rules.changes
-    return title(rules) if is_explained else f"{title(rules)} ({changes_phrase(rules)})"
+    return title(rules) if is_explained else f"{title(rules)} ({PRESET_SUMMARIES[rules.name]})"
 
 
 def changes_phrase(rules: Rules) -> str:

@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "1b482adca24ea94c65065b5de9ad2d5590444abdba3a9cd763ad6e4ad2468bc4"
+IMAGE = "4ab0eda6ed6c64bd299f2fa18c5df325cf7365924b1ab337549627371b88c2fa"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "9b87865b21c07def23ac421c033e66945bb26f3a0cd7698a50f97f1cac3ffa73"
+DEMO_FINGERPRINT = "068dbc064c8600f8ded4126bf2fe4ae81058e71c87690f4d4ddb42a2d0ac8b34"
 """The fingerprint that `make demo` prints."""

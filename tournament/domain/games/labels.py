@@ -11,7 +11,7 @@ from tournament.domain.games.models import CourseGame
 
 
 def rules_label(name: str) -> str:
-    """Return the text of a choice, such as "Full sight: agents see every opponent"."""
+    """Return the text of a choice, such as "Classic: earlier Berkeley contests"."""
     summary = f": {PRESET_SUMMARIES[name]}" if name in PRESET_SUMMARIES else ""
     return title(Rules.named(name)) + summary
 

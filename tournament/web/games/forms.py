@@ -50,12 +50,9 @@ _VALUE_LABELS = {
 }
 
 
-def max_library_size() -> str:
-    return megabytes(min(LIMITS.upload_bytes, settings.UPLOAD_MAX_BYTES))
-
-
 def too_large_message() -> str:
-    return f"The file is larger than the limit of {max_library_size()}."
+    limit = min(LIMITS.upload_bytes, settings.UPLOAD_MAX_BYTES)
+    return f"The file is larger than the limit of {megabytes(limit)}."
 
 
 def read_library(file: UploadedFile[Any]) -> Library:
@@ -108,7 +105,9 @@ class GameForm(forms.Form):
         )
         library = self.fields["library"]
         library.label = "Replace the library" if self.game.library else "Upload a library"
-        library.help_text = f"A zip, a pure-Python wheel or a .py file, up to {max_library_size()}."
+        library.help_text = (
+            f"A zip, a wheel or a .py file, up to {megabytes(LIMITS.unpacked_bytes)} unpacked."
+        )
 
     def _preset_label(self, name: str) -> str:
         length = PRESETS[name].length
