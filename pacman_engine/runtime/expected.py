@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "4ab0eda6ed6c64bd299f2fa18c5df325cf7365924b1ab337549627371b88c2fa"
+IMAGE = "7d2b14aac7ab1751954e07a8676f236652d6084463f376a89eadd60287436c99"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "068dbc064c8600f8ded4126bf2fe4ae81058e71c87690f4d4ddb42a2d0ac8b34"
+DEMO_FINGERPRINT = "d270a98d409d20e1de5836a5cd26466fa76c9a39f3563fae9efe5ac3a3eace8b"
 """The fingerprint that `make demo` prints."""

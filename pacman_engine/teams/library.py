@@ -7,11 +7,19 @@ from __future__ import annotations
 
 import hashlib
 import posixpath
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from pacman_engine.teams.loader.team_folders import INSTALLED
 from pacman_engine.teams.upload.canonical_zip import not_canonical, pack, unpack
+
+MAX_ANALYSED_BYTES = 400_000
+"""The source in a package above which it counts as installed, and not as part of each team.
+
+The loader parses a team's code when an import fails. For networkx, that exceeds the time limits.
+"""
 
 
 @dataclass(frozen=True)
@@ -42,6 +50,15 @@ class Library:
         names = {path.partition("/")[0].removesuffix(".py") for path in sources}
         return sorted(name for name in names if name.isidentifier() and name != "__init__")
 
+    @cached_property
+    def _markers(self) -> dict[str, bytes]:
+        sizes = Counter[str]()
+        for path, data in self.files.items():
+            if "/" in path and path.endswith(".py"):
+                sizes[path.partition("/")[0]] += len(data)
+        large = (name for name, size in sizes.items() if size > MAX_ANALYSED_BYTES)
+        return {f"{name}/{INSTALLED}": b"" for name in large}
+
     def beside(self, own: Mapping[str, bytes], main: str) -> dict[str, bytes]:
         """Return a team's `own` files, with the library's in the folder of its `main` file.
 
@@ -57,7 +74,7 @@ class Library:
         hiding |= _packages(far) - merged
         kept = {
             folder + path: data
-            for path, data in self.files.items()
+            for path, data in {**self.files, **self._markers}.items()
             if path not in merged and hiding.isdisjoint((path, *_parents(path)))
         }
         return {**kept, **own}

@@ -9,6 +9,7 @@ from importlib.machinery import PathFinder
 from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.library import Library
+from pacman_engine.teams.loader.team_folders import INSTALLED
 from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.teams.upload.import_graph import imported_files
 
@@ -44,14 +45,17 @@ def imports(archive: TeamArchive, package: str, library: Library | None = None) 
     """Return True if the main file, or a file that it can import, imports `package`.
 
     The import may be unused. Other files, such as a script that plots results, do not count. In
-    the course's `library`, neither do indented imports, which packages use for optional features.
+    a large package of the course's `library`, neither do indented imports, which are optional.
     """
     line = rb"^([ \t]*)(?:from[ \t]+|import[ \t]+(?:[^#\n]*,[ \t]*)?)%s\b" % package.encode()
     pattern = re.compile(line, re.MULTILINE)
     files = library.beside(archive.files, archive.main) if library else archive.files
     indents = {name: pattern.findall(data) for name, data in files.items() if name.endswith(".py")}
+    large = tuple(name.removesuffix(INSTALLED) for name in files if name.endswith(f"/{INSTALLED}"))
     users = {
-        name for name, found in indents.items() if b"" in found or (found and name in archive.files)
+        name
+        for name, found in indents.items()
+        if b"" in found or (found and not name.startswith(large))
     }
     return bool(users) and not users.isdisjoint(imported_files(files, archive.main))
 

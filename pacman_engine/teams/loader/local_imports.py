@@ -23,6 +23,7 @@ from typing import Any
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
 from pacman_engine.teams.loader.large_literals import loader_of
+from pacman_engine.teams.loader.team_folders import walk
 
 _CONTEST = "contest."
 _RELATIVE = re.compile(rb"^[ \t]*from[ \t]*\.", re.MULTILINE)
@@ -51,7 +52,7 @@ class LocalImporter:
         self._main = main
         self._real = builtins.__import__
         self._loaded: dict[str, ModuleType] = {}
-        self._sources = [path for folder, _, _ in os.walk(top) for path in _modules(folder)]
+        self._sources = [path for folder, _ in walk(top) for path in _modules(folder)]
         self._namesakes = dict(self._find_namesakes())
         self._wanted = {
             name for name, path in self._namesakes.items() if self._needs_team_module(name, path)

@@ -13,6 +13,7 @@ from importlib import import_module
 from pacman_engine.agent_api.importing import FLAT_NAMES
 from pacman_engine.teams.loader.reachability import strip
 from pacman_engine.teams.loader.source_scan import STAR, Import, Source
+from pacman_engine.teams.loader.team_folders import walk
 
 
 class RequiredImports:
@@ -101,7 +102,7 @@ class RequiredImports:
     def _modules(self) -> dict[str, str]:
         """The relative path of each Python file under `top`, by module path (`dir/name`)."""
         found = {}
-        for folder, _, names in os.walk(self._top):
+        for folder, names in walk(self._top):
             for name in sorted(names):
                 if name.endswith(".py"):
                     file = os.path.relpath(os.path.join(folder, name), self._top)

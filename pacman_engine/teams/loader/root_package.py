@@ -16,6 +16,7 @@ from importlib.util import spec_from_file_location
 from types import ModuleType
 
 from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
+from pacman_engine.teams.loader.team_folders import walk
 
 _INIT = "__init__.py"
 
@@ -96,8 +97,8 @@ def sources(top: str) -> Iterator[bytes]:
 
 
 def contents(top: str, ending: str = "") -> Iterator[tuple[str, bytes]]:
-    """Yield `(relative path, contents)` for every file under `top` that ends with `ending`."""
-    for folder, _, names in os.walk(top):
+    """Yield `(relative path, contents)` for each file of the team that ends with `ending`."""
+    for folder, names in walk(top):
         for name in sorted(names):
             if name.endswith(ending):
                 path = os.path.join(folder, name)

@@ -19,7 +19,7 @@ from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import IdleTeam
-from pacman_engine.teams.library import Library
+from pacman_engine.teams.library import MAX_ANALYSED_BYTES, Library
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive
 from pacman_engine.teams.upload.library_upload import LIMITS, find_library, read_library_upload
 from tests import course_teams
@@ -112,11 +112,13 @@ def test_the_check_needs_the_library_and_does_not_take_it_for_written_files():
     assert not any("writes to" in warning for warning in report["warnings"])
 
 
-def test_numpy_is_needed_only_if_a_used_module_of_the_library_imports_it_at_once():
-    library = Library({"eager.py": b"import numpy\n", "lazy.py": b"def f():\n    import numpy\n"})
-    teams = [team_with(body) for body in ("import eager", "import lazy", "pass")]
-    assert [imports(team, "numpy", library) for team in teams] == [True, False, False]
-    assert may_use(teams[1], "numpy", library)
+def test_numpy_is_needed_if_a_used_module_imports_it_unless_it_is_a_large_packages_option():
+    lazy = b"def f():\n    import numpy\n"
+    large = lazy + b"#" * MAX_ANALYSED_BYTES
+    library = Library({"eager.py": b"import numpy\n", "lazy.py": lazy, "large/__init__.py": large})
+    teams = [team_with(f"import {name}") for name in ("eager", "lazy", "large", "math")]
+    assert [imports(team, "numpy", library) for team in teams] == [True, True, False, False]
+    assert may_use(teams[2], "numpy", library)
 
 
 def test_a_jobs_hashes_cover_the_library(tmp_path, monkeypatch):
@@ -227,3 +229,28 @@ def test_bz2_imports_in_the_sandbox_and_says_that_it_cannot_compress():
 def test_networkx_works_in_the_sandbox():
     log = log_of(course_teams.team(course_teams.ROUTES), "wasm", course_teams.networkx_library())
     assert printed(log)
+
+
+@pytest.mark.slow
+def test_a_failed_import_is_explained_in_time_despite_a_large_package():
+    """networkx itself tries to import pandas, numpy and scipy when it converts a list."""
+    library = course_teams.networkx_library()
+    source = team_with("print(len(networkx.Graph([(1, 2)])))").files["myTeam.py"]
+    working = course_teams.team(b"import networkx, matplotlib\n" + source)
+    log = log_of(working, "wasm", library)
+    assert (printed(log), log["seconds"]["slowest"] < 0.1) == (["2"], True)
+    broken = course_teams.team(b"import networkx, graph\ngraph.edges\n" + source)
+    assert "No module named 'graph'" in log_of(broken, "wasm", library)["fault"]["message"]
+
+
+def test_an_unused_import_in_a_small_package_is_tolerated_as_in_the_teams_own_files():
+    library = Library({"plans/__init__.py": b"import no_such_module\nNAME = 'library'\n"})
+    assert printed(log_of(team_with("import plans; print(plans.NAME)"), library=library))
+
+
+@pytest.mark.numpy
+def test_a_library_can_use_numpy(numpy_image):
+    library = Library({"sums.py": b"import numpy\nTOTAL = int(numpy.arange(4).sum())\n"})
+    team = team_with("import sums; assert sums.TOTAL == 6")
+    report = check_agent(team, backend="wasm", image=numpy_image, library=library)
+    assert (report["verdict"], report["fault"]) == ("ready", None)

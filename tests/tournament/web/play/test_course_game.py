@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.teams.library import Library
+from pacman_engine.teams.library import MAX_ANALYSED_BYTES, Library
 from tests.tournament.web.library.games import LIBRARY, set_game
 from tournament.domain.courses.models import Course
 
@@ -28,7 +28,7 @@ def test_play_gets_the_courses_game_and_keeps_its_ladder_apart(course, anonymous
 
 def test_only_library_modules_that_need_numpy_ask_for_its_image(course, anonymous):
     files = {
-        "graphs/__init__.py": b"def to_array():\n    import numpy\n",
+        "graphs/__init__.py": b"def to_array():\n    import numpy\n" + b"#" * MAX_ANALYSED_BYTES,
         "graphs/tests/test_arrays.py": b"import numpy\n",
         "learning/deep.py": b"import numpy as np\n",
         "policies.py": b"from learning import deep\n",
