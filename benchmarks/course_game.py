@@ -3,8 +3,10 @@
     python -m benchmarks course_game
 
 Matches under `classic` and `modern` are compared with release 9d66fd3e, which has no options, by
-the method of `quicker`. The team `search` spends its time in `generateSuccessor`. The library is
-the installed networkx with its tests, which the team in that match does not import.
+the method of `quicker`, with the two commands starting in alternating order. Single ratios vary by
+10%, so it takes many rounds. The team `search` spends its time in `generateSuccessor`.
+
+The library is the installed networkx with its tests, which the team in that match does not import.
 """
 
 from __future__ import annotations
@@ -29,7 +31,7 @@ from pacman_engine.teams.upload.library_upload import find_library
 
 REFERENCE = "9d66fd3e"
 MAX_RATIO = 1.03
-ROUNDS, LENGTH = 15, 1200
+ROUNDS, LENGTH = 50, 1200
 
 
 def run() -> Iterable[dict[str, Any]]:
@@ -40,8 +42,8 @@ def run() -> Iterable[dict[str, Any]]:
         for rules in ("classic", "modern"):
             for team in ("baseline", "search"):
                 pairs = [
-                    cpu_seconds(trees, folder, team, LENGTH, "--rules", rules)
-                    for _ in range(ROUNDS)
+                    cpu_seconds(trees[::order], folder, team, LENGTH, "--rules", rules)[::order]
+                    for order in (1, -1) * (ROUNDS // 2)
                 ]
                 ratio = median(ours / theirs for ours, theirs in pairs)
                 title = f"{team}, {rules} / {REFERENCE}"
