@@ -246,11 +246,3 @@ def test_a_failed_import_is_explained_in_time_despite_a_large_package():
 def test_an_unused_import_in_a_small_package_is_tolerated_as_in_the_teams_own_files():
     library = Library({"plans/__init__.py": b"import no_such_module\nNAME = 'library'\n"})
     assert printed(log_of(team_with("import plans; print(plans.NAME)"), library=library))
-
-
-@pytest.mark.numpy
-def test_a_library_can_use_numpy(numpy_image):
-    library = Library({"sums.py": b"import numpy\nTOTAL = int(numpy.arange(4).sum())\n"})
-    team = team_with("import sums; assert sums.TOTAL == 6")
-    report = check_agent(team, backend="wasm", image=numpy_image, library=library)
-    assert (report["verdict"], report["fault"]) == ("ready", None)

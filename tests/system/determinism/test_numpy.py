@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import json
 
+from pacman_engine.check import check_agent
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.runners import wasm
 from tests.packaging.host.browser_host import open_browser
 from tests.packaging.host.native_guests import guest_class
+from tests.pacman_engine.teams.test_library import team_with
 
 from .numpy_agents import NUMPY_AGENTS
 from .record import record
@@ -26,3 +29,10 @@ def test_a_match_with_numpy_is_the_same_in_a_browser(numpy_image, monkeypatch):
     with open_browser("chromium") as tab:
         monkeypatch.setattr(wasm, "Guest", guest_class(tab.talk(numpy_image)))
         assert record(one, numpy_image) == expected
+
+
+def test_a_course_library_can_use_numpy(numpy_image):
+    library = Library({"sums.py": b"import numpy\nTOTAL = int(numpy.arange(4).sum())\n"})
+    team = team_with("import sums; assert sums.TOTAL == 6")
+    report = check_agent(team, backend="wasm", image=numpy_image, library=library)
+    assert (report["verdict"], report["fault"]) == ("ready", None)

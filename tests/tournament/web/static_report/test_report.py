@@ -207,7 +207,7 @@ def test_each_private_folder_has_only_its_teams_files(cup, out):
 def test_the_report_names_the_rules_and_teams_get_the_library_with_their_code(cup, out, tmp_path):
     change(cup, rules="full-sight", library=store.put(LIBRARY.to_zip()))
     write_report(cup, out)
-    assert "Rules: Full sight (full sight and no" in (out / "index.html").read_text("utf-8")
+    assert "Rules: Full sight (agents see" in (out / "index.html").read_text("utf-8")
     assert not list(out.rglob("*.zip"))
     write_private_files(Tournament.objects.get(pk=cup.pk), tmp_path / "teams")
     library = next((tmp_path / "teams").glob("*/library.zip"))
