@@ -129,5 +129,6 @@ def test_an_old_client_is_refused_only_for_a_game_that_it_cannot_play(
     client, url = api_client(bob), f"{API}/courses/{Course.objects.get().slug}/play-settings"
     old = client.get(url, headers={"User-Agent": "pacman-engine/1"}).json()
     assert (old["rules_version"] != RULES_VERSION) is ("CANNOT" in old["course_name"]) is is_refused
+    assert (old["rules"] not in ("classic", "modern")) is is_refused
     assert client.get(url).json()["rules_version"] == RULES_VERSION
     assert client.get(url.replace("play-settings", f"libraries/{NEWER.sha256}")).status_code == 404

@@ -135,8 +135,10 @@ def _refuse_old_client(settings: PlaySettings) -> None:
     """Change the settings so that an old client saves them, but then refuses to play with them.
 
     After an error response, it would silently keep playing with the settings that it saved before.
-    It compares `rules_version` only in the sandbox, but prints the course's name in every command.
+    It compares `rules_version` only in the sandbox. Elsewhere, `play` refuses unknown `rules`, and
+    `check` at least prints the course's name.
     """
+    settings.rules = "this course's own game"
     settings.rules_version += " with this course's own game"
     settings.course_name += (
         ", whose game this version of pacman-engine CANNOT play. Install the package from the"
