@@ -157,6 +157,8 @@ def command_for(browser: str, home: Path) -> list[str]:
         shell = find_program("chromium-headless-shell", "chromium-headless-shell")
         # Without a debugging port, the shell exits immediately.
         flags = ["--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"]
+        # The shell has no trap handler, so any out-of-bounds access would crash its tab.
+        flags.append("--js-flags=--wasm-enforce-bounds-checks")
         return [shell, *flags, f"--user-data-dir={home}", f"--proxy-server=127.0.0.1:{unused_port}"]
     if browser == "webkit":
         mini = next(Path("/usr/lib").glob("*/webkit2gtk-*/MiniBrowser"))
