@@ -7,11 +7,13 @@ Europe. A workbook stores numbers as numbers, and its text is never evaluated as
 from __future__ import annotations
 
 import re
+import traceback
 from collections.abc import Iterable, Mapping
 from typing import Any, BinaryIO
 
 from django.conf import settings
 from xlsxwriter import Workbook
+from xlsxwriter.exceptions import FileCreateError
 
 CONTENT_TYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 _CONTROLS = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
@@ -20,7 +22,19 @@ _OPTIONS = {"constant_memory": True, "strings_to_formulas": False, "strings_to_u
 
 
 def write_workbook(file: BinaryIO, name: str, rows: Iterable[Mapping[str, Any]]) -> None:
-    """Write the rows to a sheet called `name`, below a frozen header row made of their keys."""
+    """Write the rows to a sheet called `name`, below a frozen header row made of their keys.
+
+    Raises `OSError` if the disk is full, like every other writer.
+    """
+    try:
+        _write(file, name, rows)
+    except FileCreateError as error:
+        # This closes the library's unfinished zip file while `file` is still open.
+        traceback.clear_frames(error.args[0].__traceback__)
+        raise error.args[0] from None
+
+
+def _write(file: BinaryIO, name: str, rows: Iterable[Mapping[str, Any]]) -> None:
     with Workbook(file, {**_OPTIONS, "tmpdir": str(settings.VAR)}) as book:
         sheet = book.add_worksheet(name)
         sheet.freeze_panes(1, 0)
