@@ -117,11 +117,12 @@ def given(*strategies: Strategy, **named: Strategy) -> Any:
     """Run a test with a few deterministic examples, like `hypothesis.given`."""
 
     def wrap(function: Any) -> Any:
-        def run() -> None:
+        def run(**case: Any) -> None:
             source = random.Random(function.__name__)
             for _ in range(EXAMPLES):
                 keywords = {name: one.draw(source) for name, one in named.items()}
-                function(*(one.draw(source) for one in strategies), **keywords)
+                drawn = [one.draw(source) for one in strategies]
+                function(*case.values(), *drawn, **keywords)
 
         return run
 
@@ -166,7 +167,8 @@ def _cases(function: Any) -> Iterator[dict[str, Any]]:
 def _run_one(module: Any, title: str, function: Any, case: Any, outcome: dict[str, Any]) -> None:
     try:
         with _Fixtures(module) as fixtures:
-            wanted = [n for n in inspect.signature(function).parameters if n not in case]
+            parameters = inspect.signature(function).parameters.values()
+            wanted = [p.name for p in parameters if p.name not in case and p.kind != p.VAR_KEYWORD]
             function(**case, **{name: fixtures.get(name) for name in wanted})
         outcome["passed"] += 1
     except Exception as error:

@@ -42,7 +42,7 @@ def files_for_guest(module: str) -> dict[str, str | bytes]:
     needed = ("__init__", "boards", "guest_pytest", "test_states", module)
     names = ["pacman_engine/__init__.py", *(f"{HERE}/{name}.py" for name in needed)]
     content: dict[str, str | bytes] = {"tests/__init__.py": ""}
-    golden = [str(path.relative_to(TESTS)) for path in (TESTS / "data" / "golden").iterdir()]
+    golden = [str(path.relative_to(TESTS)) for path in (TESTS / "data/golden").glob("*.*")]
     for name in [*names, *golden]:
         content[f"tests/{name}"] = (TESTS / name).read_bytes()
     return content

@@ -10,6 +10,7 @@ import pytest
 
 from pacman_engine.trials.comparison import Comparison, Plan, Result
 from pacman_engine.trials.sprt import log_likelihood_ratio, verdict_of
+from tests import course_teams
 from tests.pacman_engine.cli.cli_runner import run
 from tests.tournament.results.ratings.simulation import simulate_comparison
 
@@ -95,3 +96,16 @@ def test_compare_gives_a_verdict_and_a_command_to_rerun_a_lost_match(tmp_path, m
 def test_invalid_arguments_give_a_one_line_error(odd, capsys):
     assert run("compare", "greedy", "baseline", *odd, *SHORT) == 2
     assert capsys.readouterr().err.count("\n") == 1
+
+
+@pytest.mark.slow
+def test_both_versions_play_the_given_rules_with_the_library(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "minimax.py").write_bytes(course_teams.MINIMAX)
+    (tmp_path / "walker.py").write_bytes(course_teams.ROUTES)
+    (tmp_path / "lib.zip").write_bytes(course_teams.SMALL_LIBRARY.to_zip())
+    versions = ["minimax.py", "walker.py", "--against", "wanderer", "--matches", "2", *SHORT]
+    assert run("compare", *versions) == 0
+    assert capsys.readouterr().out.count("by forfeit") == 2
+    assert run("compare", *versions, "--rules", "full-sight", "--library", "lib.zip") == 0
+    assert "forfeit" not in capsys.readouterr().out

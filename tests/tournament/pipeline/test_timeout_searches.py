@@ -9,13 +9,17 @@ from django.db import connection
 from django.urls import reverse
 
 from pacman_engine.match.timeout_search import TeamTimeouts
+from pacman_engine.teams.library import Library
 from tests.pacman_engine.match.timeout_teams import assert_names_line, marked_line, team
+from tournament.classroom.disputes.models import Contest
+from tournament.classroom.disputes.services import open_dispute
 from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.agents.models import Membership, Trial
 from tournament.domain.tournaments.models import Fault, Job, Match, TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import timeout_searches
+from tournament.pipeline.games import change_game
 from tournament.results.forfeits import logged_fault
 from tournament.results.notices.models import Notice
 from tournament.results.notices.result_notifications import RANK_PREFIX
@@ -170,3 +174,20 @@ def test_a_search_ends_if_the_submission_is_lost(tournament):
     timeout_searches.run_whole_search(search)
     assert search.state == work.WorkState.DONE
     assert not Fault.objects.exclude(place="").exists()
+
+
+def test_a_search_and_a_dispute_use_the_game_that_the_match_had(course, finish_work):
+    archive = team(act="import pauses; time.sleep(pauses.LONG)  # here")
+    change_game(course, None, rules="legacy", library=Library({"pauses.py": b"LONG = 60\n"}))
+    teams = make_builtin_teams("sleeper", "wanderer")
+    teams[0].agents.update(sha256=store.put(archive.to_zip()))
+    started_tournament(teams)
+    run_master(workers=1)
+    Gif.objects.all().delete()
+    change_game(course, None, rules="modern", library=Library({"pauses.py": b"LONG = 0\n"}))
+    finish_searches(finish_work)
+    open_dispute(match=Match.objects.first(), team=teams[0], reason="", actor=None)
+    run_master(workers=1)
+    places = Fault.objects.values_list("place", flat=True)
+    assert list(places) == [f"myTeam.py line {marked_line(archive)}"] * 3
+    assert Contest.objects.get().is_same

@@ -14,15 +14,18 @@ from django.db import models
 from django.urls import reverse
 
 from pacman_engine.teams.upload.archive import find_team
+from tests.course_teams import SMALL_LIBRARY
 from tests.tournament.classroom.submission_import.import_helpers import Review, folders
 from tests.tournament.pipeline.real_tournament import run_master, started_tournament
 from tests.tournament.queries import referenced_files
 from tests.tournament.volunteers.boinc_client import publish_app, submit_workunits
+from tests.tournament.web.library.games import set_game
 from tournament.classroom.disputes.services import open_dispute
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.classroom.privacy.export import write_personal_data
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Trial
+from tournament.domain.courses.models import FIRST
 from tournament.domain.files.models import ReleasedFile
 from tournament.domain.files.references import REFERENCES, missing_files
 from tournament.domain.tournaments.models import Match
@@ -99,10 +102,10 @@ def test_digests_inside_json_columns_are_references(rivals):
 
 
 @pytest.fixture
-def used_site(settings, monkeypatch, runtime_image, finish_work, client_of, ada, bob, eve, request):
+def used_site(settings, runtime_image, finish_work, client_of, ada, bob, eve, request):
     """Use every feature that stores files, with real matches. Return the tournament."""
     settings.WHOLE_MATCHES = True
-    monkeypatch.setattr("pacman_engine.trials.matches.LENGTH", 12)
+    set_game(FIRST, SMALL_LIBRARY, length=12)
     teams = [request.getfixturevalue(name) for name in ("bobs_team", "eves_team")]
     for team, user, name in zip(teams, (bob, eve), ("wanderer", "greedy"), strict=True):
         add_version(team=team, user=user, filename="team.zip", archive=find_team(name))
