@@ -71,8 +71,15 @@ def _start_time() -> int:
     return EPOCH * 10**9
 
 
+def _no_metadata(path: object) -> "NoReturn":
+    """Replace `stat`, whose timestamps would stay in the padding of later objects."""
+    raise FileNotFoundError(path)
+
+
 def _install() -> None:
-    # `Machine.install` replaces `urandom` and `time_ns` wherever a module has copied them.
+    # `Machine.install` replaces each of these functions wherever a module has copied it.
+    posix.stat = lambda path, **options: _no_metadata(path)
+    posix.lstat = lambda path, **options: _no_metadata(path)
     posix.urandom = lambda size: bytes(size)
     time.time_ns = _start_time
     _random.Random.seed = lambda self, n=None: _REAL_SEED(self, 0 if n is None else n)  # type: ignore[method-assign]
@@ -93,6 +100,7 @@ TYPE_CHECKING = False  # `typing` cannot be imported yet.
 if TYPE_CHECKING:
     from collections.abc import Sequence
     from types import CodeType
+    from typing import NoReturn
 
 if __name__ == "encodings":
     _install()
