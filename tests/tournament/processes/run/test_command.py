@@ -111,7 +111,7 @@ def test_a_rerun_plays_only_the_pairings_that_changed(three_teams, tmp_path, run
     before = {row["team"]: row["rank"] for row in workspace.export("standings")}
 
     shutil.move(workspace.path / "Foxes", workspace.path / "teams/Foxes")
-    workspace.add("Żółwie", "pathfinder")
+    workspace.add("Żółwie", "capsule_hunter")
     printed = workspace.run("--length", "300").stdout
     assert workspace.played() == 6 + 3
     after = {row["team"]: row["rank"] for row in workspace.export("standings")}

@@ -12,6 +12,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from pacman_engine.teams.upload.archive import TeamArchive
+from tests.course_teams import SMALL_LIBRARY
 from tests.tournament.permission_matrix import A, ApiEndpoint, I, M, S, T, allow
 from tournament.classroom.grades.models import Override
 from tournament.classroom.practice.models import Practice
@@ -63,7 +64,7 @@ def _upload(names):
 
 
 def _library(names):
-    return {"file": SimpleUploadedFile("search.py", b"DEPTH = 2\n")}
+    return {"file": SimpleUploadedFile("library.zip", SMALL_LIBRARY.to_zip())}
 
 
 def _extension(names):
