@@ -3,6 +3,14 @@
 // those IDs are refilled from the response.
 const DELAY_MS = 500;
 
+// Return the page that a button with name="preview" and this value would load.
+export async function fetchPreview(form, value = "1") {
+  const body = new URLSearchParams(new FormData(form));
+  body.set("preview", value);
+  const response = await fetch(form.action, { method: "POST", body });
+  return new DOMParser().parseFromString(await response.text(), "text/html");
+}
+
 for (const fields of document.querySelectorAll("[data-previews]")) {
   const form = fields.closest("form");
   const ids = fields.dataset.previews.split(" ");
@@ -11,11 +19,8 @@ for (const fields of document.querySelectorAll("[data-previews]")) {
 
   const update = async () => {
     const request = ++latest;
-    const body = new URLSearchParams(new FormData(form));
-    body.set("preview", "1");
     try {
-      const response = await fetch(form.action, { method: "POST", body });
-      const page = new DOMParser().parseFromString(await response.text(), "text/html");
+      const page = await fetchPreview(form);
       for (const id of request === latest ? ids : []) {
         const fresh = page.getElementById(id);
         if (fresh) document.getElementById(id).replaceChildren(...fresh.childNodes);

@@ -69,6 +69,7 @@ UNPLAYED_FIELDS: dict[str, Any] = {
     "outcome": "",
     "first_wins": 0,
     "second_wins": 0,
+    "annulled_matches": 0,
     "score": 0,
     "representative": None,
     "hosts": [],

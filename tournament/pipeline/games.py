@@ -49,12 +49,16 @@ class GameChange:
 
     before: CourseGame
     after: CourseGame
-    is_changed: bool = False
+    sentences: list[str] = field(default_factory=list)
     followed: list[str] = field(default_factory=list)
     differing: dict[str, list[str]] = field(default_factory=dict)
     running: list[str] = field(default_factory=list)
     baselines: list[str] = field(default_factory=list)
     rechecks: int = 0
+
+    @property
+    def is_changed(self) -> bool:
+        return bool(self.sentences)
 
 
 @transaction.atomic
@@ -73,7 +77,7 @@ def change_game(course: AnyCourse, actor: User | None, **fields: Any) -> GameCha
         return change
     _require_layouts(game, before)
     game.save()
-    change.is_changed, change.running = True, _running(row)
+    change.sentences, change.running = sentences, _running(row)
     drafts = row.tournaments.filter(state=TournamentState.DRAFT)
     locked = list(drafts.select_for_update().order_by("pk"))
     if actor and _checked_parts(before) != _checked_parts(game):

@@ -10,6 +10,7 @@ from pacman_engine.cli.progress import Progress
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.progress import progress
+from tournament.results.standings.scoring import Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
 
 Reading = tuple[float, str]
@@ -68,7 +69,7 @@ def format_standings(
     column shows how each rank has changed.
     """
     lines = standings(tournament)
-    rows = [list(_HEADINGS), *map(_cells, lines)]
+    rows = [[_heading(one, tournament) for one in _HEADINGS], *map(_cells, lines)]
     if previous_ranks is not None:
         changes = ["change", *(_change(line, previous_ranks) for line in lines)]
         rows = [[*row, change] for row, change in zip(rows, changes, strict=True)]
@@ -77,10 +78,14 @@ def format_standings(
     return "\n".join([f"{tournament.name}, final standings", *table])
 
 
+def _heading(name: str, tournament: Tournament) -> str:
+    return Scoring.of(tournament).heading.lower() if name == "points" else name
+
+
 def _cells(line: StandingsLine) -> list[str]:
-    team, tally = line.entry.team, line.tally
+    team, (_, won, drawn, lost, _) = line.entry.team, line.record
     name = f"{team.name} (baseline)" if team.is_baseline else team.name
-    numbers = (tally.points, tally.won, tally.drawn, tally.lost, f"{tally.score:+}", line.faults)
+    numbers = (line.points_text, won, drawn, lost, f"{line.tally.score:+}", line.faults)
     return [str(line.rank or "-"), name, *map(str, numbers)]
 
 

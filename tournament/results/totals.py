@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
+from itertools import starmap, zip_longest
 from operator import add, sub
 from typing import Any
 
@@ -27,7 +28,6 @@ from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.statistics import Statistics, count_matches
 
 BATCH_SIZE = 100
-ZERO_TALLY = Tally().numbers
 Numbers = dict[str, Any]
 
 
@@ -137,6 +137,6 @@ def _merge(table: Numbers, other: Mapping[str, Any], change: Any) -> None:
     removed from `table`.
     """
     for key, numbers in other.items():
-        table[key] = list(map(change, table.get(key, ZERO_TALLY), numbers))
+        table[key] = list(starmap(change, zip_longest(table.get(key, ()), numbers, fillvalue=0)))
         if not table[key][0]:
             del table[key]

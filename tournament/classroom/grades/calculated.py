@@ -17,6 +17,7 @@ from django.db import transaction
 from django.db.models import Count, F, Q, QuerySet, Sum
 from django.utils import timezone
 
+from tournament.classroom.marks.text import rounded
 from tournament.core.background import work
 from tournament.core.background.work import WorkState
 from tournament.core.cache import TimedCache
@@ -33,7 +34,6 @@ from tournament.domain.tournaments.states import LIVE_STATES
 from . import unreleased
 from .calculation import calculate_grades, graded_tournaments, is_provisional
 from .models import CalculatedGrade, Grade, Grading, Recalculation
-from .team_marks import rounded
 
 KIND = "grades"
 CALCULATION_VERSION = 2

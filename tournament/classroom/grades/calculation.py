@@ -6,6 +6,7 @@ from collections import defaultdict
 from datetime import date
 from decimal import Decimal
 
+from tournament.classroom.marks.text import plain, rounded, score
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import CourseRole, Enrolment
@@ -15,7 +16,7 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from .explanations import Explanation, Kind
 from .models import Grade, Grading
-from .team_marks import TeamMarks, plain, rounded, score, team_marks
+from .team_marks import TeamMarks, team_marks
 
 ABSENT = "Not a member of any team that played in this tournament."
 ABSENT_FROM_SERIES = "Not a member of any team that played in these runs."

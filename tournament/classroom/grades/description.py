@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from tournament.classroom.marks.description import describe_part
+from tournament.classroom.marks.scheme import BY_BEATING, Names
+from tournament.classroom.marks.text import marks, plain
 from tournament.core.plurals import counted
-from tournament.domain.agents.models import Team
 
 from .models import Grading
-from .team_marks import marks, plain
+from .team_marks import baseline_names
 
 
 def describe(grading: Grading) -> list[str]:
@@ -19,13 +21,22 @@ def describe(grading: Grading) -> list[str]:
 def describe_all(gradings: Iterable[Grading]) -> dict[int, list[str]]:
     """Return each scheme's description by primary key. Load tournament and series with them."""
     schemes = list(gradings)
-    used = {team for one in schemes for team in (*one.baselines, *one.threshold_marks)}
-    names = dict(Team.objects.filter(pk__in=used).values_list("pk", "name"))
+    names = baseline_names({team for one in schemes for team in one.scheme.named_baselines})
     return {one.pk: [*_source(one), *_parts(one, names), *_deductions(one)] for one in schemes}
 
 
+def describe_parts(grading: Grading) -> list[str]:
+    """Return the lines that do not depend on the tournament. The scheme may be unsaved."""
+    names = baseline_names(grading.scheme.named_baselines)
+    return [*_parts(grading, names), _maximum(grading), *_deductions(grading)]
+
+
+def _maximum(grading: Grading) -> str:
+    return f"The maximum is {marks(grading.most)}."
+
+
 def _source(grading: Grading) -> Iterator[str]:
-    maximum = f"The maximum is {marks(grading.most)}."
+    maximum = _maximum(grading)
     if grading.series:
         first, last, runs = grading.first_day, grading.last_day, grading.best_runs
         days = f" from {first:%-d %b %Y}" if first else ""
@@ -41,38 +52,25 @@ def _source(grading: Grading) -> Iterator[str]:
         yield f"The tournament has not been chosen yet. {maximum}"
 
 
-def _parts(grading: Grading, names: dict[int, str]) -> Iterator[str]:
-    if grading.for_playing:
-        yield f"Participation: {marks(grading.for_playing)} for taking part."
-    if grading.for_baselines:
-        chosen = ", ".join(f"“{names[team]}”" for team in grading.baselines if team in names)
-        is_one = len(grading.baselines) == 1
-        share = "for beating" if is_one else "an equal share for beating each of"
-        yield f"Baselines beaten: {marks(grading.for_baselines)}, {share} {chosen}."
-    if thresholds := grading.threshold_marks:
-        steps = ", ".join(
-            f"{marks(worth)} for beating “{names[team]}”"
-            for team, worth in thresholds.items()
-            if team in names
-        )
-        yield f"Baselines: {steps}. Only the best baseline that your team beats counts."
-    if grading.compares_with_baselines:
-        earlier = grading.nights - 1 if grading.tournament and grading.tournament.night else 0
-        runs = f" Its results in up to {counted(earlier, 'earlier run')} count too."
-        rule = (
-            "your submission wins more pairings against it than it loses"
-            if grading.confidence is None
-            else f"the results show with at least {grading.confidence}% confidence that your"
-            " submission is stronger"
-        )
-        yield f"A baseline counts as beaten if {rule}.{runs if earlier else ''}"
-    if grading.for_place:
-        yield f"Rank: {marks(grading.for_place)} for first place, falling evenly to 0 for last."
-    if grading.for_points:
-        yield (
-            f"Tournament points: up to {marks(grading.for_points)}, in proportion to the points"
-            " that your team won."
-        )
+def _parts(grading: Grading, names: Names) -> Iterator[str]:
+    scheme = grading.scheme
+    beating = [part for part in scheme.parts if part.measure in BY_BEATING]
+    for part in scheme.parts:
+        yield describe_part(part, scheme, names)
+        if beating and part is beating[-1]:
+            yield _beating_rule(grading)
+
+
+def _beating_rule(grading: Grading) -> str:
+    earlier = grading.nights - 1 if grading.tournament and grading.tournament.night else 0
+    runs = f" Its results in up to {counted(earlier, 'earlier run')} count too."
+    rule = (
+        "your submission wins more pairings against it than it loses"
+        if grading.confidence is None
+        else f"the results show with at least {grading.confidence}% confidence that your"
+        " submission is stronger"
+    )
+    return f"A baseline counts as beaten if {rule}.{runs if earlier else ''}"
 
 
 def _deductions(grading: Grading) -> Iterator[str]:

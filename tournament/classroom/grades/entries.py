@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from django.utils.text import Truncator
 
+from tournament.classroom.marks.text import rounded
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import as_thousands, format_number, parse_score
 
 from .models import Override
 from .overrides import EXCUSED, ZERO
-from .team_marks import rounded
 
 MAX_MARKS = 9999
 _EXCUSES = (EXCUSED.lower(), "excused")

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from django.db.models import Exists, OuterRef, Q
 
+from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
@@ -15,7 +16,6 @@ from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 from .models import Grading
-from .team_marks import plain
 
 
 class LatePenalty(NamedTuple):

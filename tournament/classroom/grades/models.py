@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import json
+from collections.abc import Iterable
+from copy import deepcopy
 from decimal import Decimal
 from typing import Any
 
@@ -10,14 +13,16 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
+from tournament.classroom.marks.document import read_parts, write_parts
+from tournament.classroom.marks.scheme import BY_BEATING, Measure, Part, Scheme
 from tournament.core.background.work import Work
 
+from . import stored_parts
 from .explanations import Explanation
 
 MAX_COMMENT = 300
-PARTS = ("for_baselines", "for_place", "for_points", "for_playing")
 RULES = (
-    *PARTS,
+    *("for_baselines", "for_place", "for_points", "for_playing"),
     "baselines",
     "thresholds",
     "confidence",
@@ -27,7 +32,8 @@ RULES = (
     "late_penalty_cap",
     "absent_get_zero",
 )
-"""The fields of a grading scheme that define how results are converted into grades."""
+"""With `parts` and `maximum`, the fields that define how results are converted into grades."""
+_SCHEME = (*stored_parts.NO_MARKS, "parts", "maximum", "confidence")
 SOURCE = ("tournament_id", "series_id", "first_day", "last_day")
 """The fields of a grading scheme that define which results it uses."""
 
@@ -37,7 +43,8 @@ class Grading(models.Model):
 
     A scheme grades one tournament, or the best runs of a series, or nothing yet.
 
-    Each `for_*` field is the maximum number of marks for one component of the grade.
+    Read its marks from `scheme`. The `for_*` fields and `thresholds` are an earlier way to store
+    them, which `stored_parts` describes.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="gradings")
@@ -52,6 +59,9 @@ class Grading(models.Model):
     first_day = models.DateField(null=True)
     last_day = models.DateField(null=True)
     name = models.CharField(max_length=60)
+    parts = models.JSONField(null=True)  # see `marks.document`
+    # The marks that count as 100%. None means the sum of the parts that are not extra credit.
+    maximum = models.DecimalField(max_digits=6, decimal_places=2, null=True)
     for_playing = models.DecimalField(max_digits=6, decimal_places=2, default=0)
     for_baselines = models.DecimalField(max_digits=6, decimal_places=2, default=0)
     for_place = models.DecimalField(max_digits=6, decimal_places=2, default=0)
@@ -82,6 +92,7 @@ class Grading(models.Model):
     """The IDs of tournaments with hidden results that count as public, to preview a release."""
     loaded_sources: list[Any] | None = None
     """The result of `source_tournaments`, kept by a page whose selectors would repeat it."""
+    _read: tuple[dict[str, Any], Scheme] | None = None
 
     class Meta:
         ordering = ["pk"]
@@ -98,12 +109,25 @@ class Grading(models.Model):
         return reverse("grades:detail", args=[self.pk])
 
     @property
+    def scheme(self) -> Scheme:
+        """The rules for one tournament. They are read again only after a field has changed."""
+        values = {name: getattr(self, name) for name in _SCHEME}
+        if self._read is None or self._read[0] != values:
+            given = {name: value for name, value in values.items() if value}
+            parts = stored_parts.with_fields(read_parts(self.parts or [], int), given)
+            maximum = None if self.maximum is None else Decimal(self.maximum)
+            self._read = deepcopy(values), Scheme(parts, maximum, self.confidence)
+        return self._read[1]
+
+    @staticmethod
+    def fields_for(parts: Iterable[Part]) -> dict[str, Any]:
+        """Return the values of the fields that store exactly these parts."""
+        return {**stored_parts.NO_MARKS, "baselines": [], "parts": write_parts(parts, int)}
+
+    @property
     def most(self) -> Decimal:
-        """The maximum total number of marks."""
-        if self.manual_maximum is not None:
-            return self.manual_maximum
-        parts = self.for_playing + self.for_baselines + self.for_place + self.for_points
-        return parts + self.for_thresholds
+        """The maximum total number of marks. Extra credit can exceed it."""
+        return self.scheme.most if self.manual_maximum is None else self.manual_maximum
 
     @property
     def is_manual(self) -> bool:
@@ -112,16 +136,12 @@ class Grading(models.Model):
     @property
     def threshold_marks(self) -> dict[int, Decimal]:
         """The marks for beating each baseline team, by its primary key, lowest marks first."""
-        pairs = ((team, Decimal(marks)) for team, marks in self.thresholds or [])
-        return dict(sorted(pairs, key=lambda pair: pair[1]))
-
-    @property
-    def for_thresholds(self) -> Decimal:
-        return max(self.threshold_marks.values(), default=Decimal())
+        part = self.scheme.part(Measure.BASELINES)
+        return part.baseline_marks if part else {}
 
     @property
     def compares_with_baselines(self) -> bool:
-        return bool(self.for_baselines or self.thresholds)
+        return any(map(self.scheme.part, BY_BEATING))
 
     @property
     def needs_ratings(self) -> bool:
@@ -131,10 +151,12 @@ class Grading(models.Model):
     def digest_values(self) -> list[object]:
         """The values of the `RULES` and the `SOURCE`, for digests.
 
-        A missing cap is left out, so that the digests of releases without caps still match.
+        Newer fields are left out unless they are set, so that earlier digests still match.
         """
         unset = "" if self.late_penalty_cap else "late_penalty_cap"
-        return [getattr(self, name) for name in (*RULES, *SOURCE) if name != unset]
+        newer = (self.parts and json.dumps(self.parts, sort_keys=True), self.maximum)
+        older = (getattr(self, name) for name in (*RULES, *SOURCE) if name != unset)
+        return [*older, *filter(None, newer)]
 
     @property
     def source_name(self) -> str:

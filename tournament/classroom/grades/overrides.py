@@ -10,12 +10,12 @@ from typing import NamedTuple
 
 from django.db.models import F, Q, QuerySet
 
+from tournament.classroom.marks.text import format_score, rounded
 from tournament.core.number_parsing import format_number
 
 from .explanations import Explanation, Kind
 from .hundredths import from_hundredths, hundredths
 from .models import Grading, Override
-from .team_marks import format_score, rounded
 
 ZERO = Decimal("0.00")
 EXCUSED = "EX"

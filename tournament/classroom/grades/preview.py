@@ -17,6 +17,7 @@ from decimal import Decimal
 from functools import cached_property
 from typing import NamedTuple
 
+from tournament.classroom.marks.text import format_score, rounded
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.states import EntryState
@@ -27,7 +28,7 @@ from .grade_record import AnyGrade, GradeRecord
 from .models import Grade, Grading
 from .overrides import Mark, SchemeOverrides, apply, apply_to_student
 from .stored_grades import Result
-from .team_marks import DISQUALIFIED, LATE, Sanctions, format_score, rounded
+from .team_marks import DISQUALIFIED, LATE, Sanctions
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
 NO_TEAM = "none"

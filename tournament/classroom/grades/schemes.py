@@ -84,16 +84,17 @@ def copyable(user: User) -> QuerySet[Grading]:
 def copy_of(original: Grading, course: Course) -> tuple[Grading, list[str]]:
     """Return an unsaved scheme for `course` with the rules of `original`, and no tournament.
 
-    Baselines are matched by name. The names of those that `course` lacks are returned too.
+    Baselines are matched by name. The names of those that `course` lacks are returned too, and
+    the parts that need them are left out.
     """
-    copy = Grading(course=course, **{name: getattr(original, name) for name in RULES})
+    copy = Grading(course=course, **{name: getattr(original, name) for name in (*RULES, "maximum")})
     copy.name = f"Copy of {original}"[:60] if original.course_id == course.pk else original.name
-    used = Team.objects.filter(pk__in=[*original.baselines, *original.threshold_marks])
+    used = Team.objects.filter(pk__in=original.scheme.named_baselines)
     own = dict(course.teams.filter(is_baseline=True).values_list("name_key", "pk"))
     keys = {team.pk: own[team.name_key] for team in used if team.name_key in own}
-    copy.baselines = [keys[team] for team in original.baselines if team in keys]
-    thresholds = original.thresholds or []
-    copy.thresholds = [[keys[team], marks] for team, marks in thresholds if team in keys]
+    parts = filter(None, (part.with_baselines(keys) for part in original.scheme.parts))
+    for name, value in Grading.fields_for(parts).items():
+        setattr(copy, name, value)
     return copy, [team.name for team in used if team.pk not in keys]
 
 

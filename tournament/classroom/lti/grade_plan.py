@@ -15,7 +15,7 @@ from tournament.classroom.grades.feedback import combine
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.platform_export.fill import scaled
 from tournament.classroom.grades.released import Released
-from tournament.classroom.grades.team_marks import format_score, plain, rounded
+from tournament.classroom.marks.text import format_score, plain, rounded
 from tournament.core.database.folding import fold
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Enrolment

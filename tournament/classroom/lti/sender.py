@@ -15,7 +15,7 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from tournament.classroom.grades.team_marks import plain, rounded
+from tournament.classroom.marks.text import plain, rounded
 from tournament.core.background import work
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal

@@ -65,6 +65,7 @@ class Skipped:
 
     `other_paths` are its files that are not at or under `path`, as in a download without folders.
     `name` is the team's name, if the files are a team's. `choices` are its possible main files.
+    `people` is None unless this is the only submission of a student team.
     """
 
     path: str
@@ -72,6 +73,7 @@ class Skipped:
     other_paths: tuple[str, ...] = ()
     name: str = ""
     choices: tuple[str, ...] = ()
+    people: tuple[Person, ...] | None = None
 
 
 @dataclass(frozen=True)

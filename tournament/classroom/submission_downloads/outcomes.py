@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from pacman_engine.teams.engine_copies.signs import EngineCopy
 from tournament.classroom.submission_downloads.accounting import Leftovers
-from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
+from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
 from tournament.classroom.submission_downloads.copies import copy_warnings
 from tournament.classroom.submission_downloads.names import distinct_names, valid_name
 from tournament.classroom.submission_downloads.submission import Submission
@@ -108,9 +108,14 @@ def _without_duplicates(outcomes: Sequence[Outcome]) -> tuple[list[Outcome], lis
 
 def _skipped(outcome: Outcome, reason: str, name: str = "") -> Skipped:
     found = outcome.submission
+    people = _people(found) if name and not found.baseline else None
     return Skipped(
-        found.path, printable(reason.strip()), found.other_paths, name, outcome.other_agents
+        found.path, printable(reason.strip()), found.other_paths, name, outcome.other_agents, people
     )
+
+
+def _people(found: Submission) -> tuple[Person, ...]:
+    return tuple(replace(one, name=printable(one.name)) for one in found.people)
 
 
 def _team(outcome: Outcome, name: str, shares_key: bool) -> FoundTeam:
@@ -121,7 +126,7 @@ def _team(outcome: Outcome, name: str, shares_key: bool) -> FoundTeam:
         path=found.path,
         sha256=outcome.sha256,
         files=outcome.files,
-        people=tuple(replace(one, name=printable(one.name)) for one in found.people),
+        people=_people(found),
         remarks=found.remarks,
         submitted_at=found.submitted_at,
         late=found.late,

@@ -116,7 +116,7 @@ def load(course: Course, token: str) -> StagedDownload | None:
     parts = document["download"]
     download = Download(
         teams=tuple(map(_found_team, parts["teams"])),
-        skipped=tuple(Skipped(**one) for one in parts["skipped"]),
+        skipped=tuple(Skipped(**one | {"people": None}) for one in parts["skipped"]),
         formats=tuple(parts["formats"]),
         warnings=tuple(parts["warnings"]),
         superseded=tuple(Superseded(**one) for one in parts.get("superseded", ())),

@@ -14,6 +14,7 @@ from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS
 Pairing = tuple[int, int]
 MAX_JOBS = 20_000
 MAX_TEAMS = 1_000
+WIN_POINTS, DRAW_POINTS, MAX_POINTS = 3, 1, 100
 
 
 class System(models.TextChoices):
@@ -22,6 +23,12 @@ class System(models.TextChoices):
     GROUPS = "groups", "Groups and a final"
     BASELINES = "baselines", "Against baselines only"
     KNOCKOUT = "knockout", "Knockout"
+
+
+class RankedBy(models.TextChoices):
+    PAIRINGS = "pairings", "Pairings"
+    MATCHES = "matches", "Matches"
+    SCORE = "score", "Average score"
 
 
 @dataclass(frozen=True)

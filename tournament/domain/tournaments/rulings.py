@@ -9,7 +9,10 @@ from pacman_engine.job.outcome import job_outcome, representative
 from tournament.domain.tournaments.models import Job, Match, Ruling
 from tournament.domain.tournaments.states import JobWinner
 
-RESULT_FIELDS = ("outcome", "first_wins", "second_wins", "score", "representative")
+RESULT_FIELDS = (
+    *("outcome", "first_wins", "second_wins", "annulled_matches"),
+    *("score", "representative"),
+)
 _SCORES: dict[str, int] = {Ruling.RED: 1, Ruling.BLUE: -1, Ruling.DRAW: 0}
 
 
@@ -24,7 +27,7 @@ def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
     if all(one.end == "void" and not one.ruling for one in counted):
         job.outcome = JobWinner.VOID
     job.first_wins, job.second_wins = outcome["wins"]
-    job.score = outcome["score"]
+    job.score, job.annulled_matches = outcome["score"], len(matches) - len(counted)
     job.representative = representative([_as_played(one) for one in counted or matches], outcome)
 
 

@@ -18,7 +18,16 @@ from pacman_engine.layouts.notes import OTHER_MAZES
 from pacman_engine.rules.options import MODERN, OPTIONS, PRESETS
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS
-from tournament.domain.tournaments.formats import MAX_TEAMS, Schedule, System, max_teams
+from tournament.domain.tournaments.formats import (
+    DRAW_POINTS,
+    MAX_POINTS,
+    MAX_TEAMS,
+    WIN_POINTS,
+    RankedBy,
+    Schedule,
+    System,
+    max_teams,
+)
 
 MIN_LENGTH, MAX_LENGTH, DEFAULT_LENGTH = 4, 6000, 1200
 MAX_ROUNDS = 10
@@ -53,6 +62,7 @@ class Kind(Enum):
     TEXT = auto()
     INTEGER = auto()
     SECONDS = auto()
+    POINTS = auto()
     SWITCH = auto()
     CHOICE = auto()
     RULES = auto()
@@ -205,6 +215,29 @@ _TABLE = (
         flag=Flag("finalists", "finalists per group", "N"),
     ),
     Setting(
+        "ranked_by", Kind.CHOICE, Section.FORMAT, "Rank teams by",
+        default=RankedBy.PAIRINGS, optional=True, css_class="not-of-knockout",
+        choices={
+            RankedBy.PAIRINGS: "Pairings: points for each pairing of three matches",
+            RankedBy.MATCHES: "Matches: points for each match",
+            RankedBy.SCORE: "Average score per match",
+        },
+        api=ApiKey("ranked_by", "Points for each pairing or each match, or the average score."),
+        flag=Flag("ranked_by", "points for each pairing or each match, or the average score"),
+    ),
+    Setting(
+        "win_points", Kind.POINTS, Section.FORMAT, "Points for a win",
+        default=WIN_POINTS, range=(0.01, MAX_POINTS), optional=True, css_class="of-points",
+        api=ApiKey("win_points", "Points for a win."),
+        flag=Flag("win_points", "points for a win", "N"),
+    ),
+    Setting(
+        "draw_points", Kind.POINTS, Section.FORMAT, "Points for a draw",
+        default=DRAW_POINTS, range=(0, MAX_POINTS), optional=True, css_class="of-points",
+        api=ApiKey("draw_points", "Points for a draw."),
+        flag=Flag("draw_points", "points for a draw", "N"),
+    ),
+    Setting(
         "seeded_from", Kind.TOURNAMENT, Section.KNOCKOUT, "Seed from",
         default="", optional=True,
         api=ApiKey(
@@ -355,7 +388,15 @@ _TABLE = (
     ),
 )  # fmt: skip
 SETTINGS = {setting.name: setting for setting in _TABLE}
+SETTING_OPTIONS = {one.flag.option: one for one in _TABLE if one.flag}
+"""The settings that `run` and a course file have, by the name of the option."""
 KNOCKOUT = tuple(setting.name for setting in _TABLE if setting.section is Section.KNOCKOUT)
+SCORING = ("ranked_by", "win_points", "draw_points")
 LIMITS = tuple(setting.name for setting in _TABLE if setting.is_limit)
 GAME = ("rules", "length", *LIMITS, "layouts", "mazes")
 """The settings that a course's game has too. Their defaults come from the game."""
+
+
+def as_choice(text: str) -> str:
+    """Return the stored value for a choice as people type it, such as `Round-robin`."""
+    return text.lower().replace("-", "_").replace(" ", "_").removesuffix("_only")

@@ -7,13 +7,16 @@ from dataclasses import dataclass
 
 from django.db.models import Q
 
+from tournament.core.exact_numbers import Exact
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.planning.late_entry import smallest_group
 from tournament.results.standings import aggregates
-from tournament.results.standings.points import WIN_POINTS, Tally
+from tournament.results.standings.points import Tally
+from tournament.results.standings.scoring import Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
+from tournament.results.standings.tournament_formats import walkover
 
 
 @dataclass(frozen=True)
@@ -22,8 +25,15 @@ class PossibleChange:
 
     line: StandingsLine
     pairings: int
-    lowest: int
-    highest: int
+    lowest: Exact
+    highest: Exact
+
+    @property
+    def afterwards(self) -> str:
+        """An average score has no useful bounds."""
+        if self.line.scoring.is_by_score:
+            return "unknown"
+        return " to ".join(map(self.line.scoring.text, sorted({self.lowest, self.highest})))
 
 
 def possible_changes(tournament: Tournament, team: Team) -> list[PossibleChange]:
@@ -47,12 +57,12 @@ def possible_changes(tournament: Tournament, team: Team) -> list[PossibleChange]
     else:
         pairings = _new_pairings(tournament, team, own, entries)
     gets_wins = tournament.system == System.SWISS and not team.is_baseline
-    changes = []
+    changes, scoring = [], Scoring.of(tournament)
     for line in lines:
         number = pairings[line.entry.pk]
         if number and line.entry != own and not line.entry.team.is_baseline:
-            lowest = line.tally.points - at_stake.get(line.entry.pk, Tally()).points
-            highest = lowest + WIN_POINTS * number
+            lowest = scoring.points(line.tally - at_stake.get(line.entry.pk, Tally()))
+            highest = lowest + scoring.points(walkover(scoring)) * number
             changes.append(PossibleChange(line, number, highest if gets_wins else lowest, highest))
     return changes
 

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from django.utils import timezone
 
 from pacman_engine.job.random_choices import JobRandom
+from tournament.core.exact_numbers import Exact
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System, round_robin
 from tournament.domain.tournaments.models import Entry, Job, Tournament
@@ -24,6 +25,7 @@ from tournament.pipeline.planning.seeding import leaderboard_ranks
 from tournament.results.ratings.bradley_terry import UNKNOWN, Fit
 from tournament.results.ratings.pair_counts import count_job_outcomes
 from tournament.results.standings import aggregates, tournament_formats
+from tournament.results.standings.scoring import Scoring
 
 UNDECIDED_IN_KNOCKOUT = (
     "The knockout cannot go on, because a pairing could not be played. Re-run or annul that"
@@ -263,7 +265,7 @@ class Pairer:
                 done = (key,) if one_sided else (key, other)
                 behind[:] = [one for one in behind if one not in done]
 
-    def _points(self, before: int, active: dict[int, Entry]) -> dict[int, int]:
+    def _points(self, before: int, active: dict[int, Entry]) -> dict[int, Exact]:
         """Return each entrant's points before round `before` by ID, best entrant first.
 
         Ties are broken by rating and then at random.
@@ -272,9 +274,10 @@ class Pairer:
         jobs = [job for job in played if job.round < before or job.second not in active]
         table = tournament_formats.swiss_tallies(self.tournament, self.entries, jobs, before)
         strengths = Fit(count_job_outcomes(jobs)).strengths
+        points = {key: Scoring.of(self.tournament).points(table[key]) for key in active}
 
-        def sort_key(key: int) -> tuple[int, float, int]:
+        def sort_key(key: int) -> tuple[Exact, float, int]:
             strength = round(strengths.get(key, UNKNOWN).mean, 2)
-            return table[key].points, strength, self._tiebreaker(active[key])
+            return points[key], strength, self._tiebreaker(active[key])
 
-        return {key: table[key].points for key in sorted(active, key=sort_key, reverse=True)}
+        return {key: points[key] for key in sorted(active, key=sort_key, reverse=True)}

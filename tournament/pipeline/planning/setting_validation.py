@@ -16,7 +16,7 @@ from pacman_engine.rules.options import Rules, UnknownRules
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import PLAYS, Team
-from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.formats import RankedBy, Schedule, System
 from tournament.domain.tournaments.models import GRANTED, Tournament
 from tournament.domain.tournaments.settings_table import (
     GAME,
@@ -25,7 +25,9 @@ from tournament.domain.tournaments.settings_table import (
     MAX_MAZES,
     MAX_NAME,
     MAX_SEED,
+    SCORING,
     SETTINGS,
+    Kind,
     Setting,
 )
 from tournament.domain.tournaments.visibility_settings import VISIBILITY, visibility_fields
@@ -117,6 +119,8 @@ class _Proposal:
         if setting.range and value is not None:
             MinValueValidator(setting.range[0])(value)
             MaxValueValidator(setting.range[1])(value)
+        if setting.kind is Kind.POINTS and round(value, 2) != value:
+            raise ValidationError("Enter at most two decimals.")
         if value is not None and (offered := self.choices.offered.get(setting.name)) is not None:
             message = _NOT_OFFERED.get(setting.name, "This option is not available on this site.")
             for one in value if isinstance(value, list) else [value]:
@@ -184,6 +188,15 @@ class _Proposal:
         elif self.values["teams"] and self._count_teams()[0] < 2:
             yield "teams", "Select at least two student teams. Baselines do not play in a knockout."
 
+    def check_scoring(self) -> Errors:
+        changed = [name for name in SCORING if self.values[name] != SETTINGS[name].default]
+        if self.values["system"] == System.KNOCKOUT:
+            yield from ((name, "In a knockout, the bracket decides the ranks.") for name in changed)
+        elif self.values["ranked_by"] == RankedBy.SCORE:
+            yield from ((name, "A ranking by average score has no points.") for name in changed[1:])
+        elif self.values["draw_points"] > self.values["win_points"]:
+            yield "draw_points", "A draw cannot give more points than a win."
+
     def check_baselines(self) -> Errors:
         """A draft for everyone that starts manually needs no baseline yet: one can be added."""
         if self.values["system"] != System.BASELINES:
@@ -234,6 +247,7 @@ _RULES: tuple[_Rule, ...] = (
     (_Proposal.check_warning, ("warning", "move")),
     (_Proposal.check_groups, SCHEDULE),
     (_Proposal.check_knockout, ("system", "rounds", "teams", "baselines")),
+    (_Proposal.check_scoring, ("system", *SCORING)),
     (_Proposal.check_baselines, ("system", "teams", "baselines", "starts_itself")),
     (_Proposal.check_deadline, ("submissions_close_at", "starts_itself")),
     (_Proposal.check_size, (*SCHEDULE, "teams", "baselines", "starts_itself")),

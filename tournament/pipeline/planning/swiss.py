@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
 
+from tournament.core.exact_numbers import Exact
 from tournament.domain.tournaments.formats import Pairing, legs
 
 BYE = 0
@@ -14,7 +15,7 @@ _MAX_COST = 10**9
 Met = Container[frozenset[int]]
 
 
-def pair(order: Sequence[int], points: Mapping[int, int], met: Met, rounds: int) -> list[Pairing]:
+def pair(order: Sequence[int], points: Mapping[int, Exact], met: Met, rounds: int) -> list[Pairing]:
     """Return the pairings for the next round of a Swiss tournament with `rounds` rounds.
 
     `order` lists the teams best first, and `points` maps each team to its points so far. `met`
@@ -29,7 +30,9 @@ def pair(order: Sequence[int], points: Mapping[int, int], met: Met, rounds: int)
     scores = {**points, BYE: min(points.values(), default=0)}
 
     def cost(one: int, other: int) -> int:
-        return 100 * (scores[one] - scores[other]) ** 2 + abs(position[one] - position[other])
+        return round(100 * (scores[one] - scores[other]) ** 2) + abs(
+            position[one] - position[other]
+        )
 
     # Beyond half of all possible rounds, unconstrained choices could make a complete pairing
     # impossible, so use the legs of a fixed round robin.

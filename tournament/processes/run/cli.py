@@ -21,6 +21,7 @@ from tournament.processes.run import output
 from tournament.processes.run.django_setup import set_up_django
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.game import engine_notes, read_library
+from tournament.processes.run.marks_check import check_marks
 from tournament.processes.run.options import Options, parse_options
 from tournament.processes.run.private_folder import claim_folders
 from tournament.processes.run.submissions import read_submissions
@@ -54,6 +55,7 @@ def main(arguments: Sequence[str], *, program: str) -> int:
 def _dry_run(options: Options) -> int:
     read_library(options)
     download = read_submissions(options)
+    check_marks(options, {team.name: team.baseline for team in download.teams})
     download = replace(download, warnings=(*download.warnings, *engine_notes(download, options)))
     if options.json:
         print(json.dumps(as_json(download), indent=1))

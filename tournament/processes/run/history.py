@@ -23,6 +23,7 @@ from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.selectors import images_used
+from tournament.domain.tournaments.settings_table import SCORING, SETTING_OPTIONS, SETTINGS
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart
@@ -31,7 +32,7 @@ from tournament.pipeline.planning.pinned_versions import pins_for
 from tournament.pipeline.planning.start import start_tournament
 from tournament.processes.run import output
 from tournament.processes.run.errors import RunError
-from tournament.processes.run.options import SETTING_OPTIONS, flag
+from tournament.processes.run.options import flag
 from tournament.processes.run.private_folder import PrivateFolder
 from tournament.results.standings.selectors import standings
 
@@ -105,8 +106,10 @@ def mixed_images_note(tournament: Tournament) -> str:
 def _digest(agents: Sequence[Agent], settings: dict[str, Any]) -> str:
     """Return a digest of everything that determines a tournament's results."""
     library = game_of(FIRST).library
+    # The usual scoring is left out, because earlier releases had no such settings.
+    usual = {name for name in SCORING if settings[name] == SETTINGS[name].default}
     inputs = [
-        settings,
+        {name: value for name, value in settings.items() if name not in usual},
         sorted((agent.team.name, agent.team.is_baseline, agent.sha256) for agent in agents),
         [layout.text for layout in layouts_named(settings["layouts"], FIRST)],
         asdict(pins_for(settings["backend"], agents, library)),

@@ -5,8 +5,7 @@ from __future__ import annotations
 import argparse
 import difflib
 import os
-import tomllib
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass, field, fields
 from functools import partial
 from pathlib import Path
@@ -14,8 +13,18 @@ from typing import Any, NoReturn
 
 from pacman_engine.agents import team_names
 from pacman_engine.rules import Rules, UnknownRules
+from tournament.classroom.course_files.reading import MAX_BYTES, FileMarks, decode, read_course_file
+from tournament.classroom.marks.document import DocumentError
 from tournament.core.cpu_affinity import core_count
-from tournament.domain.tournaments.settings_table import SETTINGS, Flag, Kind, Section, Setting
+from tournament.domain.tournaments.settings_table import (
+    SETTING_OPTIONS,
+    SETTINGS,
+    Flag,
+    Kind,
+    Section,
+    Setting,
+    as_choice,
+)
 from tournament.processes.run.errors import RunError
 from tournament.processes.subprocesses import MAX_WORKERS
 
@@ -25,9 +34,6 @@ DESCRIPTION = (
 )
 DEFAULT_NAME = "Pacman tournament"
 INTERFACES = ("multicore", "generic", "inline", "celery")
-MAX_CONFIG_BYTES = 100_000
-SETTING_OPTIONS = {one.flag.option: one for one in SETTINGS.values() if one.flag}
-"""The tournament's settings that have an option, by the name of the option."""
 _DEFAULTS = {"name": DEFAULT_NAME, "backend": "wasm"}
 _HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
 _LIST_KEYS = ("submissions", "baselines", "layouts", "exclude", "main", "mazes")
@@ -60,6 +66,8 @@ class Options:
     json: bool = False
     traceback: bool = False
     settings: dict[str, Any] = field(default_factory=dict)
+    marks: FileMarks | None = None
+    own_layouts: dict[str, str] = field(default_factory=dict)
 
     @property
     def rules(self) -> Rules:
@@ -108,7 +116,7 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
     add("--out", type=_path, metavar="DIR", help="folder for the public report (default: results)")
     add("--private", type=_path, metavar="DIR",
         help="folder for code, logs and the database (default: OUT-private)")  # fmt: skip
-    add("--config", type=_path, metavar="FILE", help="TOML file with any of these options")
+    add("--config", type=_path, metavar="FILE", help="TOML file with options and marks")
     add("--baselines", action="append", metavar="PATH|NAME",
         help="a folder of baselines, one team, or a built-in team; can be repeated")  # fmt: skip
     add("--exclude", action="append", metavar="TEAM", help="leave a team out; can be repeated")
@@ -175,7 +183,7 @@ def _main(text: str) -> tuple[str, str]:
 
 
 def _choice(choices: list[str], text: str) -> str:
-    value = text.lower().replace("-", "_").replace(" ", "_").removesuffix("_only")
+    value = as_choice(text)
     if value not in choices:
         raise argparse.ArgumentTypeError(f"choose one of {', '.join(choices)}".replace("_", "-"))
     return value
@@ -228,31 +236,22 @@ def _parse(arguments: Sequence[str], program: str) -> dict[str, Any]:
 def _read_config(path: Path, program: str) -> dict[str, Any]:
     """Return the options in a TOML file. Its relative paths start at the file's own folder."""
     try:
-        with path.open("rb") as file:
-            data = file.read(MAX_CONFIG_BYTES + 1)
-        if len(data) > MAX_CONFIG_BYTES:
-            raise RunError(f"The file is larger than {MAX_CONFIG_BYTES // 1000} kB.")
-        is_utf16 = data.startswith((b"\xff\xfe", b"\xfe\xff"))
-        table = tomllib.loads(data.decode("utf-16" if is_utf16 else "utf-8-sig"))
+        with path.open("rb") as opened:
+            file = read_course_file(decode(opened.read(MAX_BYTES + 1)))
+        folder = path.absolute().parent
         arguments = [
             argument
-            for key, value in table.items()
-            for argument in _as_arguments(key.replace("-", "_"), value, path.absolute().parent)
+            for key, value in file.options.items()
+            for argument in _as_arguments(key, value, folder, file.own_layouts)
         ]
-        return _parse(arguments, program)
+        return _parse(arguments, program) | {"marks": file.marks, "own_layouts": file.own_layouts}
     except OSError as error:
         raise RunError(f"Cannot read {path}: {error.strerror}.") from error
-    except UnicodeDecodeError as error:
-        raise RunError(f"Cannot read {path}. Save the file as UTF-8.") from error
-    except tomllib.TOMLDecodeError as error:
-        raise RunError(f"{path} is not valid TOML: {error}.") from error
-    except (RecursionError, ValueError) as error:
-        raise RunError(f"{path} has a value that is too long or nested too deeply.") from error
-    except RunError as error:
+    except (DocumentError, RunError) as error:
         raise RunError(f"{path}: {error}") from error
 
 
-def _as_arguments(key: str, value: Any, folder: Path) -> Iterator[str]:
+def _as_arguments(key: str, value: Any, folder: Path, own_layouts: Container[str]) -> Iterator[str]:
     """Yield the command-line arguments that correspond to one key of a TOML file."""
     if key == "no_gifs" and isinstance(value, bool):
         key, value = "gifs", not value
@@ -267,7 +266,8 @@ def _as_arguments(key: str, value: Any, folder: Path) -> Iterator[str]:
         for text in map(str, values):
             path = folder / os.path.expanduser(text)
             is_name = key == "layouts" or (key == "baselines" and text in team_names())
-            found = text if is_name and not path.exists() else str(path)
+            is_own = key == "layouts" and text in own_layouts
+            found = text if is_own or (is_name and not path.exists()) else str(path)
             yield found if key == "submissions" else f"{flag(key)}={found}"
     elif key == "mazes":
         yield f"--mazes={','.join(map(str, values))}"
@@ -283,7 +283,7 @@ def _check_key(key: str, value: Any) -> None:
     own = {one.name for one in fields(Options)} - {"settings", "saved_exclude"}
     known = own | SETTING_OPTIONS.keys()
     if isinstance(value, dict):
-        raise RunError(f"Remove the heading [{key}]. All options belong at the top level.")
+        raise RunError(f"Remove the heading [{key}]. Options belong at the top, before [marks].")
     if key not in known:
         similar = "".join(
             f" Did you mean {one}?" for one in difflib.get_close_matches(key, known, 1)

@@ -41,6 +41,10 @@ class PrivateFolder:
         return self.path / "skipped.txt"
 
     @property
+    def marks(self) -> Path:
+        return self.path / "marks.csv"
+
+    @property
     def lock(self) -> Path:
         """The lock file. It is created first, so it also marks the folder as a private folder."""
         return self.path / "run.lock"

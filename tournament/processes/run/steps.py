@@ -8,11 +8,12 @@ from pathlib import Path
 
 from pacman_engine.teams.library import Library
 from pymw_bridge.atomic_file import write_atomically
-from tournament.classroom.submission_downloads.contents import Skipped
+from tournament.classroom.submission_downloads.contents import Download, Skipped
 from tournament.core.background.work import WorkState
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
+from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.formats import Schedule, System
 from tournament.domain.tournaments.models import TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import JobState
@@ -24,6 +25,8 @@ from tournament.processes.run.background import run_tasks
 from tournament.processes.run.entrants import check_teams
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.estimate import estimate_line
+from tournament.processes.run.marks import write_marks
+from tournament.processes.run.marks_check import check_marks, marks_lines
 from tournament.processes.run.options import Options
 from tournament.processes.run.private_folder import PrivateFolder
 from tournament.processes.run.submissions import read_submissions
@@ -52,6 +55,7 @@ def run_tournament(options: Options, library: Library | None, folder: PrivateFol
     if problem and not options.check_only:
         _list_skipped(download.skipped, notes, folder)
         raise RunError(problem)
+    check_marks(options, {team.name: team.baseline for team in download.teams})
     prepare_image(output.write)
 
     set_game(settings, library)
@@ -65,6 +69,7 @@ def run_tournament(options: Options, library: Library | None, folder: PrivateFol
     if problem or options.check_only:
         output.write(f"{counted(len(entrants.ready), 'submission')} passed the check.")
         output.write(f"Code and check reports: {_short(folder.teams)}")
+    output.write(*[] if problem else _checked_marks(options, download, entrants.ready))
     if options.check_only:
         length = settings["length"]
         output.write(problem or estimate_line(entrants.ready, schedule, length, options.workers))
@@ -90,11 +95,35 @@ def run_tournament(options: Options, library: Library | None, folder: PrivateFol
         f"Report (safe to publish):      {_short(out / 'index.html')}",
         f"Code, logs and check reports:  {_short(folder.teams)}",
     )
+    _finish_marks(options, tournament, download, entrants.skipped, folder)
     if tournament.is_knockout:
         output.write(f"Projector view:                {_short(out / PROJECTOR_PAGE)}")
     if options.gifs and _render_gifs(tournament, options.workers, folder):
         write_report(tournament, out, previous_ranks=ranks)
     return INCOMPLETE if _report_failures(tournament, entrants.unchecked, folder) else 0
+
+
+def _checked_marks(options: Options, download: Download, ready: Sequence[Agent]) -> list[str]:
+    """Check the marks again, because a baseline may have failed its check, and describe them."""
+    plan = check_marks(options, {agent.team.name: agent.team.is_baseline for agent in ready})
+    teams = sum(not team.baseline for team in download.teams)
+    teams += sum(one.people is not None for one in download.skipped)
+    return marks_lines(options, plan, absent=teams - (plan.teams or 0))
+
+
+def _finish_marks(
+    options: Options,
+    tournament: Tournament,
+    download: Download,
+    rejected: Sequence[Skipped],
+    folder: PrivateFolder,
+) -> None:
+    if options.marks:
+        notes = write_marks(options.marks, tournament, download, rejected, folder)
+        output.write(f"Marks with explanations:       {_short(folder.marks)}")
+        output.write(*(f"Note: {note}" for note in notes))
+    elif folder.marks.exists():
+        output.write(f"Note: This run has no marks. {_short(folder.marks)} is from an earlier run.")
 
 
 def _list_skipped(skipped: Sequence[Skipped], notes: Sequence[str], folder: PrivateFolder) -> None:

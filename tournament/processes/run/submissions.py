@@ -51,9 +51,13 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
     return replace(
         download,
         teams=tuple(team for team, reason in reasons if not reason),
-        skipped=(*unusable, *(Skipped(team.path, why) for team, why in reasons if why)),
+        skipped=(*unusable, *(_left_out(team, why) for team, why in reasons if why)),
         warnings=(*download.warnings, *notes),
     )
+
+
+def _left_out(team: FoundTeam, reason: str) -> Skipped:
+    return Skipped(team.path, reason, name=team.name, people=None if team.baseline else team.people)
 
 
 def _find(option: str, name: str, download: Download) -> FoundTeam | Skipped:

@@ -10,9 +10,10 @@ from typing import Any
 from django.core.exceptions import ValidationError
 from django.db import transaction
 
-from pacman_engine.layout import RANDOM_PREFIX, layout_names
+from pacman_engine.layout import layout_names
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.unzip import Member
+from tournament.classroom.course_files.reading import layout_file
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
@@ -20,14 +21,14 @@ from tournament.domain.games.comparison import LABELS
 from tournament.domain.games.models import CourseGame
 from tournament.domain.layouts.batches import add_layouts, is_layout_file, is_zip
 from tournament.domain.layouts.models import CourseLayout
-from tournament.domain.tournaments.settings_table import SETTINGS
+from tournament.domain.tournaments.settings_table import SETTING_OPTIONS
 from tournament.pipeline.games import change_game
 from tournament.pipeline.planning.setting_choices import SettingChoices
 from tournament.pipeline.planning.setting_validation import validate
 from tournament.processes.run import output
 from tournament.processes.run.errors import RunError
-from tournament.processes.run.options import SETTING_OPTIONS, Options, flag
-from tournament.web.tournaments.setting_fields import form_field
+from tournament.processes.run.options import Options, flag
+from tournament.web.tournaments.setting_fields import is_maze, read_settings
 
 _FLAGS = {setting.name: flag(option) for option, setting in SETTING_OPTIONS.items()}
 
@@ -44,19 +45,12 @@ def tournament_settings(options: Options) -> dict[str, Any]:
     # Earlier runs no longer need their layouts, because each job's spec contains the text.
     CourseLayout.objects.filter(course=lock(FIRST)).delete()
     texts = dict(options.settings)
-    given: dict[str, Any] = {}
     if "layouts" in texts:
-        names = list(dict.fromkeys(_layout_names(texts.pop("layouts"))))
-        seeds = [name.removeprefix(RANDOM_PREFIX) for name in names if _is_maze(name)]
-        given["layouts"] = sorted(name for name in names if not _is_maze(name))
-        texts["mazes"] = ",".join([texts.get("mazes", ""), *seeds])
-    given |= {name: _read(name, text) for name, text in texts.items()}
-    if "move" in given:
-        given.setdefault("warning", min(given["move"], SETTINGS["warning"].default))
+        texts["layouts"] = list(_layout_names(texts["layouts"], options.own_layouts))
     choices = SettingChoices(FIRST)
     choices.game = CourseGame(course_id=FIRST)  # The last run's game must not supply defaults.
     try:
-        fields = validate(given, choices)
+        fields = validate(read_settings(texts), choices)
     except ValidationError as error:
         name, messages = next(iter(error.message_dict.items()))
         raise RunError(f"{_FLAGS.get(name, name)}: {messages[0]}") from error
@@ -68,34 +62,30 @@ def set_game(settings: Mapping[str, Any], library: Library | None) -> None:
     change_game(FIRST, None, library=library, **{name: settings[name] for name in LABELS})
 
 
-def _read(name: str, text: Any) -> Any:
-    """Read a value as the site's form does, so that `2,5` and `1,200` mean the same in both."""
-    try:
-        return form_field(SETTINGS[name]).clean(text)
-    except ValidationError as error:
-        raise RunError(f"{_FLAGS[name]}: {error.messages[0]}") from error
+def _layout_names(values: Sequence[str], own: Mapping[str, str]) -> Iterator[str]:
+    """Yield the name of each layout in the values of `--layouts`, adding files to the course.
 
-
-def _is_maze(name: str) -> bool:
-    return name.startswith(RANDOM_PREFIX) and name != RANDOM_PREFIX
-
-
-def _layout_names(values: Sequence[str]) -> Iterator[str]:
-    """Yield the name of each layout in the values of `--layouts`, adding files to the course."""
+    `own` has the texts of the layouts in the TOML file, by name.
+    """
     for value in values:
-        parts = [value] if os.path.exists(value) else [part.strip() for part in value.split(",")]
+        is_whole = value in own or os.path.exists(value)
+        parts = [value] if is_whole else [part.strip() for part in value.split(",")]
         for text in filter(None, parts):
-            if text.lower() in layout_names() and not os.path.isfile(text):
+            if text in own:
+                yield from _add_layouts([layout_file(text, own[text])])
+            elif text.lower() in layout_names() and not os.path.isfile(text):
                 yield text.lower()
-            elif _is_maze(text) and not os.path.exists(text):
+            elif is_maze(text) and not os.path.exists(text):
                 yield text
             else:
-                yield from _add_layouts(text)
+                paths = _layout_files(text)
+                yield from _add_layouts(
+                    [Member(str(p), p.stat().st_size, p.read_bytes) for p in paths]
+                )
 
 
-def _add_layouts(text: str) -> list[str]:
-    """Add the layouts at a path, and return their names. Raises RunError if none is usable."""
-    files = [Member(str(one), one.stat().st_size, one.read_bytes) for one in _layout_files(text)]
+def _add_layouts(files: list[Member]) -> list[str]:
+    """Add the layouts, and return their names. Raises RunError if none is usable."""
     batch = add_layouts(files, actor=None, course=FIRST)
     if not batch.names:
         others = f" The other {len(batch.notes) - 1} files cannot be used either."

@@ -6,6 +6,7 @@ from typing import Any
 
 from django.utils import timezone
 
+from tournament.core.exact_numbers import to_plain
 from tournament.domain.agents.enrolled_people import NOT_CLOSED
 from tournament.domain.agents.models import Membership
 from tournament.domain.agents.selectors import ready_agents
@@ -59,7 +60,7 @@ def tournament_rows(tournament: Tournament) -> list[Row]:
     return [
         {
             "rank": line.rank,
-            "points": line.tally.points,
+            "points": to_plain(line.points),
             **_person_row(
                 known.get(one.user_id) or Enrolment(user=one.user), one, line.entry.agent.version
             ),

@@ -11,10 +11,12 @@ from typing import Any, BinaryIO
 
 from django.db.models import F, QuerySet
 
+from tournament.core.exact_numbers import to_plain
 from tournament.core.files.downloads import build_temp_file
 from tournament.domain.courses.models import AnyCourse
 from tournament.domain.tournaments.bracket import Pairing
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
+from tournament.domain.tournaments.settings_table import SCORING
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.exports import people
@@ -22,6 +24,7 @@ from tournament.results.exports.xlsx import CONTENT_TYPE as WORKBOOK
 from tournament.results.exports.xlsx import write_workbook
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.points import Tally
+from tournament.results.standings.scoring import BY_PAIRINGS, Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
 
 Row = dict[str, Any]
@@ -31,9 +34,9 @@ BATCH_SIZE = 500  # Jobs per query.
 FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
-def tally_columns(tally: Tally) -> Row:
+def tally_columns(tally: Tally, scoring: Scoring = BY_PAIRINGS) -> Row:
     return {
-        "points": tally.points,
+        "points": to_plain(scoring.points(tally)),
         "jobs": tally.jobs,
         "won": tally.won,
         "drawn": tally.drawn,
@@ -50,15 +53,18 @@ def standings_rows(tournament: Tournament) -> list[Row]:
 
 
 def standings_row(line: StandingsLine) -> Row:
-    return {
+    row: Row = {
         "rank": line.rank or None,
         "team": line.entry.team.name,
         "version": line.entry.agent.version,
         "state": line.entry.state,
-        **tally_columns(line.tally),
+        **tally_columns(line.tally, line.scoring),
         "faults": line.faults,
         "baseline": line.entry.team.is_baseline,
     }
+    if not line.scoring.counts_pairings:
+        row |= {"matches": line.record.played, "matches_drawn": line.record.drawn}
+    return row
 
 
 def bracket_rows(tournament: Tournament) -> list[Row]:
@@ -280,6 +286,7 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
         "replaced_secrets": replaced if is_open else None,
         "system": tournament.system,
         "frozen_at": tournament.cutoff and tournament.cutoff.isoformat(),
+        **{name: getattr(tournament, name) for name in SCORING},
     }
     yield f'{json.dumps(document)[:-1]}, "{table}": ['
     for number, row in enumerate(rows):

@@ -21,6 +21,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.results.fault_groups import cause_of_row, group_by_cause
 from tournament.results.standings.aggregates import COUNTED_FAULTS, OWN_FAULTS
 from tournament.results.standings.models import EntryTotals
+from tournament.results.standings.scoring import Scoring
 
 from .models import Notice
 from .services import Notification, notify_teams, notify_users
@@ -126,7 +127,8 @@ def notify_job_change(job: Job, sentence: str, match: Match | None = None) -> No
 def _rank_notification(
     tournament: Tournament, totals: EntryTotals, errors: list[ErrorGroup], *, is_shared: bool
 ) -> Notification:
-    tally = totals.tally
+    scoring = Scoring.of(tournament)
+    _, won, drawn, lost, _ = scoring.record(totals.tally)
     notification = Notification(
         f"{RANK_PREFIX}{totals.pk}",
         tournament.name,
@@ -138,7 +140,7 @@ def _rank_notification(
     )
     if totals.rank is None:
         return notification
-    details = f"Pairings: {tally.won} won, {tally.drawn} drawn, {tally.lost} lost."
+    details = f"{scoring.unit.capitalize()}: {won} won, {drawn} drawn, {lost} lost."
     if errors:
         details, notification = (
             _describe_errors(errors),

@@ -19,6 +19,7 @@ from tournament.domain.tournaments.models import Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.visibility import public_jobs, visible_jobs_of
 from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank, tally_of
+from tournament.results.standings.scoring import Scoring
 
 # A job has an outcome exactly when it is done. Filtering by state could make the database scan
 # every finished job instead of only those of one tournament or team.
@@ -39,9 +40,9 @@ COUNTS_FOR = {
 The double negation is deliberate. For a plain `IS NULL`, SQLite uses the column's index, which
 matches almost every job of the site.
 """
-_PLAYED = tuple(field.name for field in fields(JobResult))
+RESULT_FIELDS = tuple(field.name for field in fields(JobResult))
 _COLUMNS = {field.name: field.attname for field in Job._meta.concrete_fields}
-_played_values = attrgetter(*(_COLUMNS[name] for name in _PLAYED))
+_played_values = attrgetter(*(_COLUMNS[name] for name in RESULT_FIELDS))
 
 
 def counted_results(*tournaments: Tournament) -> list[JobResult]:
@@ -53,7 +54,7 @@ def counted_results(*tournaments: Tournament) -> list[JobResult]:
     entries = Entry.objects.filter(tournament__in=tournaments, state=EntryState.ACTIVE)
     active = set(entries.order_by().values_list("pk", flat=True))
     done = Job.objects.filter(VALID, visible_jobs_of(*tournaments)).order_by()
-    jobs = (JobResult(*row) for row in done.values_list(*_PLAYED))
+    jobs = (JobResult(*row) for row in done.values_list(*RESULT_FIELDS))
     return [job for job in jobs if job.first in active and job.second in active]
 
 
@@ -70,7 +71,7 @@ def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
     counted = Job.objects.filter(COUNTED, public_jobs()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):
         rows = counted.filter(COUNTS_FOR[own], **{f"{own}__in": entries})
-        for opponent, *row in rows.values_list(f"{other}__team", *_PLAYED):
+        for opponent, *row in rows.values_list(f"{other}__team", *RESULT_FIELDS):
             yield opponent, tally_of(JobResult(*row), first=first)
 
 
@@ -86,7 +87,11 @@ def tallies(jobs: Iterable[JobResult]) -> dict[int, Tally]:
 
 
 def rank_entries(
-    entries: Iterable[Entry], table: Mapping[int, Tally], *, by_average: bool = False
+    scoring: Scoring,
+    entries: Iterable[Entry],
+    table: Mapping[int, Tally],
+    *,
+    by_average: bool = False,
 ) -> list[RankedTeam]:
     """Rank the teams that are still in a tournament by their tallies in `table`.
 
@@ -103,6 +108,7 @@ def rank_entries(
             tally=table.get(entry.pk, Tally()),
             is_baseline=entry.team.is_baseline,
             weight=Fraction(regular, played[entry.pk]) if 0 < regular < played[entry.pk] else 1,
+            scoring=scoring,
         )
         for entry in active
     )

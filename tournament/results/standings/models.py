@@ -27,6 +27,9 @@ class Totals(models.Model):
     matches_won = models.PositiveIntegerField(default=0)
     matches_lost = models.PositiveIntegerField(default=0)
     score = models.BigIntegerField(default=0)
+    # 0 in totals of releases up to 0.12.0, and missing from their lists in `against`. Only a
+    # ranking by matches or by average score reads it, and those releases had neither.
+    matches_annulled = models.PositiveIntegerField(default=0, db_default=0)
     against = models.JSONField(default=dict)
 
     class Meta:

@@ -1,7 +1,7 @@
 """The scoring and ranking rules, as pure functions that do not use the database.
 
-A job is a pairing of two teams for three matches. Its winner gets three points, and a draw gives
-each team one point.
+A job is a pairing of two teams for three matches. By default, its winner gets three points, and a
+draw gives each team one point. `scoring.py` has the other choices.
 
 A job is void if both teams' code failed to load in all three matches. A void job gives no points,
 unlike a draw. Otherwise a team could earn more by not playing than by losing.
@@ -18,8 +18,8 @@ from fractions import Fraction
 from itertools import groupby
 from math import inf
 
-WIN_POINTS = 3
-DRAW_POINTS = 1
+from tournament.core.exact_numbers import Exact
+from tournament.results.standings.scoring import BY_PAIRINGS, Scored, Scoring
 
 
 @dataclass
@@ -37,10 +37,12 @@ class Tally:
     matches_won: int = 0
     matches_lost: int = 0
     score: int = 0
+    matches_annulled: int = 0
 
     @property
-    def points(self) -> int:
-        return WIN_POINTS * self.won + DRAW_POINTS * self.drawn
+    def points(self) -> Exact:
+        """The points of the leaderboard. A tournament's own come from its `Scoring`."""
+        return BY_PAIRINGS.points(self)
 
     @property
     def lost(self) -> int:
@@ -54,7 +56,7 @@ class Tally:
     @property
     def average(self) -> float:
         """The average points per pairing, from 0 to 3, or 0 if the team has not played."""
-        return self.points / self.jobs if self.jobs else 0.0
+        return float(BY_PAIRINGS.average(self))
 
     def __add__(self, other: Tally) -> Tally:
         return Tally(
@@ -65,6 +67,7 @@ class Tally:
             matches_won=self.matches_won + other.matches_won,
             matches_lost=self.matches_lost + other.matches_lost,
             score=self.score + other.score,
+            matches_annulled=self.matches_annulled + other.matches_annulled,
         )
 
     def __sub__(self, other: Tally) -> Tally:
@@ -91,6 +94,7 @@ class JobResult:
     # The IDs of the `ReplacedSubmission` rows, for a team that has replaced its submission since.
     first_replaced: int | None = None
     second_replaced: int | None = None
+    annulled_matches: int = 0
 
     def counts_for(self, *, first: bool) -> bool:
         """Return True if the result belongs to the first team's tally, or to the second team's."""
@@ -98,7 +102,7 @@ class JobResult:
 
 
 @dataclass
-class RankedTeam:
+class RankedTeam(Scored):
     """A team's row in a ranking. Teams that tie on every criterion share a rank.
 
     Baseline teams are not ranked and have rank 0.
@@ -110,9 +114,10 @@ class RankedTeam:
     rank: int = 0
     extra: dict[str, object] = field(default_factory=dict)
     is_baseline: bool = False
-    opponents: int = 0  # The opponents' total points, for the Swiss tie-break.
+    opponents: Exact = 0  # The opponents' total points, for the Swiss tie-break.
     # Scales the tally of a late team that has more pairings than the others, for ranking only.
-    weight: Fraction | int = 1
+    weight: Exact = 1
+    scoring: Scoring = BY_PAIRINGS
 
 
 def tally_of(played: JobResult, *, first: bool) -> Tally:
@@ -126,6 +131,7 @@ def tally_of(played: JobResult, *, first: bool) -> Tally:
         matches_won=played.first_wins if first else played.second_wins,
         matches_lost=played.second_wins if first else played.first_wins,
         score=played.score if first else -played.score,
+        matches_annulled=0 if played.outcome == "void" else played.annulled_matches,
     )
 
 
@@ -140,9 +146,9 @@ def rank(
     `strengths`, if given, maps each team's `key` to its rating, and ratings are compared first. The
     remaining criteria are, in order:
 
-    - By default: points, the total points of the team's opponents, pairings won, score difference
-      and matches won.
-    - With `by_average`: points per pairing, wins per pairing and score difference per pairing.
+    - By default: points, the total points of the team's opponents, wins, score difference and
+      matches won. Wins are pairings or matches, whichever the team's `scoring` counts.
+    - With `by_average`, or by average score: the averages of points, wins and score difference.
 
     Tied teams share a rank and are ordered by name. The ranks after a tie are skipped, as in 1, 2,
     2, 4.
@@ -150,10 +156,11 @@ def rank(
 
     def sort_key(place: RankedTeam) -> tuple[float | Fraction, ...]:
         tally, strength = place.tally, (strengths or {}).get(place.key, -inf)
-        if by_average:
-            jobs = tally.jobs or 1
-            return (strength, tally.jobs > 0, tally.average, tally.won / jobs, tally.score / jobs)
-        totals = (tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
+        played, won, *_ = place.record
+        if by_average or place.scoring.is_by_score:
+            average, each = float(place.scoring.average(tally)), played or 1
+            return (strength, played > 0, average, place.opponents, won / each, tally.score / each)
+        totals = (place.points, place.opponents, won, tally.score, tally.matches_won)
         return (strength, *(place.weight * total for total in totals))
 
     ordered = sorted(places, key=lambda place: (place.name.casefold(), place.key))

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from django.db.models import QuerySet
 
 from tournament.core.database.folding import fold
+from tournament.core.exact_numbers import Exact
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -18,30 +19,33 @@ from tournament.domain.tournaments.visibility import not_hidden, unsettled_tourn
 from tournament.results.standings import aggregates, tournament_formats
 from tournament.results.standings.models import TeamTotals
 from tournament.results.standings.points import JobResult, Tally
+from tournament.results.standings.scoring import BY_PAIRINGS, Scored, Scoring
 
 NO_TALLY = Tally()
 FINAL_TITLE = "Final"
 
 
 @dataclass(frozen=True)
-class StandingsLine:
+class StandingsLine(Scored):
     """One row of a tournament's standings. `rank` is None for a team that was removed."""
 
     entry: Entry
     tally: Tally
     faults: int
     rank: int | None
-    opponents: int = 0
+    opponents: Exact = 0
+    scoring: Scoring = BY_PAIRINGS
 
 
 @dataclass(frozen=True)
-class Participation:
+class Participation(Scored):
     """A team's result in one tournament. `teams` is the number of ranked teams."""
 
     entry: Entry
     tally: Tally
     rank: int | None
     teams: int
+    scoring: Scoring = BY_PAIRINGS
 
 
 @dataclass(frozen=True)
@@ -52,10 +56,10 @@ class Opponent:
 
 def standings(tournament: Tournament) -> list[StandingsLine]:
     """Return a tournament's standings in rank order, with removed teams last."""
-    entries = list(_entries(tournament))
+    entries, scoring = list(_entries(tournament)), Scoring.of(tournament)
     if tournament.system == System.ROUND_ROBIN and all(map(_has_totals, entries)):
         places = aggregates.rank_entries(
-            entries, {entry.pk: entry.totals.tally for entry in entries}
+            scoring, entries, {entry.pk: entry.totals.tally for entry in entries}
         )
         faults = {entry.pk: entry.totals.faults for entry in entries}
     else:
@@ -66,13 +70,14 @@ def standings(tournament: Tournament) -> list[StandingsLine]:
     by_key = {entry.pk: entry for entry in entries}
     lines = [
         StandingsLine(
-            by_key[place.key], place.tally, faults.get(place.key, 0), place.rank, place.opponents
+            by_key[one.key], one.tally, faults.get(one.key, 0), one.rank, one.opponents, scoring
         )
-        for place in places
+        for one in places
     ]
     removed = [entry for entry in entries if not entry.is_active]
     return lines + [
-        StandingsLine(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in removed
+        StandingsLine(entry, NO_TALLY, faults.get(entry.pk, 0), None, 0, scoring)
+        for entry in removed
     ]
 
 
@@ -126,12 +131,13 @@ def history(entries: QuerySet[Entry]) -> list[Participation]:
     for entry in Entry.objects.filter(tournament__in=live).select_related("team"):
         fields[entry.tournament_id].append(entry)
     jobs = aggregates.counted_results(*live)
-    return [
+    found = (
         Participation(entry, entry.totals.tally, entry.totals.rank, entry.totals.teams)
         if _has_totals(entry)
         else _live_participation(entry, fields[entry.tournament_id], jobs)
         for entry in own
-    ]
+    )
+    return [replace(one, scoring=Scoring.of(one.entry.tournament)) for one in found]
 
 
 def head_to_head(team: Team) -> list[Opponent]:

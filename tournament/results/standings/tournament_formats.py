@@ -7,6 +7,8 @@ from collections.abc import Mapping, Sequence
 
 from django.db.models import Q
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
+from tournament.core.exact_numbers import Exact
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import MAX_ROUNDS, Entry, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -15,9 +17,16 @@ from tournament.results.standings import aggregates
 from tournament.results.standings.aggregates import COUNTS_FOR
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank, tally_of
+from tournament.results.standings.scoring import Scoring
 
 FINAL = 0
-WALKOVER = Tally(jobs=1, won=1)
+
+
+def walkover(scoring: Scoring) -> Tally:
+    """Return the tally of a pairing that is won without playing. It changes no average score."""
+    if scoring.is_by_score:
+        return Tally(jobs=1, won=1, matches_annulled=MATCHES_PER_JOB)
+    return Tally(jobs=1, won=1, matches_won=0 if scoring.counts_pairings else MATCHES_PER_JOB)
 
 
 def rank_entries(
@@ -27,17 +36,17 @@ def rank_entries(
 
     Each ranked team carries its tally over the entire tournament.
     """
-    table = aggregates.tallies(jobs)
+    table, scoring = aggregates.tallies(jobs), Scoring.of(tournament)
     if tournament.system == System.ROUND_ROBIN:
-        return aggregates.rank_entries(entries, table)
+        return aggregates.rank_entries(scoring, entries, table)
     if tournament.is_knockout:
         return _knockout(tournament, table)
     teams = [entry for entry in entries if not entry.team.is_baseline]
     baselines = aggregates.rank_entries(
-        (entry for entry in entries if entry.team.is_baseline), table
+        scoring, (entry for entry in entries if entry.team.is_baseline), table
     )
     if tournament.system == System.BASELINES:
-        return aggregates.rank_entries(teams, table) + baselines
+        return aggregates.rank_entries(scoring, teams, table) + baselines
     if tournament.system == System.SWISS:
         return _swiss(tournament, teams, jobs) + baselines
     final = stages(tournament, teams, jobs)[FINAL]
@@ -46,7 +55,7 @@ def rank_entries(
     # against an opponent that was removed.
     in_groups = group_tallies(tournament, teams, jobs)
     rest = (one for one in teams if one.pk not in ahead)
-    others = aggregates.rank_entries(rest, in_groups, by_average=True)
+    others = aggregates.rank_entries(scoring, rest, in_groups, by_average=True)
     for place in final + others:
         place.tally = table.get(place.key, Tally())
     for place in others:
@@ -61,10 +70,11 @@ def stages(
     early = aggregates.tallies(job for job in jobs if job.round <= tournament.rounds)
     late = aggregates.tallies(job for job in jobs if job.round > tournament.rounds)
     finalists = [one for one in entries if (at := one.in_final_since) and tournament.shows(at)]
-    found = {FINAL: aggregates.rank_entries(finalists, late)}
+    scoring = Scoring.of(tournament)
+    found = {FINAL: aggregates.rank_entries(scoring, finalists, late)}
     for group in sorted({entry.group for entry in entries} - {0}):
         found[group] = aggregates.rank_entries(
-            (one for one in entries if one.group == group), early
+            scoring, (one for one in entries if one.group == group), early
         )
     return found
 
@@ -75,11 +85,13 @@ def group_tallies(
     """Return each team's group-stage tally, keyed by tournament entry ID.
 
     A team is credited with a win for each pairing against a withdrawn or disqualified opponent. If
-    the team had actually played and won that pairing, it also keeps the score that it earned.
+    the team had actually played and won that pairing, it also keeps the score that it earned,
+    unless the ranking is by average score.
     """
     early = [job for job in jobs if job.round <= tournament.rounds]
     table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
-    if removed := [one.pk for one in entries if not one.is_active]:
+    removed = [one.pk for one in entries if not one.is_active]
+    if removed and not Scoring.of(tournament).is_by_score:
         wins = Q(COUNTS_FOR["second"], first__in=removed, outcome="second")
         wins |= Q(COUNTS_FOR["first"], second__in=removed, outcome="first")
         won = tournament.jobs.filter(aggregates.VALID, visible_jobs_of(tournament), wins)
@@ -110,7 +122,7 @@ def swiss_tallies(
         for paired_at, *pair in lost.values_list("created_at", "first", "second"):
             walkovers += pair if tournament.shows(paired_at) else []
     for key in walkovers:
-        table[key] += WALKOVER
+        table[key] += walkover(Scoring.of(tournament))
     return table
 
 
@@ -134,9 +146,10 @@ def _swiss(
     against an opponent with the team's own points. An opponent that has since replaced its
     submission counts with the points of the submission that played.
     """
-    found = aggregates.rank_entries(teams, swiss_tallies(tournament, teams, jobs))
-    points = Counter({place.key: place.tally.points for place in found})
-    opponents: Counter[int] = Counter()
+    table = swiss_tallies(tournament, teams, jobs)
+    found = aggregates.rank_entries(Scoring.of(tournament), teams, table)
+    points = {place.key: place.points for place in found}
+    opponents: defaultdict[int, Exact] = defaultdict(int)
     played: Counter[int] = Counter()
     replaced = _replaced_points(tournament, teams, jobs)
     for job in jobs:
@@ -145,33 +158,34 @@ def _swiss(
             (False, job.second, job.first, job.first_replaced),
         ):
             if job.counts_for(first=first):
-                opponents[own] += replaced[old] if old else points[other]
+                opponents[own] += replaced[old] if old else points.get(other, 0)
                 played[own] += 1
     # Until the end, a missing result may be a job that has not been played yet.
     is_complete = tournament.state == TournamentState.FINISHED and not tournament.cutoff
     rounds = max((place.tally.jobs for place in found), default=0) if is_complete else 0
     for place in found:
         unplayed = max(rounds, place.tally.jobs) - played[place.key]
-        place.opponents = opponents[place.key] + unplayed * place.tally.points
+        place.opponents = opponents[place.key] + unplayed * place.points
     return rank(found)
 
 
 def _replaced_points(
     tournament: Tournament, teams: Sequence[Entry], jobs: Sequence[JobResult]
-) -> Counter[int]:
+) -> dict[int, Exact]:
     """Return the Swiss points of each replaced submission, keyed by `ReplacedSubmission` ID."""
-    points: Counter[int] = Counter()
+    scoring = Scoring.of(tournament)
+    table: defaultdict[int, Tally] = defaultdict(Tally)
     entry_of: dict[int, int] = {}
     for job in jobs:
         if job.first_replaced:
             entry_of[job.first_replaced] = job.first
-            points[job.first_replaced] += tally_of(job, first=True).points
+            table[job.first_replaced] += tally_of(job, first=True)
         if job.second_replaced:
             entry_of[job.second_replaced] = job.second
-            points[job.second_replaced] += 0 if job.one_sided else tally_of(job, first=False).points
+            table[job.second_replaced] += Tally() if job.one_sided else tally_of(job, first=False)
     byes = {entry.pk: len(entry.byes_in(tournament)) for entry in teams}
     for key, entry in entry_of.items():
-        points[key] += WALKOVER.points * byes.get(entry, 0)
+        table[key] = sum([walkover(scoring)] * byes.get(entry, 0), table[key])
     if entry_of and (removed := [one.pk for one in teams if not one.is_active]):
         for own, theirs in (
             ("first_replaced", Q(second__in=removed)),
@@ -179,5 +193,5 @@ def _replaced_points(
         ):
             for key, paired_at in tournament.jobs.filter(theirs).values_list(own, "created_at"):
                 if key and tournament.shows(paired_at):
-                    points[key] += WALKOVER.points
-    return points
+                    table[key] += walkover(scoring)
+    return {key: scoring.points(tally) for key, tally in table.items()}

@@ -2,30 +2,76 @@
 
 from __future__ import annotations
 
-from typing import Any
+from decimal import Decimal
+from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
+from tournament.classroom.grades import plans
 from tournament.classroom.grades.models import Grading
-from tournament.web.grades.marks_form import FULL_MARKS
+from tournament.classroom.grades.team_marks import baseline_names
+from tournament.classroom.marks.document import DocumentError, read_parts, write_parts
+from tournament.classroom.marks.problems import plan_problems, scheme_problems
+from tournament.classroom.marks.scheme import MAX_MAXIMUM, MAX_PARTS, Part, Scheme
 from tournament.web.grades.scheme_forms import GradingForm
 
 from .error_handlers import cleaned_data, invalid
-from .form_input import DayText, Slug, StrictBody, form_values, initial_values, team_keys
+from .form_input import DayText, Slug, StrictBody, form_values, team_keys
 
 _NAMES = {
     "for_playing": "marks.participation",
     "for_place": "marks.rank",
     "for_points": "marks.points",
     "for_baselines": "marks.baselines_beaten",
+    "maximum": "marks.maximum",
     "source": "",
 }
 """Maps the form's field names to the API's, where they differ."""
 
 
-class GradingMarks(StrictBody):
-    """The highest marks for each part of a grade, from 0 to 1000."""
+_NOT_A_BASELINE = "Each team must be a baseline in the tournament."
+_Table = Annotated[
+    list[Annotated[list[float | Slug], Field(min_length=2, max_length=2)]], Field(max_length=100)
+]
 
+
+class GradingCondition(StrictBody):
+    baseline: Slug
+    win_rate: float = Field(description="The percentage of its matches that a team must win.")
+
+
+class GradingPart(StrictBody):
+    """A part of a grade, with the keys of a course file. Baselines are given by their slugs."""
+
+    measure: Literal[
+        "best-baseline",
+        "matches",
+        "opponents",
+        "tournament-points",
+        "rank",
+        "participation",
+        "baselines-beaten",
+    ]
+    steps: _Table | None = Field(None, description="Pairs of a threshold and its marks.")
+    lines: _Table | None = Field(None, description="Like `steps`, joined by straight lines.")
+    marks: float | None = Field(None, description="For a measure without a table.")
+    against: Literal["baselines", "teams", "all"] | None = None
+    baseline: Slug | None = Field(None, description="The only opponent, in place of `against`.")
+    baselines: list[Slug] | None = Field(None, description="Only for `baselines-beaten`.")
+    win: float | None = Field(None, description="The points for a win. The default is 3.")
+    draw: float | None = Field(None, description="The points for a draw. The default is 1.")
+    win_rate: float | None = Field(None, description="The percentage that beats an opponent.")
+    condition: GradingCondition | None = None
+    extra_credit: bool | None = None
+
+
+class GradingMarks(StrictBody):
+    """A grade's `parts`. Each key with a default of 0 is a short form of one part."""
+
+    parts: list[GradingPart] | None = Field(None, max_length=MAX_PARTS)
+    maximum: float | None = Field(
+        None, description="The default is the sum of the parts that are not extra credit."
+    )
     participation: float = Field(0, description="Full marks for every team that took part.")
     rank: float = Field(0, description="From full marks for first place to 0 for last place.")
     points: float = Field(0, description="In proportion to the team's tournament points.")
@@ -86,29 +132,54 @@ class NewSeriesGrading(NewGrading):
 
 def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
     """Return the keyword arguments for `schemes.save`, or raise a Problem."""
+    if body.marks and body.marks.parts is not None:
+        grading.parts = write_parts(_read_parts(body.marks.parts, grading), int)
     blank, names = GradingForm(None, grading=grading), dict(_NAMES)
-    given = body.model_dump(exclude_none=True, exclude={"marks"})
+    given = {"baselines": blank.playing} | body.model_dump(exclude_none=True, exclude={"marks"})
     if body.baselines is not None:
         given["baselines"] = team_keys(grading.course, "baselines", body.baselines)
-    if marks := body.marks or _default_marks(blank):
-        given |= {f"marks.{name}": value for name, value in marks if name != "thresholds"}
-        keys = team_keys(grading.course, "marks.thresholds", marks.thresholds)
-        for key, (slug, value) in zip(keys, marks.thresholds.items(), strict=True):
-            names[f"threshold_{key}"] = f"marks.thresholds.{slug}"
-            given[f"marks.thresholds.{slug}"] = value
+    marks = body.marks or _default_marks(blank)
+    numbers = marks.model_dump(exclude={"parts", "thresholds"}, exclude_none=True)
+    given |= {f"marks.{key}": one for key, one in numbers.items() if one or not marks.parts}
+    keys = team_keys(grading.course, "marks.thresholds", marks.thresholds)
+    for key, (slug, value) in zip(keys, marks.thresholds.items(), strict=True):
+        names[f"threshold_{key}"] = f"marks.thresholds.{slug}"
+        given[f"marks.thresholds.{slug}"] = value
     values = form_values(given, names)
     # The form has no fields for baselines that did not play, and would ignore such values.
-    if missing := [name for name, value in values.items() if value and name not in blank.fields]:
+    absent = [f"threshold_{key}" for key in keys if key not in blank.baseline_names]
+    absent += [] if blank.baseline_names else ["for_baselines", "baselines", "confidence"]
+    if missing := list(filter(values.get, absent)):
         message = "This needs a baseline that takes part in the tournament."
         raise invalid(*((names.get(name, name), message) for name in missing))
-    unchanged = initial_values(blank) | {field.name: "" for field in blank.thresholds()}
+    unchanged = {name: blank.initial[name] for name in ("name", "source")}
     form = GradingForm(unchanged | values, grading=grading)
-    if field := form.fields.get("baselines"):
-        field.error_messages["invalid_choice"] = "Each team must be a baseline in the tournament."
+    form.fields["baselines"].error_messages["invalid_choice"] = _NOT_A_BASELINE
     cleaned_data(form, names)
     return form.settings
 
 
+def _read_parts(parts: list[GradingPart], grading: Grading) -> tuple[Part, ...]:
+    teams = dict(grading.course.teams.filter(is_baseline=True).values_list("slug", "pk"))
+
+    def find(slug: Any) -> int:
+        if slug not in teams:
+            raise DocumentError(f"This course has no baseline with the slug {slug!a}.")
+        return teams[slug]
+
+    try:
+        found = read_parts([one.model_dump(exclude_none=True) for one in parts], find)
+    except DocumentError as error:
+        raise invalid(("marks.parts", str(error))) from error
+    scheme = Scheme(found, maximum=Decimal(MAX_MAXIMUM))
+    playing = plans.plan_of(grading.tournament or grading.series)  # type: ignore[arg-type]
+    names = baseline_names(scheme.named_baselines)
+    if problems := scheme_problems(scheme) or plan_problems(scheme, playing, names):
+        paths = ("marks.parts" + f".{one.part}" * (one.part is not None) for one in problems)
+        raise invalid(*zip(paths, (one.message for one in problems), strict=True))
+    return found
+
+
 def _default_marks(form: GradingForm) -> GradingMarks:
-    part = "baselines_beaten" if form.initial["baselines"] else "points"
-    return GradingMarks.model_validate({part: FULL_MARKS})
+    part = "baselines_beaten" if form.playing else "points"
+    return GradingMarks.model_validate({part: 100})

@@ -29,6 +29,7 @@ _TYPES: dict[Kind, Any] = {
     Kind.RULES: str,
     Kind.INTEGER: int,
     Kind.SECONDS: float,
+    Kind.POINTS: float,
     Kind.SWITCH: bool,
     Kind.TIME: TimeText,
     Kind.DEADLINE: DeadlineText,

@@ -61,6 +61,9 @@ class FloatField(_NumberText, forms.FloatField):
     def to_python(self, value: Any) -> Any:
         return super().to_python(self.normalise(value))
 
+    def prepare_value(self, value: Any) -> Any:
+        return f"{value:.15g}" if isinstance(value, float) else value
+
 
 class IntegerField(_NumberText):
     """An integer field that rejects `2,5` instead of reading 25.

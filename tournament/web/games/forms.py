@@ -25,7 +25,7 @@ from tournament.domain.tournaments.settings_table import GAME, SETTINGS
 from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
 from tournament.pipeline.planning.setting_validation import validate_game
 from tournament.web.common import number_fields
-from tournament.web.tournaments.setting_fields import form_field, shown_value
+from tournament.web.tournaments.setting_fields import form_field
 
 _FROM_PRESET = "As in the preset"
 _OPTION_LABELS = {
@@ -153,7 +153,7 @@ class GameForm(forms.Form):
 
 
 def _initial(game: CourseGame) -> dict[str, Any]:
-    values = {name: shown_value(value) for name, value in as_settings(vars(game)).items()}
+    values = as_settings(vars(game))
     rules = game.rule_set
 
     def changes_from(preset: str) -> dict[str, Any]:

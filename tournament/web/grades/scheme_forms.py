@@ -35,7 +35,6 @@ class GradingForm(MarksForm):
 
     def __init__(self, data: Any, *, grading: Grading) -> None:
         super().__init__(data, grading=grading)
-        self.source: Source = None
         self.initial["seen"] = version_of(grading) if grading.pk else ""
         self._add_source_field()
 
@@ -88,14 +87,3 @@ class GradingForm(MarksForm):
             return
         self.settings["tournament"] = source if isinstance(source, Tournament) else None
         self.settings["series"] = source if isinstance(source, Series) else None
-        if isinstance(source, Tournament) and source.started_at:
-            self._check_baselines_played(source)
-
-    def _check_baselines_played(self, tournament: Tournament) -> None:
-        played = set(tournament.entries.values_list("team", flat=True))
-        chosen = self.settings["baselines"] if self.settings["for_baselines"] else []
-        uses = [("baselines", team) for team in chosen]
-        uses += [(f"threshold_{team}", team) for team, _ in self.settings["thresholds"]]
-        for field, team in uses:
-            if team not in played:
-                self.add_error(field, f"{self.baseline_names[team]} did not play in {tournament}.")

@@ -89,8 +89,11 @@ def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
 
 def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResponse:
     form = GradingForm(request.POST or None, grading=grading)
+    is_preview = "preview" in request.POST
+    if is_preview:
+        form.errors.clear()
     status = 422 if form.errors else 200
-    if form.is_valid():
+    if form.is_valid() and not is_preview:
         try:
             schemes.save(grading=grading, seen=form.cleaned_data["seen"], **form.settings)
         except EditConflict as conflict:
@@ -102,8 +105,7 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
         except Refusal as refusal:
             messages.error(request, str(refusal))
         else:
-            total = format_number(grading.most)
-            messages.success(request, f"Marks saved. The highest possible grade is {total}.")
+            messages.success(request, f"Marks saved. The maximum is {format_number(grading.most)}.")
             return redirect(grading)
     response = render_grades_tab(request, grading, "grades/form.html", form=form, **context)
     response.status_code = status

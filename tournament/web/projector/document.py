@@ -6,7 +6,6 @@ from collections import defaultdict
 from collections.abc import Callable
 from typing import Any
 
-from tournament.core.plurals import counted
 from tournament.domain.tournaments.bracket import DRAW_RULE, Pairing
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Match, Tournament, Winner
@@ -49,7 +48,7 @@ def _team(entry: Entry) -> Document:
 
 def _standings_row(tournament: Tournament, line: StandingsLine) -> Document:
     """With groups, points come from different stages, so they would contradict the ranks."""
-    points = "" if tournament.system == System.GROUPS else counted(line.tally.points, "point")
+    points = "" if tournament.system == System.GROUPS else line.points_phrase
     return {"rank": line.rank, "team": line.entry.number, "figure": points}
 
 

@@ -174,6 +174,7 @@ def _jobs(
             "score",
             "first_wins",
             "second_wins",
+            "annulled_matches",
             "first_id",
             "second_id",
             "annulled",

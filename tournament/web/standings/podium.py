@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
@@ -72,20 +71,23 @@ def tournament_podium(
         return _knockout_podium(tournament, tables.get("", []), url_of)
     lines, stage = _deciding_stage(tournament, tables)
     top = [(line.rank, line) for line in lines if line.rank and line.rank <= LAST_RANK]
-    best = top[0][1].tally.points if top else 0
-    if tournament.state == TournamentState.CANCELLED or not best:
+    if tournament.state == TournamentState.CANCELLED or not (top and _has_scored(top[0][1])):
         return None
     steps = [
-        Step(rank, line.entry.team, url_of(line.entry.team), counted(line.tally.points, "point"))
+        Step(rank, line.entry.team, url_of(line.entry.team), line.points_phrase)
         for rank, line in top
         if rank == 1 or line.tally.jobs
     ]
-    notes = [f"Points {stage}."] if stage else []
-    if any(rank > 1 and line.tally.points == best for rank, line in top):
+    notes = [f"{lines[0].scoring.heading} {stage}."] if stage else []
+    if any(rank > 1 and line.points == top[0][1].points for rank, line in top):
         notes.append("A tie-break decides first place.")
     is_decided = tournament.has_ended and not tournament.cutoff
     title = _title(tournament, sum(step.rank == 1 for step in steps), is_decided=is_decided)
     return Podium(steps, title, " ".join(notes), is_decided)
+
+
+def _has_scored(line: StandingsLine) -> bool:
+    return bool(line.record.played if line.scoring.is_by_score else line.points)
 
 
 def _knockout_podium(

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from tournament.results.standings.points import Tally
+from tournament.results.standings.scoring import Record
 
 
-def record_text(tally: Tally) -> str:
+def record_text(record: Record) -> str:
     """Return text such as "3 won, 0 drawn, 1 lost", which wraps only after a comma."""
-    counts = {"won": tally.won, "drawn": tally.drawn, "lost": tally.lost}
-    if tally.void:
-        counts["void"] = tally.void
+    counts = {"won": record.won, "drawn": record.drawn, "lost": record.lost}
+    if record.void:
+        counts["void"] = record.void
     return ", ".join(f"{count}\N{NO-BREAK SPACE}{word}" for word, count in counts.items())
 
 

@@ -42,7 +42,7 @@ def site_row(
     people: Sequence[Participant] = (),
     likely_ranks: tuple[int, int] | None = None,
 ) -> StandingsRow:
-    entry, record = line.entry, record_text(line.tally)
+    entry, record = line.entry, record_text(line.record)
     if line.faults:
         record += f" · {line.faults}\N{NO-BREAK SPACE}forfeit{'' if line.faults == 1 else 's'}"
     removal = ("This team\N{RIGHT SINGLE QUOTATION MARK}s pairings do not count", entry.reason)
@@ -52,7 +52,10 @@ def site_row(
         record,
         version=f"v{entry.agent.version}",
         is_ranked_by_average=(
-            entry.joined_late and entry.is_active and system in _RANK_LATE_TEAMS_BY_AVERAGE
+            entry.joined_late
+            and entry.is_active
+            and system in _RANK_LATE_TEAMS_BY_AVERAGE
+            and not line.scoring.is_by_score
         ),
         people=people,
         removal_note="" if entry.is_active else ": ".join(filter(None, removal)),
@@ -75,7 +78,7 @@ def report_row(
     return StandingsRow(
         line,
         url,
-        record_text(line.tally),
+        record_text(line.record),
         rating=rating,
         bar=axis.interval(rating) if rating else None,
         movement=movement,

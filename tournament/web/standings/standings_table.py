@@ -7,9 +7,10 @@ Cells contain text, because templates render text much faster than numbers.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
+from tournament.results.standings.scoring import BY_PAIRINGS
 from tournament.web.common.table_columns import Column
 from tournament.web.common.templatetags.components import signed
 from tournament.web.standings.result_text import likely_ranks_text
@@ -44,14 +45,16 @@ def _rank(row: StandingsRow) -> Cell:
 
 
 def _points(row: StandingsRow) -> Cell:
-    return Cell("points", str(row.line.tally.points), str(row.line.opponents or ""))
+    line = row.line
+    opponents = line.scoring.text(line.opponents) if line.opponents else ""
+    return Cell("points", line.points_text, opponents)
 
 
-def _pairings(row: StandingsRow) -> Cell:
-    tally = row.line.tally
-    if not tally.void:
-        return _number(tally.jobs)
-    return Cell("annotated", str(tally.jobs), f"{tally.void} void")
+def _played(row: StandingsRow) -> Cell:
+    record = row.line.record
+    if not record.void:
+        return _number(record.played)
+    return Cell("annotated", str(record.played), f"{record.void} void")
 
 
 def _rating(row: StandingsRow) -> Cell:
@@ -66,12 +69,12 @@ COLUMNS = (
     StandingsColumn("Rank", "num", cell=_rank, applies_to_removed=True),
     StandingsColumn("Team", cell=lambda _: Cell("team"), applies_to_removed=True),
     StandingsColumn("Points", "num", cell=_points),
-    StandingsColumn("Pairings", "num", cell=_pairings, is_in_report=False),
+    StandingsColumn("Pairings", "num", cell=_played, is_in_report=False),
     StandingsColumn("Rating", "num", cell=_rating, is_on_site=False),
     StandingsColumn("95% interval", "axis", cell=lambda _: Cell("interval"), is_on_site=False),
-    StandingsColumn("Won", "num", cell=lambda row: _number(row.line.tally.won)),
-    StandingsColumn("Drawn", "num", cell=lambda row: _number(row.line.tally.drawn)),
-    StandingsColumn("Lost", "num", cell=lambda row: _number(row.line.tally.lost)),
+    StandingsColumn("Won", "num", cell=lambda row: _number(row.line.record.won)),
+    StandingsColumn("Drawn", "num", cell=lambda row: _number(row.line.record.drawn)),
+    StandingsColumn("Lost", "num", cell=lambda row: _number(row.line.record.lost)),
     StandingsColumn("Score", "num", cell=lambda row: _number(signed(row.line.tally.score))),
     StandingsColumn("Forfeits", "num", cell=lambda row: _number(row.line.faults)),
 )
@@ -97,11 +100,18 @@ class StandingsTable:
             yield row, cells
 
 
+def _columns(rows: Sequence[StandingsRow]) -> list[StandingsColumn]:
+    """Return `COLUMNS`, with the headings that depend on what ranks the teams."""
+    scoring = rows[0].line.scoring if rows else BY_PAIRINGS
+    names: dict[object, str] = {_points: scoring.heading, _played: scoring.unit.capitalize()}
+    return [replace(one, name=names.get(one.cell, one.name)) for one in COLUMNS]
+
+
 def site_table(title: str, rows: Sequence[StandingsRow]) -> StandingsTable:
-    columns = [column for column in COLUMNS if column.is_on_site]
+    columns = [column for column in _columns(rows) if column.is_on_site]
     return StandingsTable(title, rows, columns, Cell("blank", sort_key="-999"))
 
 
 def report_table(title: str, rows: Sequence[StandingsRow]) -> StandingsTable:
-    columns = [column for column in COLUMNS if column.is_in_report]
+    columns = [column for column in _columns(rows) if column.is_in_report]
     return StandingsTable(title, rows, columns, Cell("blank"))

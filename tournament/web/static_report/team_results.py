@@ -71,7 +71,7 @@ def team_context(contents: Contents, line: StandingsLine, add_links: AddLinks) -
     return {
         "team": line.entry.team,
         "line": line,
-        "record": record_text(line.tally),
+        "record": record_text(line.record),
         "ranked_teams": sum(bool(one.rank) for one in contents.lines),
         "pairing_columns": REPORT_COLUMNS,
         "pairings": rows,

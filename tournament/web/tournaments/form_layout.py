@@ -12,10 +12,11 @@ from django.forms import BoundField, Form
 from tournament.classroom.series.month_grid import MonthGrid
 from tournament.domain.tournaments.settings_table import SETTINGS, Kind, Section, Setting
 from tournament.domain.tournaments.visibility_settings import VISIBILITY
+from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import TournamentForm
 
-_NUMBERS = (Kind.INTEGER, Kind.SECONDS)
+_NUMBERS = (Kind.INTEGER, Kind.SECONDS, Kind.POINTS)
 _PLACED_BY_THE_PAGE = ("name", "submissions_close_at", *VISIBILITY)
 _OTHER_ADVANCED_FIELDS = {
     Section.TEAMS: ("field",),
@@ -80,7 +81,7 @@ class FormLayout:
     """The parts of the form that are shown or unfolded. Only a new tournament has `marks`."""
 
     form: TournamentForm
-    marks: Form | None = None
+    marks: MarksForm | None = None
     is_preview: bool = False
 
     @property
@@ -110,7 +111,8 @@ class FormLayout:
     @property
     def previews(self) -> str:
         """The IDs of the elements that a script updates while the form is filled in."""
-        return "summary seeding dates" if self.has_run_dates else "summary seeding"
+        marks = " marks-preview" if self.marks else ""
+        return f"summary seeding{' dates' if self.has_run_dates else ''}{marks}"
 
     @property
     def form_with_errors(self) -> Form | None:
@@ -121,7 +123,8 @@ class FormLayout:
 
     @property
     def has_advanced_errors(self) -> bool:
-        return any(map(self._has_errors, Section)) or bool(self.marks and self.marks.errors)
+        has_marks_errors = bool(self.marks and self.marks.has_advanced_errors)
+        return has_marks_errors or any(map(self._has_errors, Section))
 
     @property
     def sections(self) -> list[FoldedSection]:
@@ -170,5 +173,5 @@ class FormLayout:
     def _marks_sections(self) -> list[FoldedSection]:
         if self.marks is None:
             return []
-        template, has_errors = "tournaments/_form_marks.html", bool(self.marks.errors)
+        template, has_errors = "tournaments/_form_marks.html", self.marks.has_advanced_errors
         return [FoldedSection("grading", "Marks", template, has_errors, css_class="more if-graded")]

@@ -8,14 +8,19 @@ from django.utils import timezone
 
 from pacman_engine.rules import Rules
 from pacman_engine.rules.text import title
+from tournament.classroom.marks.text import plain
 from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.plurals import counted
 from tournament.domain.games.labels import difference_note
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.settings_table import SCORING
+from tournament.results.standings.scoring import BY_PAIRINGS
 from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import CHOSEN, TournamentForm
+from tournament.web.tournaments.ranking_rules import RankingRules
 from tournament.web.tournaments.release_fields import AT_A_TIME, AT_ONCE, WEEKLY
 
 _PLAYS = {
@@ -36,8 +41,15 @@ def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
         grade += grade and ", or 0 if their team does not qualify"
     elif marks and marks["absent_get_zero"].value():
         grade += ", and the others get 0"
-    plays = f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}."
+    plays = f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}.{_scoring(form)}"
     return f"{plays} {_release(form)}{grade}. {_game(form)}"
+
+
+def _scoring(form: TournamentForm) -> str:
+    """Return a sentence about the points, unless they are the usual ones."""
+    rules = RankingRules(Tournament(**{name: form.value(name) for name in SCORING}))
+    is_usual = rules.scoring == BY_PAIRINGS or form.value("system") == System.KNOCKOUT
+    return "" if is_usual else f" {rules.points}"
 
 
 def _game(form: TournamentForm) -> str:
@@ -78,7 +90,10 @@ def _release(form: TournamentForm) -> str:
 
 def _grade(form: TournamentForm, marks: MarksForm) -> str:
     who = "" if _has_qualification(form) else " who takes part"
-    grade = f"each student{who} gets up to {marks.total()} marks"
+    scheme = marks.scheme
+    grade = f"each student{who} gets {f'up to {plain(scheme.most)} marks' if scheme else 'a grade'}"
+    if scheme and any(part.is_extra_credit for part in scheme.parts):
+        grade += " plus extra credit"
     if not isinstance(form, SeriesForm):
         return grade
     runs = str(marks["best_runs"].value() or "1").strip()

@@ -13,7 +13,8 @@ from django.db.models import QuerySet
 from django.utils.functional import cached_property
 
 from pacman_engine.layout import RANDOM_PREFIX
-from tournament.classroom.grades import missing_baselines
+from tournament.classroom.grades import plans
+from tournament.classroom.marks.problems import Plan
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.selectors import ready_agents
@@ -21,16 +22,23 @@ from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.games.comparison import GameFields
 from tournament.domain.tournaments.entrants import candidates
-from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.formats import RankedBy, Schedule, System
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import GAME, KNOCKOUT, LIMITS, SETTINGS, Backend
+from tournament.domain.tournaments.settings_table import (
+    GAME,
+    KNOCKOUT,
+    LIMITS,
+    SCORING,
+    SETTINGS,
+    Backend,
+)
 from tournament.pipeline.errors import backend_unavailable_message
 from tournament.pipeline.planning.seeding import seed_teams
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
 from tournament.pipeline.planning.setting_validation import SCHEDULE, validate
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.web.tournaments.release_fields import ReleaseFields
-from tournament.web.tournaments.setting_fields import form_field, shown_value
+from tournament.web.tournaments.setting_fields import form_field
 
 ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
 GAME_CHANGED = (
@@ -88,7 +96,7 @@ class TournamentForm(ReleaseFields):
     def _add_field(self, name: str, default: Any) -> None:
         field = self.fields[name] = form_field(SETTINGS[name])
         if field.initial is None or name in GAME:
-            field.initial = shown_value(default)
+            field.initial = default
         if isinstance(field, forms.ChoiceField):
             field.choices = self.choices.offered[name]
         if name == "computed_by" and self.initial.get(name) not in self.choices.offered[name]:
@@ -152,12 +160,16 @@ class TournamentForm(ReleaseFields):
         """Return the teams that the entered settings let take part."""
         return candidates(self._proposal(), self._selected(self.value)["teams"] or ())
 
+    def marks_plan(self) -> Plan:
+        return plans.plan_for(self._proposal(), self.candidates())
+
     def _proposal(self) -> Tournament:
-        selected = self._selected(self.value)
+        selected, is_knockout = self._selected(self.value), self.value("system") == System.KNOCKOUT
         return Tournament(
             course_id=key_of(self.choices.course),
             series_id=self.tournament.series_id if self.tournament else None,
             system=self.value("system"),
+            ranked_by=RankedBy.PAIRINGS if is_knockout else self.value("ranked_by"),
             seeded_from=(self.cleaned_data if self.is_bound else self.initial).get(
                 "seeded_from", ""
             ),
@@ -192,9 +204,12 @@ class TournamentForm(ReleaseFields):
     def clean(self) -> dict[str, Any]:
         data = self.cleaned_data
         given = {**data, **self._selected(data.get), **self.own_settings}
-        given |= {name: self.value(name) for name in SCHEDULE}
+        given |= {name: self.value(name) for name in (*SCHEDULE, *SCORING)}
         # The page hides the fields that the format does not use.
-        given |= dict.fromkeys(["rounds"] if given["system"] == System.KNOCKOUT else KNOCKOUT)
+        is_knockout = given["system"] == System.KNOCKOUT
+        given |= dict.fromkeys(["rounds", *SCORING] if is_knockout else KNOCKOUT)
+        if given["ranked_by"] == RankedBy.SCORE:
+            given |= dict.fromkeys(SCORING[1:])
         given["results"] = data.get("results") or None
         if self.has_choice and "starts_itself" not in self.own_settings:
             given["starts_itself"] = bool(
@@ -209,8 +224,8 @@ class TournamentForm(ReleaseFields):
             self._follow_game()
         self.check_release()
         if not self.errors and (edited := self._edited()):
-            field = "system" if given["system"] == System.KNOCKOUT else "field"
-            for message in missing_baselines.lost_marks(edited, self.candidates()):
+            field = "system" if is_knockout else "field"
+            for message in plans.lost_marks(edited, self.marks_plan()):
                 self.add_error(field, message)
         return self.cleaned_data
 

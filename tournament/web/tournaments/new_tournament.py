@@ -11,7 +11,6 @@ from django.db import transaction
 from django.http import QueryDict
 
 from tournament.classroom.grades import schemes
-from tournament.classroom.grades.missing_baselines import baselines_among
 from tournament.classroom.release import Source
 from tournament.classroom.series import services
 from tournament.domain.accounts.models import User
@@ -59,10 +58,8 @@ class NewTournament:
         self.form.full_clean()
         self._add_fields_of_other_schedule()
         marks = data if self.is_graded else None
-        expected = baselines_among(self.form.candidates())
-        self.marks = MarksForm(
-            marks, grading=preset.grading(course), prefix="marks", expected=expected
-        )
+        grading, plan = preset.grading(course), self.form.marks_plan()
+        self.marks = MarksForm(marks, grading=grading, prefix="marks", plan=plan)
         if isinstance(self.form, SeriesForm) and self.form.calendar:
             self.marks.run_days = self.form.calendar.upcoming
 

@@ -11,6 +11,7 @@ from typing import Any
 from django.utils import timezone
 
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.templates import POINTS_AND_RANK, proportional
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.games.selectors import game_layout_names, game_of
@@ -19,7 +20,8 @@ from tournament.domain.tournaments.settings_table import MAX_ROUNDS
 
 WEEKS, THURSDAY = 12, 3
 FINALISTS = 8
-_BY_RESULTS = {"for_place": 20, "for_points": 60, "for_playing": 20}
+_BY_RESULTS = Grading.fields_for(POINTS_AND_RANK)
+_BY_RANK = Grading.fields_for(proportional(rank=80, participation=20))
 
 
 @dataclass(frozen=True)
@@ -53,7 +55,7 @@ class Preset:
         return values
 
     def grading(self, course: Course) -> Grading:
-        return Grading(course=course, confidence=None, **self.marks)
+        return Grading(course=course, **self.marks)
 
 
 PRESETS = {
@@ -64,7 +66,7 @@ PRESETS = {
     "graded-league": Preset(
         "Graded league", repeats=True, is_graded=True, marks=_BY_RESULTS | {"best_runs": 3}
     ),
-    "final": Preset("Final", system=System.KNOCKOUT, marks={"for_place": 80, "for_playing": 20}),
+    "final": Preset("Final", system=System.KNOCKOUT, marks=_BY_RANK),
 }
 
 

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
+from tournament.results.standings.scoring import Scoring
 
 
 @dataclass(frozen=True)
@@ -25,8 +26,36 @@ class RankingRules:
         return self.tournament.system == System.BASELINES
 
     @property
+    def scoring(self) -> Scoring:
+        return Scoring.of(self.tournament)
+
+    @property
+    def points(self) -> str:
+        scoring = self.scoring
+        if scoring.is_by_score:
+            return "A team\N{RIGHT SINGLE QUOTATION MARK}s points are its average score per match."
+        win, draw = scoring.phrase(scoring.win), scoring.phrase(scoring.draw)
+        unit = "pairing" if scoring.counts_pairings else "match"
+        return f"A team gets {win} for winning a {unit} and {draw} for a draw."
+
+    @property
+    def bye(self) -> str:
+        if self.scoring.is_by_score:
+            return "does not change the average"
+        return "counts as a win" if self.scoring.counts_pairings else "counts as three wins"
+
+    @property
+    def average(self) -> str:
+        if self.scoring.is_by_score:
+            return "average score in the groups"
+        return f"average points per {'pairing' if self.scoring.counts_pairings else 'match'}"
+
+    @property
     def tie_breaks(self) -> str:
         criteria = ["pairings won", "score difference", "matches won"]
+        if not self.scoring.counts_pairings:
+            by_score = self.scoring.is_by_score
+            criteria = ["share of matches won"] if by_score else ["matches won", "score difference"]
         if self.is_swiss:
             team = "team\N{RIGHT SINGLE QUOTATION MARK}s"
             criteria.insert(0, f"the total points of the {team} opponents (in brackets)")

@@ -2,11 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from django import forms
 
-from tournament.domain.tournaments.settings_table import MAX_NAME, Kind, Setting
+from pacman_engine.layout import RANDOM_PREFIX
+from tournament.domain.tournaments.settings_table import (
+    MAX_NAME,
+    SETTINGS,
+    Kind,
+    Setting,
+    as_choice,
+)
 from tournament.pipeline.planning.setting_validation import INVALID_SEEDS, clean_rules
 from tournament.web.common import number_fields
 from tournament.web.common.form_fields import CourseDateTimeField, FastCheckboxSelect
@@ -32,9 +40,41 @@ class _RulesField(forms.ChoiceField):
         return clean_rules(self.to_python(value))
 
 
-def shown_value(value: Any) -> Any:
-    """Return a field's initial value, without the ".0" of a whole number of seconds."""
-    return f"{value:.15g}" if isinstance(value, float) else value
+def is_maze(name: str) -> bool:
+    return name.startswith(RANDOM_PREFIX) and name != RANDOM_PREFIX
+
+
+def read_settings(texts: Mapping[str, Any]) -> dict[str, Any]:
+    """Read the options of `run` or of a course file, so that `2,5` means the same as in the form.
+
+    `layouts` is a list of names, which may include mazes. Raises ValidationError, keyed by setting.
+    """
+    texts, given = dict(texts), {}
+    if isinstance(texts.get("mazes"), list):
+        texts["mazes"] = ",".join(map(str, texts["mazes"]))
+    if "layouts" in texts:
+        names = list(dict.fromkeys(texts.pop("layouts")))
+        seeds = [name.removeprefix(RANDOM_PREFIX) for name in names if is_maze(name)]
+        given["layouts"] = sorted(name for name in names if not is_maze(name))
+        texts["mazes"] = ",".join([str(texts.get("mazes", "")), *seeds])
+    for name, value in texts.items():
+        try:
+            given[name] = _read(SETTINGS[name], value)
+        except forms.ValidationError as error:
+            raise forms.ValidationError({name: error.messages}) from error
+    if "move" in given:
+        given.setdefault("warning", min(given["move"], SETTINGS["warning"].default))
+    return given
+
+
+def _read(setting: Setting, value: Any) -> Any:
+    is_switch = setting.kind is Kind.SWITCH
+    if isinstance(value, list | dict) or isinstance(value, bool) != is_switch:
+        raise forms.ValidationError("Give true or false." if is_switch else "Give one value.")
+    field = form_field(setting)
+    if setting.choices:
+        field.error_messages["invalid_choice"] = f"Choose one of {', '.join(setting.choices)}."
+    return field.clean(as_choice(str(value)) if setting.choices else str(value))
 
 
 def form_field(setting: Setting) -> forms.Field:
@@ -48,9 +88,8 @@ def form_field(setting: Setting) -> forms.Field:
             return forms.CharField(max_length=MAX_NAME, **one_value)
         case Kind.INTEGER:
             return number_fields.IntegerField(**one_value | bounds)
-        case Kind.SECONDS:
-            text = {"initial": setting.default_text}
-            return number_fields.FloatField(**one_value | bounds | text)
+        case Kind.SECONDS | Kind.POINTS:
+            return number_fields.FloatField(**one_value | bounds)
         case Kind.SWITCH:
             return forms.BooleanField(**one_value | {"required": False})
         case Kind.CHOICE | Kind.RULES | Kind.TOURNAMENT:

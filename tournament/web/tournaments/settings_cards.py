@@ -17,6 +17,7 @@ from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.tournaments.confirmation import Confirmation
+from tournament.web.tournaments.ranking_rules import RankingRules
 
 
 @dataclass(frozen=True)
@@ -47,6 +48,10 @@ class DetailsCard:
             return name
         finalists = counted(tournament.finalists, "finalist")
         return f"{name} (up to {tournament.group_size} teams per group, {finalists} from each)"
+
+    @property
+    def points(self) -> str:
+        return RankingRules(self.tournament).points
 
     @property
     def seeds_lead(self) -> str:

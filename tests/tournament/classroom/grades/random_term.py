@@ -59,7 +59,13 @@ class Term:
         self.users, self.address = users, {who: f"{who}@uni.example" for who in STUDENTS}
         self.set_clock(datetime.combine(monday, time(9, 3)))
         first = datetime.combine(monday + timedelta(days=THURSDAY), time(12))
-        self.model = Model([Run(first + timedelta(weeks=week)) for week in range(weeks)])
+        tables = Random(f"tables {seed}")
+        self.model = Model(
+            [Run(first + timedelta(weeks=week)) for week in range(weeks)],
+            rules.random_parts(tables, ["matches", "opponents", "tournament-points"]),
+            rules.random_parts(tables, ["rank"]),
+        )
+        ranked_by = tables.choice(["pairings", "matches"])
         self.series = schedule.create_series(
             course=course,
             name="League",
@@ -67,14 +73,12 @@ class Term:
             weekdays=[THURSDAY],
             first_day=monday,
             last_day=monday + timedelta(weeks=weeks, days=-1),
-            pattern={"layouts": LAYOUTS, "length": 24, "rounds": 1},
+            pattern={"layouts": LAYOUTS, "length": 24, "rounds": 1, "ranked_by": ranked_by},
             shown_until=HIDDEN,
         )
         self.league = Grading(course=course, series=self.series, name="League")
-        marks = {"for_playing": rules.PLAYING, "for_points": rules.POINTS}
-        schemes.save(
-            grading=self.league, late_penalty=rules.PENALTY, best_runs=rules.BEST_RUNS, **marks
-        )
+        marks = {"parts": self.model.parts, "best_runs": rules.BEST_RUNS}
+        schemes.save(grading=self.league, late_penalty=rules.PENALTY, **marks)
         self.report = manual.create(course=course, name="Report", maximum=Decimal(100), actor=ada)
         self.teams = [
             Team.objects.create(course=course, name=f"Team {n}", slug=f"t{course.pk}-{n}")
@@ -123,7 +127,7 @@ class Term:
             "Final", system="knockout", top=top, third_place=True, seeded_from=qualifier.slug
         )
         column = schemes.unsaved_for(final)
-        schemes.save(grading=column, for_playing=rules.FINAL_PLAYING, for_place=rules.FINAL_RANK)
+        schemes.save(grading=column, parts=self.model.final_parts)
         self.release(column, self.model.final_grades(teams[:top]))
         marked = disqualifications.of_course(self.course.pk)
         expected = self.model.disqualified_students() | {*self.model.members(out)}

@@ -9,8 +9,7 @@ from fractions import Fraction
 from math import floor
 
 TEAMS = range(4)
-PLAYING, POINTS, PENALTY, BEST_RUNS = 40, 60, 10, 2
-FINAL_PLAYING, FINAL_RANK = 20, 80
+PENALTY, BEST_RUNS = 10, 2
 EXCUSED = "EX"
 
 
@@ -18,9 +17,47 @@ def to_hundredths(value):
     return Fraction(floor(value * 100 + Fraction(1, 2)), 100)
 
 
+def random_part(rng, measure, most):
+    """Return a part in the form of a course file, with a table that reaches `most`."""
+    is_rank, size = measure == "rank", rng.randint(1, 4)
+    choices = [1, 2, 3, 4] if is_rank else [0, 12.5, 25, 33.33, 33.34, 50, 66.67, 75, 100]
+    thresholds = sorted(rng.sample(choices, size), reverse=is_rank)
+    marks = [*sorted(rng.randrange(100 * most) / 100 for _ in range(size - 1)), most]
+    rows = [list(row) for row in zip(thresholds, marks, strict=True)]
+    part = {"measure": measure, rng.choice(["steps", "lines"]): rows}
+    if measure in ("matches", "opponents"):
+        part |= {"against": rng.choice(["teams", "all"]), "win": rng.choice([1, 3]), "draw": 0.5}
+    return part | ({"win_rate": 57.14} if measure == "opponents" else {})
+
+
+def random_parts(rng, measures):
+    """Return parts that are worth 100 marks, and perhaps one of extra credit."""
+    playing = {"measure": "participation", "marks": 40}
+    parts = [playing, *(random_part(rng, rng.choice(measures), most) for most in (35, 25))]
+    extra = random_part(rng, rng.choice(measures), 5) | {"extra_credit": True}
+    return parts + [extra] * rng.randint(0, 1)
+
+
+def part_marks(part, rank, percent):
+    """`percent` is None for a team without a match. No match is drawn, so all shares are equal."""
+    if part["measure"] == "participation":
+        return part["marks"]
+    sign, result = (-1, rank) if part["measure"] == "rank" else (1, percent)
+    if result is None:
+        return 0
+    table = part.get("steps") or part["lines"]
+    rows, value = [(sign * Fraction(str(at)), Fraction(str(marks))) for at, marks in table], 0
+    for (at, marks), following in zip(rows, [*rows[1:], None], strict=True):
+        if sign * result >= at:
+            value = marks
+            if following and "lines" in part:
+                value += (following[1] - marks) * (sign * result - at) / (following[0] - at)
+    return to_hundredths(value)
+
+
 def changed(value, change):
     kind, marks = change or ("adjust", 0)
-    return marks if kind == "set" else max(0, min(100, value + marks))
+    return marks if kind == "set" else max(0, min(max(100, value), value + marks))
 
 
 @dataclass(eq=False)
@@ -66,6 +103,8 @@ class Overrides:
 @dataclass
 class Model:
     upcoming: list
+    parts: list
+    final_parts: list
     enrolled: set = field(default_factory=set)
     team_of: dict = field(default_factory=dict)
     uploads: dict = field(default_factory=lambda: {team: [] for team in TEAMS})  # (time, code)
@@ -125,8 +164,10 @@ class Model:
         if team in run.disqualified:
             return 0
         opponents = set(run.code) - run.disqualified - run.late_teams - {team}
-        share = Fraction(sum(team < other for other in opponents), len(opponents) or 1)
-        return max(0, PLAYING + to_hundredths(POINTS * share) - PENALTY * self.days_late(run, team))
+        won = sum(team < other for other in opponents)
+        percent = Fraction(100 * won, len(opponents)) if opponents else None
+        earned = sum(part_marks(part, None, percent) for part in self.parts)
+        return max(0, earned - PENALTY * self.days_late(run, team))
 
     def results(self):
         """Return each student's league grade before overrides, with the sanctions in it."""
@@ -164,8 +205,7 @@ class Model:
 
     def final_grades(self, finalists):
         def marks(team):
-            share = Fraction(finalists.index(team), len(finalists) - 1)
-            return FINAL_PLAYING + to_hundredths(FINAL_RANK * (1 - share))
+            return sum(part_marks(one, finalists.index(team) + 1, None) for one in self.final_parts)
 
         playing = {who: marks(team) for who, team in self.team_of.items() if team in finalists}
         return dict.fromkeys(self.enrolled, 0) | playing

@@ -201,4 +201,4 @@ def test_a_scheme_takes_a_decimal_comma_and_shows_its_total(grading, client_of, 
     parts = {"for_baselines": 0, "for_place": "12,5", "for_points": "0,5", "for_playing": "25.000"}
     client.post(url, {"name": "Cup", "confidence": 90, **parts})
     assert Grading.objects.get().most == 38
-    assert ">38</output>" in client.get(url).text
+    assert "out of 38<" in client.get(url).text

@@ -162,7 +162,7 @@ def test_a_scheme_is_copied_only_from_a_course_that_the_user_teaches(staff, ada,
     assert lacking.name in page.text
     staff.post(f"/courses/{own.course.slug}{url}", fields_of(page))
     copy = own.course.gradings.get()
-    assert (copy.thresholds, copy.late_penalty, copy.weight) == ([[own.pk, "50"]], 5, 1)
+    assert (copy.threshold_marks, copy.late_penalty, copy.weight) == ({own.pk: 50}, 5, 1)
 
 
 def test_the_grades_tab_suggests_rising_marks_for_winning_the_pairings(staff):

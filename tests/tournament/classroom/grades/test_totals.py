@@ -6,7 +6,7 @@ from decimal import Decimal
 from tournament.classroom.grades.gradebook.totals import share_of, total_of
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grade, Grading
-from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.marks.text import rounded
 
 
 def columns(*weights):

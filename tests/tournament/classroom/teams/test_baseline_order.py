@@ -21,7 +21,8 @@ pytestmark = pytest.mark.database
 def by_suggested_marks(course):
     form = MarksForm(None, grading=Grading(course=course))
     names = form.baseline_names
-    return [names[key] for key in sorted(names, key=lambda key: form.initial[f"threshold_{key}"])]
+    marks = {key: int(form.initial[f"threshold_{key}"]) for key in names}
+    return [names[key] for key in sorted(names, key=marks.get)]
 
 
 def test_the_order_can_be_changed_and_is_copied(course, ada, client_of):

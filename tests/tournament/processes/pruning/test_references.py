@@ -46,7 +46,7 @@ NOT_REFERENCES = {
     "games.Recheck": "fault",
     "grades.CalculatedGrade": "sanctions",
     "grades.Grade": "runs sanctions",
-    "grades.Grading": "baselines calculated_from thresholds",
+    "grades.Grading": "baselines calculated_from parts thresholds",
     "lti.Connection": "grade_scopes",
     "lti.OneTimeToken": "data sha256",
     "lti.Platform": "deployment_ids origins",

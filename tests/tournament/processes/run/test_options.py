@@ -137,6 +137,7 @@ class TestTournamentSettings:
             *("--finalists", "3", "--rules", "classic", "--length", "600", "--mazes", "9"),
             *("--layouts", "Glowworm, RANDOM4", "--startup-limit", "20", "--move-limit", "2,5"),
             *("--warning-threshold", "2", "--warning-limit", "7", "--total-limit", "100"),
+            *("--ranked-by", "matches", "--win-points", "2", "--draw-points", "0,5"),
         )
         limits = {"startup": 20, "move": 2.5, "warning": 2, "warnings": 7, "total": 100}
         assert found.pop("limits").items() >= limits.items()
@@ -146,6 +147,9 @@ class TestTournamentSettings:
             "rounds": 2,
             "group_size": 5,
             "finalists": 3,
+            "ranked_by": "matches",
+            "win_points": 2,
+            "draw_points": 0.5,
             "top": None,
             "third_place": False,
             "rules": "classic",

@@ -6,7 +6,7 @@ import pytest
 
 from tests.tournament.simulated_term import FORM
 from tournament.domain.courses.models import FIRST
-from tournament.domain.tournaments.settings_table import KNOCKOUT, SETTINGS
+from tournament.domain.tournaments.settings_table import KNOCKOUT, SCORING, SETTINGS
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
 from tournament.pipeline.planning.setting_validation import validate
@@ -50,6 +50,8 @@ def test_a_number_is_accepted_exactly_within_its_range(course, read):
         others = {"move": 60, "warning": 0.01}
         if setting.name in KNOCKOUT:
             others["system"] = "knockout"
+        if setting.name in SCORING:
+            others |= {"win_points": 100, "draw_points": 0}
         for value in (low, high):
             fields = read(others | {setting.name: value}, course)
             path = ("limits", setting.name) if setting.is_limit else (setting.name,)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from statistics import fmean, median
 
-from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.marks.text import rounded
 from tournament.core.number_parsing import format_number
 
 BINS = 10

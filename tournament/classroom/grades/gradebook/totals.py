@@ -12,7 +12,7 @@ from decimal import Decimal
 from typing import Protocol
 
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import format_score, rounded
+from tournament.classroom.marks.text import format_score, rounded
 from tournament.core.number_parsing import format_number
 
 PERCENT = Decimal(100)

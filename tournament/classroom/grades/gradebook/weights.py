@@ -10,7 +10,7 @@ from django.db import transaction
 from django.utils.text import Truncator
 
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.marks.text import rounded
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.accounts.models import User

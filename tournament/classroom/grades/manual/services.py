@@ -16,7 +16,7 @@ from tournament.classroom.grades.entries import MAX_MARKS
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.services import lock_scheme
-from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.marks.text import rounded
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed

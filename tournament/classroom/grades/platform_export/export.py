@@ -14,7 +14,7 @@ from django.utils.text import Truncator
 from tournament.classroom.grades import selectors
 from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments, combine
 from tournament.classroom.grades.models import Grade, Grading
-from tournament.classroom.grades.team_marks import format_score, rounded
+from tournament.classroom.marks.text import format_score, rounded
 from tournament.classroom.rosters.import_questions import examples
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed

@@ -10,7 +10,7 @@ from decimal import Decimal
 
 from tournament.classroom.grades.feedback import ExistingFeedback, read_feedback
 from tournament.classroom.grades.models import Grade
-from tournament.classroom.grades.team_marks import rounded
+from tournament.classroom.marks.text import rounded
 from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.person_index import PersonIndex
 from tournament.classroom.rosters.table_reader import cell_text

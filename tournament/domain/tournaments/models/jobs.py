@@ -81,6 +81,7 @@ class Job(models.Model):
     outcome = models.CharField(max_length=6, choices=JobWinner.choices, blank=True, default="")
     first_wins = models.PositiveSmallIntegerField(default=0)
     second_wins = models.PositiveSmallIntegerField(default=0)
+    annulled_matches = models.PositiveSmallIntegerField(default=0, db_default=0)
     score = models.IntegerField(default=0)
     representative = models.PositiveSmallIntegerField(null=True)
     # IDs of the hosts that agree on the result, including this server if it confirmed the result.

@@ -19,7 +19,13 @@ from tournament.core.database.fields import ExactField
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.bracket import DRAW_RULE
-from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.formats import (
+    DRAW_POINTS,
+    WIN_POINTS,
+    RankedBy,
+    Schedule,
+    System,
+)
 from tournament.domain.tournaments.settings_table import (
     DEFAULT_LENGTH,
     MAX_LENGTH,
@@ -96,6 +102,12 @@ class Tournament(models.Model):
     seeded_from = models.CharField(max_length=90, blank=True, default="", db_default="")
     top = models.PositiveSmallIntegerField(null=True, blank=True)
     third_place = models.BooleanField(default=False, db_default=False)
+    ranked_by = models.CharField(
+        max_length=8, choices=RankedBy, default=RankedBy.PAIRINGS, db_default=RankedBy.PAIRINGS
+    )
+    # The points for a pairing or for a match, whichever ranks the teams.
+    win_points = models.FloatField(default=WIN_POINTS, db_default=WIN_POINTS)
+    draw_points = models.FloatField(default=DRAW_POINTS, db_default=DRAW_POINTS)
     # Approximate number of jobs still to be paired. The tournament cannot finish until this is 0.
     unpaired = models.PositiveIntegerField(default=0, editable=False)
     submissions_close_at = models.DateTimeField(null=True, blank=True)

@@ -165,7 +165,7 @@ def _consequence(tournament: models.Tournament | None, team: Team) -> str:
     if not (tournament and tournament.started_at):
         return text
     changes = [
-        f"{one.line.entry.team} (now {one.line.tally.points}, then {one.lowest} to {one.highest})"
+        f"{one.line.entry.team} (now {one.line.points_text}, then {one.afterwards})"
         for one in possible_changes(tournament, team)
     ]
     return f"{text} These teams' points can change: {listed(changes)}." if changes else text

@@ -20,8 +20,10 @@ from tournament.classroom.grades import (
 from tournament.classroom.grades.gradebook import totals, weights
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.grades.preview import Change, Preview
+from tournament.classroom.marks.document import write_parts
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted, listed
+from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.api.access import BearerToken
@@ -58,11 +60,12 @@ class Grading(Schema):
     url: str
     tournament: TournamentReference | None
     series: str | None = Field(description="The name of the series whose best runs are graded.")
-    out_of: float = Field(description="The highest possible grade.")
+    out_of: float = Field(description="The highest possible grade without extra credit.")
     weight: float | None = Field(description="The share of the term's total, in percent.")
     relative_weight: float | None = Field(description="The weight as it was set.")
     is_manual: bool = Field(description="Whether staff enter the grades, as overrides.")
     rules: list[str] = Field(description="The rules, as sentences.")
+    parts: list[dict[str, Any]] = Field(description="The marks, as in a request's `marks.parts`.")
     is_shown_to_students: bool = Field(description="Whether students can read the rules.")
     published_at: datetime | None
 
@@ -263,6 +266,8 @@ def _check_consequences(grading: models.Grading, rows: list[Change]) -> None:
 
 def _describe(gradings: list[models.Grading]) -> list[dict[str, Any]]:
     rules = description.describe_all(gradings)
+    used = {team for one in gradings for team in one.scheme.named_baselines}
+    slugs = dict(Team.objects.filter(pk__in=used).values_list("pk", "slug"))
     every = list(models.Grading.objects.filter(course__in={one.course_id for one in gradings}))
     return [
         {
@@ -276,6 +281,7 @@ def _describe(gradings: list[models.Grading]) -> list[dict[str, Any]]:
             "relative_weight": one.weight,
             "is_manual": one.is_manual,
             "rules": rules[one.pk],
+            "parts": write_parts(one.scheme.parts, slugs.get),
             "is_shown_to_students": one.is_shown_to_students,
             "published_at": one.published_at,
         }

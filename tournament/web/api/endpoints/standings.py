@@ -10,6 +10,7 @@ from typing import Any
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
+from tournament.core.exact_numbers import to_plain
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.bracket import DecidedBy
 from tournament.domain.tournaments.formats import System
@@ -38,13 +39,14 @@ _KEYS_BY_COLUMN = {
 }
 """The API's names for the columns of the exports, where they differ."""
 _TEAM_KEYS = ("upper", "lower", "winner")
+_BY_MATCHES = "Null if the tournament is ranked by pairings."
 _LIKELY = "With 95% confidence, the team's true rank is from `likely_best` to `likely_worst`."
 
 
 class PairingTotals(Schema):
     """A team's results. `won`, `drawn`, `lost` and `void` count pairings of three matches."""
 
-    points: int
+    points: int | float = Field(description="The average score, if that ranks the teams.")
     pairings: int
     won: int
     drawn: int
@@ -73,7 +75,9 @@ class StandingsRow(PairingTotals):
     state: EntryState = Field(description="A team's pairings count only while it is `active`.")
     reason: str = Field(description="The reason why the team was removed, or empty.")
     forfeits: int
-    opponents_points: int | None = Field(description="The tie-break of the Swiss format.")
+    opponents_points: int | float | None = Field(description="The tie-break of the Swiss format.")
+    matches: int | None = Field(None, description=_BY_MATCHES)
+    matches_drawn: int | None = Field(None, description=_BY_MATCHES)
     likely_best: int | None = Field(description=_LIKELY)
     likely_worst: int | None
     stages: list[StageTotals] = Field(description="Empty unless the tournament has groups.")
@@ -190,7 +194,7 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
     stages = defaultdict(list)
     for name, table in stage_tables(tournament, lines).items():
         for position, line in enumerate(table, start=1):
-            totals = _renamed(tally_columns(line.tally))
+            totals = _renamed(tally_columns(line.tally, line.scoring))
             stages[line.entry.pk].append({"name": name, "position": position, **totals})
     return [
         {
@@ -198,7 +202,9 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
             "team": {"slug": entry.team.slug, "name": entry.team.name},
             "is_late_entry": entry.joined_late and entry.is_active,
             "reason": "" if entry.is_active else entry.reason,
-            "opponents_points": line.opponents if tournament.system == System.SWISS else None,
+            "opponents_points": to_plain(line.opponents)
+            if tournament.system == System.SWISS
+            else None,
             "likely_best": best,
             "likely_worst": worst,
             "stages": stages[entry.pk],

@@ -13,7 +13,7 @@ from ninja import Field, Query, Router, Schema
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import models
-from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.formats import RankedBy, System
 from tournament.domain.tournaments.progress import Progress, job_counts
 from tournament.domain.tournaments.selectors import entry_counts, visible_tournaments
 from tournament.domain.tournaments.states import TournamentState
@@ -60,6 +60,9 @@ class Tournament(Schema):
     finished_at: datetime | None
     format: System
     rounds: int
+    ranked_by: RankedBy
+    win_points: float = Field(description="For a pairing or a match, whichever ranks the teams.")
+    draw_points: float
     rules: str = Field(description="A preset, optionally followed by changes to single options.")
     length: int = Field(description="The most moves in a match.")
     teams: int | None = Field(description="The entrants, with baselines. Null before the start.")
@@ -135,6 +138,9 @@ def _describe(
         finished_at=one.finished_at,
         format=System(one.system),
         rounds=one.rounds,
+        ranked_by=RankedBy(one.ranked_by),
+        win_points=one.win_points,
+        draw_points=one.draw_points,
         rules=one.rules,
         length=one.length,
         teams=teams if one.started_at else None,

@@ -28,6 +28,7 @@ from tournament.web.tournaments.form_layout import FormLayout
 from tournament.web.tournaments.form_summary import form_summary
 from tournament.web.tournaments.forms import TournamentForm
 from tournament.web.tournaments.frame import render_tab
+from tournament.web.tournaments.imported_tournament import recall
 from tournament.web.tournaments.new_tournament import REPEATS, NewTournament
 from tournament.web.tournaments.presets import PRESETS
 from tournament.web.tournaments.release_fields import VisibilityForm
@@ -37,7 +38,7 @@ from tournament.web.tournaments.settings_cards import DetailsCard, ManageCard, S
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
-    """Create a tournament, starting from `?preset=KEY` or from the settings of `?like=SLUG`.
+    """Create a tournament from `?preset=KEY`, the settings of `?like=SLUG` or an imported file.
 
     `repeats` is true for the URL at which earlier releases created a series.
     """
@@ -49,6 +50,8 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
     preset, copied = PRESETS[key], _copied_settings(request)
     if copied:
         preset = replace(preset, label=f"Copy of {copied.pop('name')}"[:38])
+    if imported := recall(request):
+        preset, copied = imported
     new = NewTournament(data, course=course_of(request), preset=preset, copied=copied)
     if data is not None and "preview" not in data and new.is_valid():
         with flash_result(request, "Tournament created."):

@@ -1,0 +1,109 @@
+"""Writing a course's game as a course file, optionally with a column's tournament and marks."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import Any
+
+import tomlkit
+
+from pacman_engine.layout import RANDOM_PREFIX
+from tournament.classroom.grades import plans
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.document import hyphenated, write_number, write_parts
+from tournament.core.errors import Refusal
+from tournament.core.exact_numbers import exact, to_plain
+from tournament.domain.courses.models import Course
+from tournament.domain.games.comparison import GameFields
+from tournament.domain.games.selectors import game_of
+from tournament.domain.layouts.models import CourseLayout
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.settings_table import GAME, SETTING_OPTIONS
+from tournament.pipeline.planning.setting_choices import as_settings
+
+from .baseline_names import file_names
+from .reading import COLUMN_RULES, MAX_BYTES
+
+LIBRARY = "library.zip"
+_SITE_ONLY = ("backend",)
+
+
+def write_course_file(course: Course, column: Grading | None = None) -> str:
+    """Raises Refusal if a file cannot describe the marks, or would be too large to read."""
+    game, tournament = game_of(course), _tournament_of(column) if column else None
+    fields = GameFields.of(game).replaced(vars(tournament) if tournament else {})
+    names = file_names(course)
+    source = column and (column.tournament or column.series)
+    playing = plans.plan_of(source).baselines if source else [t.pk for t in names if not t.retired]
+    needed = {*playing, *(column.scheme.named_baselines if column else ())}
+    document = tomlkit.document()
+    document.add(tomlkit.comment("Import this file on a site, or use it with `run --config`."))
+    settings = {**(vars(tournament) if tournament else {}), **as_settings(vars(fields))}
+    document.update(_options(settings))
+    if needed:
+        document["baselines"] = [name for team, name in names.items() if team.pk in needed]
+    if tournament.library if tournament and tournament.started_at else game.library:
+        document["library"] = LIBRARY
+        document["library"].comment("Download it from the site, and put it beside this file.")
+    if column:
+        document["marks"] = _marks(column, {team.pk: name for team, name in names.items()})
+    if own := _own_layouts(course, fields.layouts):
+        document["own-layouts"] = own
+    text = tomlkit.dumps(document)
+    if len(text.encode()) > MAX_BYTES:
+        raise Refusal(f"The course's own layouts do not fit into {MAX_BYTES // 1000} kB.")
+    return text
+
+
+def _tournament_of(column: Grading) -> Tournament | None:
+    if column.series:
+        return Tournament(name=column.series.name, **column.series.pattern)
+    return column.tournament
+
+
+def _options(settings: Mapping[str, Any]) -> dict[str, Any]:
+    """The game's rules and length are always written, and other options unless they are usual."""
+    found = {}
+    for option, setting in SETTING_OPTIONS.items():
+        value = settings.get(setting.name)
+        is_needed = value != setting.default or setting.name in GAME[:2]
+        if value not in (None, []) and is_needed and setting.name not in _SITE_ONLY:
+            if isinstance(value, float) and value.is_integer():
+                value = to_plain(exact(value))
+            found[hyphenated(option)] = hyphenated(str(value)) if setting.choices else value
+    return found
+
+
+def _marks(column: Grading, names: Mapping[int, str]) -> Any:
+    if column.needs_ratings or (column.nights > 1 and column.compares_with_baselines):
+        raise Refusal(
+            f"A file cannot describe “{column}”, because its marks use a required confidence or the"
+            " pairings of earlier runs."
+        )
+    table = tomlkit.table()
+    for name in ("maximum", *COLUMN_RULES):
+        value = getattr(column, name)
+        if value != Grading._meta.get_field(name).get_default():  # type: ignore[union-attr]
+            table[hyphenated(name)] = write_number(value) if isinstance(value, Decimal) else value
+    table["parts"] = [
+        {hyphenated(key): _inline(value) for key, value in part.items()}
+        for part in write_parts(column.scheme.parts, names.get)
+    ]
+    return table
+
+
+def _inline(value: Any) -> Any:
+    if not isinstance(value, dict):
+        return value
+    table = tomlkit.inline_table()
+    table.update({hyphenated(key): one for key, one in value.items()})
+    return table
+
+
+def _own_layouts(course: Course, used: list[str]) -> dict[str, Any]:
+    names = [name for name in used if not name.startswith(RANDOM_PREFIX)]
+    return {
+        row.name: tomlkit.string(f"\n{row.layout.text.rstrip()}\n", literal=True, multiline=True)
+        for row in CourseLayout.objects.filter(course=course, name__in=names)
+    }

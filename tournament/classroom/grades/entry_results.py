@@ -1,0 +1,87 @@
+"""Loading the results that a marking scheme measures, for the teams of one tournament."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+
+from tournament.classroom.marks.scheme import BY_BEATING, SHARES, Against, Scheme
+from tournament.classroom.marks.team_results import Stage, TeamResults, Verdict
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.results.standings.selectors import NO_TALLY, StandingsLine, group_tallies
+
+from .baseline_comparison import Comparison, comparisons
+from .opponent_records import Records, records
+
+
+def results_by_entry(
+    scheme: Scheme, sources: list[Tournament], lines: list[StandingsLine]
+) -> dict[int, TeamResults]:
+    """Return the results of the ranked teams in `lines`, the standings of the first source.
+
+    The other sources only add pairings to the decision whether a baseline was beaten.
+    """
+    tournament = sources[0].in_full()
+    ranked = [line for line in lines if line.rank]
+    baselines = {line.entry.team_id: line.entry for line in lines if line.rank == 0}
+    judge = _judge(scheme, sources) if any(map(scheme.part, BY_BEATING)) else None
+    in_groups = group_tallies(tournament, [line.entry for line in lines])
+    with_removals = {line.entry.group for line in lines if line.rank is None}
+    overall = _records(scheme, tournament)
+    early = _records(scheme, tournament, tournament.rounds) if in_groups else overall
+    team_of = {line.entry.agent_id: line.entry.team_id for line in lines}
+    found = {}
+    for line in ranked:
+        entry = line.entry
+        whole, first_stage = (
+            {
+                team_of[agent]: one
+                for agent, one in table[entry.agent_id].items()
+                if agent in team_of
+            }
+            for table in (overall, early)
+        )
+        stages = [Stage(line.tally, whole)]
+        if entry.pk in in_groups:
+            walkovers = ", counting removed opponents as wins" * (entry.group in with_removals)
+            stages.append(Stage(in_groups[entry.pk], first_stage, " in the group stage", walkovers))
+        found[entry.pk] = TeamResults(
+            rank=line.rank or 0,
+            teams=len(ranked),
+            stages=tuple(stages),
+            baselines=baselines,
+            verdicts={team: judge(entry, one) for team, one in baselines.items()} if judge else {},
+            scoring=line.scoring,
+            version=entry.agent.version,
+        )
+    return found
+
+
+def _records(scheme: Scheme, tournament: Tournament, last_round: int = 0) -> Records:
+    """Read no more pairings than the scheme's shares and conditions need."""
+    shares = [part for part in scheme.parts if part.measure in SHARES]
+    if not (shares or any(part.condition for part in scheme.parts)):
+        return Records(dict)
+    with_teams = any(part.against is not Against.BASELINES for part in shares)
+    return records([tournament], with_teams=with_teams, last_round=last_round)
+
+
+def _judge(scheme: Scheme, sources: list[Tournament]) -> Callable[[Entry, Entry], Verdict]:
+    """Return a function that tells whether a team's entry beat a baseline's entry."""
+    if scheme.confidence is None:
+        return partial(_by_pairings, records(sources, with_teams=False))
+    return partial(_by_confidence, comparisons(sources), scheme.confidence)
+
+
+def _by_pairings(found: Records, entry: Entry, baseline: Entry) -> Verdict:
+    tally = found[entry.agent_id].get(baseline.agent_id, NO_TALLY)
+    if tally.jobs == tally.void:
+        return Verdict(False, "no pairing counts")
+    drawn = f" drew {tally.drawn}," if tally.drawn else ""
+    return Verdict(tally.won > tally.lost, f"won {tally.won},{drawn} lost {tally.lost}")
+
+
+def _by_confidence(ways: list[Comparison], needed: int, entry: Entry, baseline: Entry) -> Verdict:
+    ways = ways if entry.in_final_since else ways[:1]
+    percent = max(compare(entry.agent_id, baseline.agent_id) for compare in ways)
+    return Verdict(percent >= needed, f"{percent}%")

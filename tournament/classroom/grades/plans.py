@@ -1,0 +1,85 @@
+"""What a tournament can supply to a marking scheme, and the edits that would take that away."""
+
+from __future__ import annotations
+
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+
+from tournament.classroom.marks.problems import Plan, plan_problems
+from tournament.classroom.series.models import Series
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.entrants import candidates
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import TournamentState
+
+from .models import Grading
+from .team_marks import baseline_names
+
+
+def plan_of(source: Tournament | Series) -> Plan:
+    """The plan has the baselines that have played in the source, or are going to."""
+    is_series = isinstance(source, Series)
+    entries = Entry.objects.filter(**{"tournament__series" if is_series else "tournament": source})
+    played = set(entries.filter(team__is_baseline=True).values_list("team", flat=True))
+    if isinstance(source, Tournament) and source.started_at:
+        teams = entries.filter(team__is_baseline=False).count()
+        return Plan(played, source.system, source.ranked_by, teams)
+    plan = _future_plan(source)
+    return plan._replace(baselines=played.union(plan.baselines))
+
+
+def plan_for(tournament: Tournament, teams: QuerySet[Team]) -> Plan:
+    """Return the plan of a tournament, which may be unsaved, in which `teams` take part."""
+    baselines = set(teams.filter(is_baseline=True).values_list("pk", flat=True))
+    return Plan(baselines, tournament.system, tournament.ranked_by)
+
+
+def lost_marks(source: Tournament | Series, edited: Plan) -> list[str]:
+    """Return an error for each column that a draft or series could not supply after an edit."""
+    before = _future_plan(source)
+    if before == edited:
+        return []
+    return [
+        f"The marks of “{column}” would no longer work. {message} Change those marks first."
+        for column in _future_columns(source)
+        if (message := _new_problem(column, before, edited))
+    ]
+
+
+def needing(baseline: Team) -> list[Grading]:
+    """Return the columns whose marks depend on a baseline that their next tournament lacks."""
+    is_ahead = Q(tournament__state=TournamentState.DRAFT) | Q(series__next_at__isnull=False)
+    found = []
+    for column in Grading.objects.filter(is_ahead, course=baseline.course_id):
+        if source := column.tournament or column.series:
+            now = _future_plan(source)
+            if _new_problem(column, now._replace(baselines={*now.baselines, baseline.pk}), now):
+                found.append(column)
+    return found
+
+
+def _new_problem(column: Grading, before: Plan, after: Plan) -> str:
+    scheme = column.scheme
+    names = baseline_names(scheme.named_baselines)
+    known = plan_problems(scheme, before, names)
+    return next(
+        (one.message for one in plan_problems(scheme, after, names) if one not in known), ""
+    )
+
+
+def _future_plan(source: Tournament | Series) -> Plan:
+    if isinstance(source, Series):
+        return plan_for(Tournament(**source.pattern), source.candidates())
+    return plan_for(source, candidates(source))
+
+
+def _future_columns(source: Tournament | Series) -> QuerySet[Grading]:
+    if isinstance(source, Series):
+        later = Q(last_day=None) | Q(last_day__gte=timezone.localdate())
+        graded = Q(later, series=source) | Q(tournament__in=source.open_drafts)
+    else:
+        graded = Q(tournament=source)
+        if source.night:
+            outside = Q(first_day__gt=source.night) | Q(last_day__lt=source.night)
+            graded |= Q(series=source.series_id) & ~outside
+    return Grading.objects.filter(graded)

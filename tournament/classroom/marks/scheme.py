@@ -1,0 +1,164 @@
+"""A marking scheme and its parts. Baselines are given by their team IDs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from decimal import Decimal
+from enum import StrEnum
+from functools import cached_property
+from typing import NamedTuple
+
+from tournament.domain.tournaments.formats import DRAW_POINTS, WIN_POINTS
+
+ZERO, ONE, HUNDRED = Decimal(0), Decimal(1), Decimal(100)
+LAST = Decimal("Infinity")
+"""The threshold for the last rank, whatever the number of teams."""
+MAX_PARTS, MAX_ROWS, MAX_MARKS, MAX_MAXIMUM = 15, 20, 1000, 9999
+MAX_BEST_RUNS = 100
+
+Names = Mapping[int, str]
+"""The names of baselines, by team ID."""
+
+
+class Measure(StrEnum):
+    BASELINES = "best-baseline"
+    MATCHES = "matches"
+    OPPONENTS = "opponents"
+    POINTS = "tournament-points"
+    RANK = "rank"
+    PARTICIPATION = "participation"
+    BASELINES_BEATEN = "baselines-beaten"  # only stored schemes have it
+
+
+class Against(StrEnum):
+    BASELINES = "baselines"
+    TEAMS = "teams"
+    ALL = "all"
+
+
+SHARES = (Measure.MATCHES, Measure.OPPONENTS)
+WITH_TABLE = (*SHARES, Measure.POINTS, Measure.RANK)
+BY_BEATING = (Measure.BASELINES, Measure.BASELINES_BEATEN)
+
+
+class Row(NamedTuple):
+    """The marks for a result of `at` or better. `at` is a rank or a percentage."""
+
+    at: Decimal
+    marks: Decimal
+
+
+class Condition(NamedTuple):
+    """The least percentage of its matches that a team must win against a baseline."""
+
+    baseline: int
+    win_rate: Decimal
+
+
+@dataclass(frozen=True)
+class Part:
+    """One part of a grade. Its rows are joined by straight lines if `has_lines`, or else by steps.
+
+    A share counts the results against the one baseline in `baselines`, or else those `against` a
+    kind of opponent. `Measure.BASELINES` has one row for each of its `baselines`.
+
+    `is_stored` is set for a part that comes from the fields of release 0.12.0 or earlier. Its marks
+    and explanation stay as they were, so that an upgrade leaves no released grade out of date.
+    """
+
+    measure: Measure
+    rows: tuple[Row, ...] = ()
+    has_lines: bool = False
+    against: Against = Against.BASELINES
+    baselines: tuple[int, ...] = ()
+    win: Decimal = Decimal(WIN_POINTS)
+    draw: Decimal = Decimal(DRAW_POINTS)
+    win_rate: Decimal = ZERO  # that beats an opponent
+    condition: Condition | None = None
+    is_extra_credit: bool = False
+    is_stored: bool = field(default=False, compare=False)
+
+    @property
+    def most(self) -> Decimal:
+        return max((row.marks for row in self.rows), default=ZERO)
+
+    @property
+    def is_proportional(self) -> bool:
+        return self.has_lines and self.rows == in_proportion(self.measure, self.most).rows
+
+    @property
+    def baseline_marks(self) -> dict[int, Decimal]:
+        return {team: row.marks for team, row in zip(self.baselines, self.rows, strict=True)}
+
+    @property
+    def named_baselines(self) -> tuple[int, ...]:
+        return (*self.baselines, *(self.condition[:1] if self.condition else ()))
+
+    def with_baselines(self, new_ids: Mapping[int, int]) -> Part | None:
+        """Return the part with other IDs, or None if it needs a baseline that has no new ID."""
+        kept = tuple(new_ids[team] for team in self.baselines if team in new_ids)
+        condition, rows = self.condition, self.rows
+        if (self.baselines and not kept) or (condition and condition.baseline not in new_ids):
+            return None
+        if self.measure is Measure.BASELINES:
+            worth = self.baseline_marks.items()
+            rows = best_baseline({new_ids[old]: n for old, n in worth if old in new_ids}).rows
+        condition = condition and condition._replace(baseline=new_ids[condition.baseline])
+        return replace(self, baselines=kept, rows=rows, condition=condition)
+
+
+@dataclass(frozen=True)
+class Scheme:
+    """`maximum` is None if the parts decide it. Only stored schemes have a `confidence`."""
+
+    parts: tuple[Part, ...] = ()
+    maximum: Decimal | None = None
+    confidence: int | None = None
+
+    @cached_property
+    def reachable(self) -> Decimal:
+        """The most marks that results can give, without extra credit."""
+        return sum((part.most for part in self.parts if not part.is_extra_credit), ZERO)
+
+    @property
+    def most(self) -> Decimal:
+        return self.maximum or self.reachable
+
+    @property
+    def named_baselines(self) -> list[int]:
+        return list(dict.fromkeys(team for part in self.parts for team in part.named_baselines))
+
+    def part(self, measure: Measure) -> Part | None:
+        return next((part for part in self.parts if part.measure is measure), None)
+
+
+def table(measure: Measure, rows: Iterable[Row]) -> tuple[Row, ...]:
+    """Return the rows with rising thresholds, if they were given in either direction."""
+    found = tuple(rows)
+    is_reversed = measure in WITH_TABLE and found == tuple(sorted(found, reverse=True))
+    return found[::-1] if is_reversed else found
+
+
+def in_proportion(measure: Measure, marks: Decimal) -> Part:
+    """Return a part that rises evenly from nothing for the worst result to `marks` for the best."""
+    if measure is Measure.PARTICIPATION:
+        return Part(measure, (Row(LAST, marks),))
+    if measure is Measure.RANK:
+        return Part(measure, (Row(ONE, marks), Row(LAST, ZERO)), has_lines=True)
+    return Part(measure, (Row(ZERO, ZERO), Row(HUNDRED, marks)), has_lines=True)
+
+
+def best_baseline(marks: Mapping[int, Decimal]) -> Part:
+    """Return a part that gives the highest of the `marks` of the baselines that a team beats."""
+    teams = sorted(marks, key=marks.__getitem__)
+    rows = tuple(Row(Decimal(step), marks[team]) for step, team in enumerate(teams, 1))
+    return Part(Measure.BASELINES, rows, baselines=tuple(teams))
+
+
+def with_part(parts: Iterable[Part], new: Part) -> tuple[Part, ...]:
+    """Put `new` in the place of the first part with its measure. One without marks removes it."""
+    found = list(parts)
+    at = next((at for at, part in enumerate(found) if part.measure is new.measure), len(found))
+    found[at : at + 1] = [new] if new.most else []
+    return tuple(found)

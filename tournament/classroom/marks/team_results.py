@@ -1,0 +1,45 @@
+"""The results of one team that the parts of a scheme can measure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from tournament.results.standings.points import Tally
+from tournament.results.standings.scoring import BY_PAIRINGS, Scoring
+
+
+class Verdict(NamedTuple):
+    is_beaten: bool
+    evidence: str
+
+
+@dataclass(frozen=True)
+class Stage:
+    """A team's results in the whole tournament, or in the part of it that `phrase` names.
+
+    `tally` is as in the standings, with walkovers. `against` has only the pairings that were
+    played, by the opponent's team ID.
+    """
+
+    tally: Tally
+    against: Mapping[int, Tally] = field(default_factory=dict)
+    phrase: str = ""
+    walkovers_phrase: str = ""
+
+
+@dataclass(frozen=True)
+class TeamResults:
+    """A share comes from the best of the `stages`, so reaching a final never lowers a grade.
+
+    `baselines` has the IDs of those that play, and `verdicts` says which of them the team beat.
+    """
+
+    rank: int
+    teams: int
+    stages: tuple[Stage, ...]
+    baselines: Collection[int] = ()
+    verdicts: Mapping[int, Verdict] = field(default_factory=dict)
+    scoring: Scoring = BY_PAIRINGS
+    version: int = 1

@@ -1,0 +1,72 @@
+"""The marks in a run's TOML file: the checks before any match, and the table after the last."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict
+from decimal import Decimal
+
+from pymw_bridge.atomic_file import write_atomically
+from tournament.classroom.course_files.reading import FileMarks
+from tournament.classroom.grades.calculation import reason_for_zero
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.team_marks import TeamMarks, missing_matches_note, team_marks
+from tournament.classroom.marks.text import plain
+from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import JobState
+from tournament.processes.run.private_folder import PrivateFolder
+from tournament.results.exports.tables import Row, as_csv
+
+_NOT_QUALIFIED = "The team did not qualify for this tournament."
+
+
+def write_marks(
+    marks: FileMarks,
+    tournament: Tournament,
+    download: Download,
+    rejected: Sequence[Skipped],
+    folder: PrivateFolder,
+) -> list[str]:
+    """Write a row for each submitter, best team first. Return notes for the instructor."""
+    baselines = tournament.entries.filter(team__is_baseline=True).values_list("team__name", "team")
+    scheme = marks.for_baselines(dict(baselines))
+    grading = Grading(
+        tournament=tournament,
+        maximum=scheme.maximum,
+        absent_get_zero=marks.rules.get("absent_get_zero", False),
+        **Grading.fields_for(scheme.parts),
+    )
+    played = [one for one in team_marks(grading, [tournament], {}) if one.rank]
+    unusable = {one.path: one.reason for one in rejected}
+    rows = _rows(grading, played, download, unusable)
+    write_atomically(folder.marks, "".join(as_csv(rows)).encode())
+    notes = list(filter(None, [missing_matches_note(played)]))
+    if tournament.jobs.filter(state=JobState.UNDECIDED).exists():
+        notes.append("The marks are not final, because some pairings could not be played.")
+    return notes
+
+
+def _rows(
+    grading: Grading, played: Sequence[TeamMarks], download: Download, unusable: Mapping[str, str]
+) -> Iterator[Row]:
+    teams = {team.name: team for team in download.teams if not team.baseline}
+    zero = Decimal("0.00") if reason_for_zero(grading) else None
+    found = [(teams.pop(one.entry.team.name), one) for one in played]
+    others = [(team, unusable.get(team.path, _NOT_QUALIFIED)) for team in teams.values()]
+    entries: list[tuple[FoundTeam | Skipped, int | None, Decimal | None, str]] = [
+        *((team, one.rank, one.value, one.explanation.text) for team, one in found),
+        *((team, None, zero, reason) for team, reason in others),
+        *((one, None, zero, one.reason) for one in download.skipped if one.people is not None),
+    ]
+    for team, rank, value, explanation in entries:
+        for person in team.people or [Person()]:
+            yield {
+                "team": team.name,
+                **asdict(person),
+                "marks": value,
+                "out_of": plain(grading.most),
+                "rank": rank,
+                "late": team.late if isinstance(team, FoundTeam) else None,
+                "explanation": explanation,
+            }

@@ -1,0 +1,1 @@
+"""Downloading and importing a course file, on the page of the course's game."""

@@ -1,0 +1,180 @@
+"""Applying a course file's game to a course, and preparing the form for its tournament."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import PurePosixPath
+from typing import Any
+
+from django.core.exceptions import ValidationError
+from django.db import transaction
+
+from pacman_engine.agents import team_names
+from pacman_engine.layout import RANDOM_PREFIX
+from pacman_engine.teams.upload.archive import builtin_team
+from pacman_engine.trials.ladder import label
+from tournament.classroom.course_files.baseline_names import file_names
+from tournament.classroom.course_files.reading import CourseFile, layout_file, name_key
+from tournament.classroom.grades.description import describe_parts
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.document import DocumentError, hyphenated
+from tournament.classroom.teams import baselines
+from tournament.core.errors import Refusal
+from tournament.core.plurals import listed
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import CourseEvent, Team
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Course
+from tournament.domain.games.models import CourseGame
+from tournament.domain.layouts.batches import add_layouts
+from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.tournaments.settings_table import GAME, SETTING_OPTIONS
+from tournament.pipeline.games import GameChange, change_game
+from tournament.pipeline.planning.setting_choices import SettingChoices
+from tournament.pipeline.planning.setting_validation import validate, validate_game
+from tournament.web.tournaments.setting_fields import read_settings
+
+_OPTIONS = {one.name: option for option, one in SETTING_OPTIONS.items() if one.name != "backend"}
+
+
+@dataclass
+class Imported:
+    """`settings` and `marks` are the first values of the tournament's form, as plain data."""
+
+    change: GameChange = field(init=False)
+    added: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+    rules: list[str] = field(default_factory=list)
+    settings: dict[str, Any] = field(default_factory=dict)
+    marks: dict[str, Any] = field(default_factory=dict)
+
+    @property
+    def has_tournament(self) -> bool:
+        return bool(self.marks or self.settings.keys() - {"baselines"})
+
+    @property
+    def changes(self) -> list[str]:
+        return [*self.change.sentences, *self.added]
+
+
+@transaction.atomic
+def import_file(file: CourseFile, *, course: Course, actor: User, is_preview: bool) -> Imported:
+    """Set the game, and add the file's layouts and built-in baselines. Raises DocumentError.
+
+    A setting of the game that the file lacks gets the default, as in `run`. A preview takes the
+    same steps and rolls them back, so it cannot disagree with the import.
+    """
+    done, options = Imported(), dict(file.options)
+    texts = {name: options.pop(option) for name, option in _OPTIONS.items() if option in options}
+    wanted = _texts(options.pop("baselines", []), "baselines")
+    if options.pop("library", None):
+        done.warnings.append("The file names a library. Upload it on the page of the game.")
+    if not (texts or file.marks):
+        raise DocumentError("The file describes neither a game nor marks.")
+    if options:
+        done.warnings.append(f"A site does not use {listed([*map(hyphenated, options)])}.")
+    try:
+        course = lock(course)
+        if "layouts" in texts:
+            texts["layouts"] = _layouts(file, _texts(texts["layouts"], "layouts"), course, done)
+        given = _validated(texts, course)
+        done.change = change_game(course, actor, **validate_game(given, _usual_choices(course)))
+        done.settings = {name: value for name, value in given.items() if name not in GAME}
+        _add_baselines(wanted, course, done)
+    except ValidationError as error:
+        name, messages = next(iter(error.message_dict.items()))
+        raise DocumentError(f"{hyphenated(_OPTIONS.get(name, name))}: {messages[0]}") from error
+    except Refusal as refusal:
+        raise DocumentError(str(refusal)) from refusal
+    _read_marks(file, course, done)
+    for sentence in done.added:
+        CourseEvent.objects.create(course=course, actor=actor, sentence=sentence)
+    transaction.set_rollback(is_preview)
+    return done
+
+
+def _texts(value: Any, name: str) -> list[str]:
+    values = value if isinstance(value, list) else [value]
+    if not all(isinstance(one, str) for one in values):
+        raise DocumentError(f'{name} must be a list of names, such as ["a", "b"].')
+    return values
+
+
+def _usual_choices(course: Course) -> SettingChoices:
+    choices = SettingChoices(course)
+    choices.game = CourseGame(course=course)
+    return choices
+
+
+def _validated(texts: dict[str, Any], course: Course) -> dict[str, Any]:
+    given = read_settings(texts)
+    validate(given, _usual_choices(course), skip=["name"])
+    if "layouts" not in given:  # An empty list means all layouts, unless the game has mazes.
+        offered = offered_layouts(course=course) if given.get("mazes") else []
+        given["layouts"] = [one.name for one in offered]
+    return given
+
+
+def _layouts(file: CourseFile, values: list[str], course: Course, done: Imported) -> list[str]:
+    """Return the course's names for the layouts. A path stands for the layout of that name."""
+    offered = {one.name.lower(): one.name for one in offered_layouts(course=course)}
+    names = []
+    for value in values:
+        for text in [value] if value in file.own_layouts else map(str.strip, value.split(",")):
+            if text in file.own_layouts:
+                own = layout_file(text, file.own_layouts[text])
+                # An author's row would be locked too early for `change_game`.
+                batch = add_layouts([own], actor=None, course=course)
+                if not batch.names:
+                    raise DocumentError(f"[own-layouts]: {batch.notes[0]}")
+                names += batch.names
+                done.added += [f"Added the layout {name}." for name in batch.added]
+            elif text.startswith(RANDOM_PREFIX):
+                names.append(text)
+            elif text:
+                stem = PurePosixPath(text).name.removesuffix(".lay")
+                names.append(offered.get(stem.lower(), text))
+    return names
+
+
+def _known_baselines(course: Course) -> dict[str, Team]:
+    """A baseline's own name wins over that of the built-in team whose code it has."""
+    names = file_names(course)
+    return {name: team for team, name in names.items()} | {team.name: team for team in names}
+
+
+def _add_baselines(wanted: list[str], course: Course, done: Imported) -> None:
+    known = {name_key(name): team for name, team in _known_baselines(course).items()}
+    teams, missing = [], []
+    for text in wanted:
+        key = name_key(PurePosixPath(text).stem if text.endswith((".py", ".zip")) else text)
+        key = key if key in known else name_key(PurePosixPath(text).name)
+        if key not in known and text in team_names():
+            archive = builtin_team(text)
+            agent = baselines.add(course=course, name=label(text), archive=archive, filename=text)
+            known[key] = agent.team
+            done.added.append(f"Added the baseline {agent.team}.")
+        if key in known:
+            teams.append(known[key].pk)
+        else:
+            missing.append(f"“{text}”")
+    if missing:
+        done.warnings.append(
+            f"This course has no baseline called {listed(missing)}. Add it under Settings."
+        )
+    elif teams:
+        done.settings["baselines"] = teams
+
+
+def _read_marks(file: CourseFile, course: Course, done: Imported) -> None:
+    if marks := file.marks:
+        known = _known_baselines(course)
+        scheme = marks.for_baselines({name: team.pk for name, team in known.items()})
+        column = Grading(**Grading.fields_for(scheme.parts), maximum=scheme.maximum, **marks.rules)
+        done.rules = describe_parts(column)
+        numbers = {"maximum": scheme.maximum, **marks.rules}.items()
+        done.marks = {"parts": column.parts} | {
+            name: value if isinstance(value, int) else str(value)
+            for name, value in numbers
+            if value
+        }

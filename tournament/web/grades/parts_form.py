@@ -1,0 +1,269 @@
+"""The editor for the parts of a marking scheme."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from functools import cached_property
+from typing import Any
+
+from django import forms
+from django.db.models import Q
+
+from tournament.classroom.grades import plans, stored_parts
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.team_marks import baseline_names
+from tournament.classroom.marks import templates
+from tournament.classroom.marks.description import LABELS
+from tournament.classroom.marks.problems import Plan, SchemeProblem, plan_problems, scheme_problems
+from tournament.classroom.marks.scheme import (
+    MAX_MAXIMUM,
+    MAX_PARTS,
+    Measure,
+    Part,
+    Scheme,
+)
+from tournament.classroom.marks.text import plain
+from tournament.classroom.series.models import Series
+from tournament.domain.agents.models import BY_STRENGTH, Team
+from tournament.domain.tournaments.models import Tournament
+from tournament.web.common.form_fields import FastCheckboxSelect
+
+from .part_fields import NumberField, PartFields, threshold_marks
+from .part_text import PartText, input_values, read_texts
+
+_RELEASED_FIELDS = {
+    name: one for name, one in stored_parts.MEASURES.items() if name != "thresholds"
+}
+
+
+class PartsForm(forms.Form):
+    """After validation, `settings` has the values for `schemes.save`.
+
+    The editor's buttons post `preview=ACTION:VALUE`, which changes the parts and saves nothing.
+
+    The forms of earlier releases had no `parts` field, and one `for_*` field for each kind of
+    marks. Each such field in a post replaces the part of its kind, and the other parts are kept.
+
+    `plan` is given if the tournament is being created, and otherwise follows from `source`.
+    """
+
+    use_required_attribute = False
+
+    parts = forms.CharField(label="Marks", widget=forms.HiddenInput, required=False)
+    maximum = NumberField(
+        "Maximum",
+        most=MAX_MAXIMUM,
+        help_text="By default, the sum of the marks that are not extra credit.",
+    )
+
+    def __init__(
+        self, data: Any, *, grading: Grading, prefix: str | None = None, plan: Plan | None = None
+    ) -> None:
+        super().__init__(data, initial=forms.model_to_dict(grading), prefix=prefix)
+        self.grading, self._given_plan = grading, plan
+        self.source: Tournament | Series | None = grading.tournament or grading.series
+        self.settings: dict[str, Any] = {}
+        self.problems: list[str] = []
+        self.is_from_editor = self.was_posted("parts")
+        self.initial["parts"], self._scheme = "1", grading.scheme
+        self.baseline_names = _offered_baselines(grading)
+        self._add_released_fields()
+        if not (self.is_bound or grading.pk or self._scheme.parts):
+            self._scheme = replace(self._scheme, parts=templates.suggested(self.playing))
+        texts = self._show(self._scheme.parts, self.initial)
+        self.initial.update(input_values(texts))
+        if self.is_bound:
+            texts = self._bind(texts)
+        self.part_fields = [
+            PartFields(self, number, text, self.baseline_names) for number, text in enumerate(texts)
+        ]
+
+    @property
+    def plan(self) -> Plan:
+        if self._given_plan is None and self.source:
+            return plans.plan_of(self.source)
+        return self._given_plan or Plan(self.baseline_names)
+
+    @cached_property
+    def playing(self) -> list[int]:
+        """The IDs of the baselines that can earn marks, weakest first."""
+        expected = self.plan.baselines if self.baseline_names else ()
+        return [team for team in self.baseline_names if team in expected]
+
+    @property
+    def scheme(self) -> Scheme | None:
+        """The entered scheme, or None while it has `problems`."""
+        self.errors  # noqa: B018 - validates
+        return None if self.problems else self._scheme
+
+    @property
+    def offered_templates(self) -> dict[str, str]:
+        return {
+            key: one.name
+            for key, one in templates.TEMPLATES.items()
+            if self.baseline_names or not one.needs_baselines
+        }
+
+    @property
+    def offered_measures(self) -> dict[str, str]:
+        used = {one.measure for one in self.part_fields}
+        hidden = {Measure.BASELINES_BEATEN} | used & {Measure.BASELINES, Measure.PARTICIPATION}
+        hidden |= set() if self.baseline_names else {Measure.BASELINES}
+        has_space = len(self.part_fields) < MAX_PARTS
+        return {one.value: LABELS[one] for one in Measure if has_space and one not in hidden}
+
+    def was_posted(self, name: str) -> bool:
+        return self.add_prefix(name) in self.data
+
+    def clean_baselines(self) -> list[int]:
+        """A page lists them by strength, which must not count as a change."""
+        chosen, stored = self.cleaned_data["baselines"], self.initial["baselines"]
+        return list(stored if set(chosen) == set(stored) else chosen)
+
+    def clean(self) -> None:
+        before = set(self.errors) & self._own_fields
+        read = [(one, one.read(self.cleaned_data)) for one in self.part_fields]
+        # As in a sum, a single number that is blank or 0 adds nothing.
+        parts = [part for one, part in read if part and (part.most or not one.is_brief)]
+        if not before and all(part for _, part in read):
+            self._check(self._with_released_fields(parts), read)
+        self.problems = [
+            f"{self.fields[name].label}: {errors[0]}"
+            for name, errors in self.errors.items()
+            if name in self._own_fields
+        ]
+        if not self.problems:
+            self.settings = self._stored_values()
+
+    @property
+    def _own_fields(self) -> set[str]:
+        starts = ("part", "threshold_", "for_", "baselines", "maximum")
+        return {name for name in self.fields if name.startswith(starts)}
+
+    def _add_released_fields(self) -> None:
+        for name, measure in _RELEASED_FIELDS.items():
+            if self.was_posted(name):
+                self.fields[name] = NumberField(LABELS[measure])
+        for team, label in self.baseline_names.items():
+            self.fields[f"threshold_{team}"] = NumberField(label)
+        self.fields["baselines"] = forms.TypedMultipleChoiceField(
+            label="Baselines that share these marks",
+            choices=self.baseline_names,
+            coerce=int,
+            required=False,
+            widget=FastCheckboxSelect,
+        )
+        shared = self._scheme.part(Measure.BASELINES_BEATEN)
+        self.initial["baselines"] = list(shared.baselines) if shared else []
+
+    def _show(self, parts: Sequence[Part], values: Any, prefix: str = "") -> list[PartText]:
+        """Return the parts' text, and put the marks for the best baseline into `values`."""
+        for part in parts:
+            if part.measure is Measure.BASELINES:
+                marks = part.baseline_marks
+                for team in self.baseline_names:
+                    values[f"{prefix}threshold_{team}"] = (
+                        plain(marks[team]) if team in marks else ""
+                    )
+        return list(map(PartText.of, parts))
+
+    def _bind(self, stored: list[PartText]) -> list[PartText]:
+        """Rewrite the posted data, so that it has exactly the parts that the form will show."""
+        prefix, data = self.add_prefix(""), self.data.copy()  # type: ignore[attr-defined]
+        texts = read_texts(data, prefix) if self.is_from_editor else stored
+        if not self.is_from_editor:
+            for name in self.initial.keys() & self._own_fields - {"baselines", "parts"}:
+                if name in self.fields and not self.was_posted(name):
+                    data[prefix + name] = self.initial[name] or ""
+        texts = self._edited(texts, data)
+        for name in [name for name in data if name.startswith(f"{prefix}part_")]:
+            del data[name]
+        for name, value in (("parts", "1"), *input_values(texts)):
+            data[prefix + name] = value
+        self.data = data
+        return texts
+
+    def _edited(self, texts: list[PartText], data: Any) -> list[PartText]:
+        action, _, value = data.get("preview", "").partition(":")
+        prefix, baselines = self.add_prefix(""), action and (self.playing or [*self.baseline_names])
+        if action == "template" and value in self.offered_templates:
+            data[f"{prefix}maximum"] = ""
+            texts = self._show(templates.TEMPLATES[value].build(baselines), data, prefix)
+        elif action == "add" and value in tuple(Measure):
+            texts = texts + self._show(
+                [templates.new_part(Measure(value), baselines)], data, prefix
+            )
+        elif action == "expand":
+            texts = [one.expanded() if str(at) == value else one for at, one in enumerate(texts)]
+        elif action == "remove":
+            texts = [text for number, text in enumerate(texts) if str(number) != value]
+        else:
+            return texts
+        if all(text.measure is not Measure.BASELINES for text in texts):
+            for team in self.baseline_names:
+                data.pop(f"{prefix}threshold_{team}", None)
+        return texts
+
+    @cached_property
+    def _released_values(self) -> dict[str, Any]:
+        data = self.cleaned_data
+        marks = threshold_marks(data, self.baseline_names)
+        values = {name: data[name] or Decimal() for name in _RELEASED_FIELDS if name in data}
+        return values | {
+            "baselines": data["baselines"],
+            "thresholds": [[team, plain(one)] for team, one in marks.items()],
+        }
+
+    def _with_released_fields(self, parts: Sequence[Part]) -> Scheme:
+        values = dict(self._released_values)
+        shown = next((part for part in parts if part.measure is Measure.BASELINES), None)
+        if shown and (shown.most or self.is_from_editor):
+            del values["thresholds"]
+        data = self.cleaned_data
+        maximum, confidence = data["maximum"], data.get("confidence", self.grading.confidence)
+        return Scheme(stored_parts.with_fields(parts, values), maximum, confidence)
+
+    def _check(self, scheme: Scheme, read: Sequence[tuple[PartFields, Part | None]]) -> None:
+        self._scheme = scheme
+        names = self.baseline_names or baseline_names(scheme.named_baselines)
+        for problem in scheme_problems(scheme) or plan_problems(scheme, self.plan, names):
+            self.add_error(next(self._fields_for(problem, read)), problem.message)
+
+    def _fields_for(
+        self, problem: SchemeProblem, read: Sequence[tuple[PartFields, Part | None]]
+    ) -> Iterator[str]:
+        """Yield the fields that could show a problem, the most fitting one first."""
+        parts = self._scheme.parts
+        if problem.part is None:
+            yield "for_points" if "for_points" in self.fields and not parts else problem.key
+            return
+        part = parts[problem.part]
+        if problem.key == "baselines" and part.measure is Measure.BASELINES:
+            yield f"threshold_{problem.item}"
+        if problem.key == "baselines" and part.measure is Measure.BASELINES_BEATEN:
+            yield "baselines"
+        yield from (fields.field_for(problem, part) for fields, own in read if own is part)
+        yield from (name for name, measure in _RELEASED_FIELDS.items() if measure is part.measure)
+
+    def _stored_values(self) -> dict[str, Any]:
+        """Marks that have not changed stay in their fields, so their explanations stay too."""
+        grading, scheme = self.grading, self._scheme
+        if not self.is_from_editor and grading.parts is None:
+            values = self._released_values
+        elif grading.pk and scheme.parts == grading.scheme.parts:
+            values = {}
+        else:
+            values = Grading.fields_for(scheme.parts)
+        return {**values, "maximum": scheme.maximum}
+
+
+def _offered_baselines(grading: Grading) -> dict[int, str]:
+    tournament, offered = grading.tournament, Q(pk__in=grading.scheme.named_baselines)
+    if tournament and tournament.started_at:
+        offered |= Q(pk__in=tournament.entries.values("team"))
+    else:
+        offered |= Q(retired=False)
+    teams = Team.objects.filter(offered, course=grading.course_id, is_baseline=True)
+    return dict(teams.order_by(*BY_STRENGTH).values_list("pk", "name"))
