@@ -73,6 +73,14 @@ class Term:
                 play_to_completion()
         self.calculate_grades()
 
+    def play_curve(self) -> None:
+        """The Hares win 19 matches against the baselines, draw 2 and lose 6. The Owls do better."""
+        from tests.tournament.scripted_results import play_script
+        from tests.tournament.simulated_term import play_to_completion
+
+        hares = {"Wanderer": "W", "Baseline": "WWWWWWWDD", "Tactician": "WLL"}
+        play_to_completion(play_script, script=lambda one, to: hares[to] if one == "Hares" else "W")
+
     def set_up(self) -> None:
         """Create the class. Ana plays as `ana`, but accepts her invitation as `ana2`."""
         from django.test import Client

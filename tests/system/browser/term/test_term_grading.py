@@ -65,12 +65,16 @@ def grant_extra_time(page: Page) -> None:
     screenshot(page, "term-extensions")
 
 
-def create_scheme(page: Page, name: str, **fields: str) -> str:
+def create_scheme(page: Page, name: str, parts: dict[str, int], late_penalty: str = "") -> str:
     """Create a scheme for the tournament of the same name, and return the scheme's URL."""
     page.goto(f"/tournaments/{name.lower()}/grades/")
     page.locator("main").get_by_text("Advanced").click()
-    for field, value in ({"for_points": "0"} | fields).items():
-        page.locator(f"input[name={field}]").fill(value)
+    page.get_by_label("Late penalty per day").fill(late_penalty)
+    page.get_by_role("button", name="Points and rank").click()
+    expect(page.get_by_role("group", name="Participation")).to_be_visible()
+    for title in ("Tournament points", "Rank", "Participation"):
+        part = page.get_by_role("group", name=title, exact=True)
+        part.get_by_label("marks").fill(str(parts.get(title, 0)))
     page.get_by_label("Students who did not take part get 0").check()
     follow(page, "Save marks")
     return page.url
@@ -131,9 +135,9 @@ def test_a_term_ends_in_a_correct_canvas_file_and_explained_grades(page: Page, s
     sign_in(page, "ada")
     grant_extra_time(page)
     qualifier = create_scheme(
-        page, "Qualifier", for_playing="60", for_points="40", late_penalty="10"
+        page, "Qualifier", {"Participation": 60, "Tournament points": 40}, late_penalty="10"
     )
-    final = create_scheme(page, "Final", for_playing="20", for_place="30")
+    final = create_scheme(page, "Final", {"Participation": 20, "Rank": 30})
     step("play_qualifier")
     step("calculate_grades")
     publish(page, qualifier)  # Ana's roster entry gets 0, as if she had been absent
