@@ -24,6 +24,11 @@ from tournament.domain.tournaments.models import HIDDEN, Entry, Job, Participant
 TEAM_SIZE, BASELINES = 4, 3
 WITHOUT_TEAM = 0.04  # the share of students
 MILESTONES, PERIODS = 4, 4
+LEAGUE_PARTS = [
+    {"measure": "matches", "against": "all", "lines": [[0, 0], [25, 20], [50, 35], [90, 50]]},
+    {"measure": "rank", "steps": [[1, 5], [10, 2]], "extra_credit": True},
+    {"measure": "participation", "marks": 10},
+]
 OVERRIDES_PER_SCHEME = 5
 
 
@@ -92,7 +97,7 @@ def _add_schemes(baselines: list[Team]) -> None:
         )
         _grade(scheme, is_published=number < PERIODS - 1)
     league = course.gradings.create(
-        name="League", series=runs[0].series, best_runs=5, for_place=50, for_playing=10, weight=10
+        name="League", series=runs[0].series, best_runs=5, parts=LEAGUE_PARTS, weight=10
     )
     _grade(league, is_published=True)
     league.grades.update(value=F("value") - 1)  # as if later runs had raised every grade
