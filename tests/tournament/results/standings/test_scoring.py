@@ -63,7 +63,9 @@ def test_everything_follows_the_choice(teams, client, ada, settings, expected):
     table = client.get(f"{cup.get_absolute_url()}standings.csv").getvalue().decode("utf-8-sig")
     assert [float(row["points"]) for row in csv.DictReader(io.StringIO(table))] == numbers
     rows = api_client(ada).get(f"{API}/tournaments/{cup.slug}/standings").json()["items"]
-    assert [row["points"] for row in rows] == numbers
+    assert [(row["exact_points"], row["points"]) for row in rows] == [
+        (n, round(n)) for n in numbers
+    ]
     assert f"<strong>{best}</strong>" in client.get(cup.get_absolute_url()).text
     assert format_standings(cup).splitlines()[2].split()[1:4] == [*winner.split(), best]
     assert history(entries_of(cup.entries.get(team__name=winner).team))[0].points_text == best

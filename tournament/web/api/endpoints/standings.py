@@ -10,7 +10,6 @@ from typing import Any
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
-from tournament.core.exact_numbers import to_plain
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.bracket import DecidedBy
 from tournament.domain.tournaments.formats import System
@@ -46,7 +45,8 @@ _LIKELY = "With 95% confidence, the team's true rank is from `likely_best` to `l
 class PairingTotals(Schema):
     """A team's results. `won`, `drawn`, `lost` and `void` count pairings of three matches."""
 
-    points: int | float = Field(description="The average score, if that ranks the teams.")
+    points: int = Field(description="`exact_points`, rounded to a whole number.")
+    exact_points: float = Field(description="The points, or the average score if that ranks teams.")
     pairings: int
     won: int
     drawn: int
@@ -75,7 +75,7 @@ class StandingsRow(PairingTotals):
     state: EntryState = Field(description="A team's pairings count only while it is `active`.")
     reason: str = Field(description="The reason why the team was removed, or empty.")
     forfeits: int
-    opponents_points: int | float | None = Field(description="The tie-break of the Swiss format.")
+    opponents_points: int | None = Field(description="The tie-break of the Swiss format, rounded.")
     matches: int | None = Field(None, description=_BY_MATCHES)
     matches_drawn: int | None = Field(None, description=_BY_MATCHES)
     likely_best: int | None = Field(description=_LIKELY)
@@ -202,7 +202,7 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
             "team": {"slug": entry.team.slug, "name": entry.team.name},
             "is_late_entry": entry.joined_late and entry.is_active,
             "reason": "" if entry.is_active else entry.reason,
-            "opponents_points": to_plain(line.opponents)
+            "opponents_points": round(line.opponents)
             if tournament.system == System.SWISS
             else None,
             "likely_best": best,
@@ -220,4 +220,6 @@ def _rating_row(line: LeaderboardLine) -> Row:
 
 
 def _renamed(row: Row) -> Row:
-    return {_KEYS_BY_COLUMN.get(column, column): value for column, value in row.items()}
+    """`points` was released as an integer, which generated clients rely on."""
+    renamed = {_KEYS_BY_COLUMN.get(column, column): value for column, value in row.items()}
+    return renamed | {"points": round(row["points"]), "exact_points": row["points"]}
