@@ -1,4 +1,4 @@
-"""What a tournament can supply to a marking scheme, and the edits that would take that away."""
+"""The results that a tournament can supply to a scheme, and the edits that would remove them."""
 
 from __future__ import annotations
 

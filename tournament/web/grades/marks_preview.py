@@ -1,4 +1,4 @@
-"""What the teams would get from the marks in the editor."""
+"""A preview of the teams' grades under the marks in the editor."""
 
 from __future__ import annotations
 
