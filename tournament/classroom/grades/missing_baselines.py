@@ -1,18 +1,22 @@
-"""Checks that the baselines on which marks depend are still in the tournaments that were played.
+"""Messages for marks that depend on a baseline that does not play.
 
-Before a tournament starts, `plans` makes the same checks in the forms.
+Before a tournament starts, the forms refuse such marks by its plan (see `plans`).
 """
 
 from __future__ import annotations
 
+from django.db.models import Q
+
 from tournament.classroom.marks.description import label_of
-from tournament.classroom.marks.scheme import SHARES, Against, Measure, Part
+from tournament.classroom.marks.scheme import SHARES, Against, Measure, Part, Scheme
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import BY_STRENGTH, Team
+from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
-from .calculation import graded_tournaments
+from .calculation import graded_tournaments, source_tournaments
 from .models import Grading
 from .team_marks import baseline_names
 
@@ -60,6 +64,38 @@ def warnings(grading: Grading) -> list[str]:
                 f"{team} is not in {_names(lacking)}, so no team can earn its marks there."
             )
     return found
+
+
+def failed_checks_note(scheme: Scheme) -> str:
+    """This is only a warning, because staff can still upload working code before the start."""
+    usable = Q(agents__state__in=(AgentState.READY, AgentState.CHECKING))
+    teams = Team.objects.filter(pk__in=scheme.named_baselines).exclude(usable)
+    names = [team.name for team in teams.order_by(*BY_STRENGTH)]
+    return f"No code of {listed(names)} has passed its check, so it cannot play." if names else ""
+
+
+def removal_warning(entry: Entry) -> str:
+    """Call this after the entry's removal. The text is empty unless marks depend on its team."""
+    if not entry.team.is_baseline:
+        return ""
+    run = entry.tournament
+    was_last = not _playing([run])[run.pk]
+    needing = [
+        column
+        for column in Grading.objects.filter(Q(tournament=run) | Q(series=run.series_id or 0))
+        if entry.team_id in column.scheme.named_baselines
+        or (was_last and any(() in _needs(part) for part in column.scheme.parts))
+    ]
+    return advice(entry.team, [one for one in needing if run in source_tournaments(one)])
+
+
+def advice(baseline: Team, columns: list[Grading]) -> str:
+    if not columns:
+        return ""
+    return (
+        f"The marks of {listed([f'“{one}”' for one in columns])} depend on {baseline}."
+        " Change those marks, or reinstate the baseline."
+    )
 
 
 def _needs(part: Part) -> list[tuple[int, ...]]:

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import NamedTuple, TypeVar
 
 from pacman_engine.match.text import ordinal
-from tournament.classroom.grades import plans
+from tournament.classroom.grades import missing_baselines, plans
 from tournament.classroom.grades.explanations import Explanation
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.team_marks import (
@@ -80,7 +80,11 @@ class MarksPreview:
 
     @property
     def warnings(self) -> list[str]:
-        found = ranking_note(self._scheme, self.form.plan), missing_matches_note(self._teams)
+        found = (
+            missing_baselines.failed_checks_note(self._scheme),
+            ranking_note(self._scheme, self.form.plan),
+            missing_matches_note(self._teams),
+        )
         return list(filter(None, found))
 
     @property

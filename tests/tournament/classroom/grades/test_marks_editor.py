@@ -158,6 +158,7 @@ def test_the_form_names_a_team_whose_matches_do_not_count(staff, cup, rivals):
     assert not selectors.publication_blocker(Grading.objects.get())
 
 
+@pytest.mark.database
 def test_a_stored_scheme_stays_released_until_its_marks_change(staff, cup, baselines, ada):
     fields = {"for_playing": 1, "for_place": 2, "for_points": 3, "for_baselines": 4}
     fields |= {
@@ -204,6 +205,32 @@ def test_staff_are_told_at_once_when_marks_lose_their_baseline(staff, baselines)
     assert "depend on" not in staff.post(retire, follow=True).text
 
 
+def test_removing_a_baseline_names_the_marks_that_need_it(staff, cup, baselines, rivals, ada):
+    Grading.objects.create(tournament=cup, name="Any", parts=[CURVE])
+    named = {"measure": "best-baseline", "steps": [[baselines[0].pk, 3]]}
+    Grading.objects.create(tournament=cup, name="Named", parts=[named])
+
+    def remove(team):
+        path = f"{cup.get_absolute_url()}entries/{team.entries.get().number}/out/"
+        page = staff.post(path, {"state": "withdrawn"}, follow=True)
+        return " ".join(str(one) for one in page.context["messages"] if one.level_tag == "warning")
+
+    assert not remove(rivals[0])
+    warning = remove(baselines[0])
+    assert ("“Named”" in warning, "“Any”" in warning) == (True, False)
+    path, body = f"{API}/tournaments/{cup.slug}/removals", {"team": baselines[1].slug}
+    done = api_client(ada).post(path, body | {"state": "withdrawn"}, "application/json")
+    (warning,) = done.json()["warnings"]
+    assert ("“Named”" in warning, "“Any”" in warning) == (False, True)
+
+
+def test_the_form_names_a_baseline_that_failed_its_check(staff, baselines):
+    baselines[0].agents.update(state="rejected")
+    baselines[1].agents.update(state="checking")
+    (warning,) = Editor(staff, NEW).press("template:win-rates").form.preview.warnings
+    assert [one.name in warning for one in baselines] == [True, False]
+
+
 def test_grades_are_not_released_after_the_baseline_of_a_condition_was_removed(cup, baselines):
     condition = {"baseline": baselines[0].pk, "win_rate": 50}
     column = Grading(tournament=cup, parts=[CURVE | {"condition": condition}])
@@ -225,6 +252,7 @@ def test_reaching_the_final_never_lowers_a_share_of_matches(make_user, runtime_i
     assert [one.value for one in calculate_grades(column) if one.entry.in_final_since] == [10, 10]
 
 
+@pytest.mark.database
 def test_the_api_takes_and_returns_parts(cup, baselines, ada):
     def post(**marks):
         path = f"{API}/tournaments/{cup.slug}/gradings"

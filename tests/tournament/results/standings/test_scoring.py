@@ -81,6 +81,7 @@ def test_the_standings_and_the_report_count_matches(teams, client, tmp_path):
         assert "6\N{NO-BREAK SPACE}won, 0\N{NO-BREAK SPACE}drawn, 3\N{NO-BREAK SPACE}lost" in page
 
 
+@pytest.mark.database
 def test_an_annulled_match_is_no_draw(teams):
     cup = started_tournament(teams[:2], ranked_by="matches")
     play_to_completion()
@@ -109,6 +110,7 @@ def test_the_choice_decides_who_leads_a_group_and_who_meets_next(teams, ranked_b
         assert points_of(cup)[0][0] == finalist
 
 
+@pytest.mark.database
 def test_points_are_exact(teams):
     cup = played(teams[:2], lambda *_: "D", ranked_by="matches", win_points=0.3, draw_points=0.1)
     assert [(line.rank, line.points) for line in standings(cup)] == [(1, Fraction(3, 10))] * 2

@@ -9,7 +9,7 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.classroom.grades import plans
+from tournament.classroom.grades import missing_baselines, plans
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal
 from tournament.core.plurals import listed
@@ -67,10 +67,6 @@ def move(request: HttpRequest, slug: str) -> HttpResponse:
 def retire(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, Q(is_baseline=True) | Q(plays_without_members=True), slug=slug)
     baselines.retire(team=team, retired=bool(request.POST.get("retired")))
-    if team.is_baseline and (columns := [f"“{one}”" for one in plans.needing(team)]):
-        messages.warning(
-            request,
-            f"The marks of {listed(columns)} depend on {team}, which will not play. Change those"
-            " marks, or reinstate the baseline.",
-        )
+    if team.is_baseline and (columns := plans.needing(team)):
+        messages.warning(request, missing_baselines.advice(team, columns))
     return _to_list() if team.is_baseline else redirect(team)

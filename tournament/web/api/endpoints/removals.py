@@ -8,6 +8,7 @@ from django.http import Http404, HttpRequest
 from ninja import Field, Router, Schema, Status
 
 from tournament.classroom.grades.disqualifications import surviving_overrides
+from tournament.classroom.grades.missing_baselines import removal_warning
 from tournament.classroom.series import removals
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
@@ -35,7 +36,9 @@ class Removal(Schema):
     state: str
     reason: str
     all_runs: bool = Field(validation_alias="is_out_of_series")
-    warnings: list[str] = Field(description="Overrides that still give a disqualified team marks.")
+    warnings: list[str] = Field(
+        description="Overrides that still give the team marks, and marks that need this baseline."
+    )
 
 
 class NewRemoval(StrictBody):
@@ -64,7 +67,8 @@ def remove_team(request: SignedInRequest, slug: str, body: NewRemoval) -> Status
     except IllegalTransition as error:
         raise Refusal(str(error)) from error
     removed = _entry(request, slug, body.team)
-    vars(removed)["warnings"] = list(filter(None, [surviving_overrides(removed)]))
+    warnings = surviving_overrides(removed), removal_warning(removed)
+    vars(removed)["warnings"] = list(filter(None, warnings))
     return Status(201, removed)
 
 

@@ -15,6 +15,7 @@ from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
 from tournament.classroom.grades.disqualifications import surviving_overrides
+from tournament.classroom.grades.missing_baselines import removal_warning
 from tournament.classroom.series import removals
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournament
@@ -91,7 +92,7 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 
     def act() -> None:
         remove(entry=entry, state=state, reason=form.cleaned_data["reason"], actor=_actor(request))
-        if warning := surviving_overrides(entry):
+        for warning in filter(None, (surviving_overrides(entry), removal_warning(entry))):
             messages.warning(request, warning)
 
     return _run_action(
