@@ -79,6 +79,7 @@ def decode(data: bytes) -> str:
 
 def read_course_file(text: str) -> CourseFile:
     """Raises DocumentError."""
+    text = text.replace("\N{NO-BREAK SPACE}", " ")  # Text from a web page has them, unseen.
     try:
         options = {key.replace("-", "_"): value for key, value in tomllib.loads(text).items()}
         str(options)  # fails for a number with too many digits

@@ -96,6 +96,12 @@ def test_a_preview_names_every_change_and_makes_none(staff, encoding):
     assert is_untouched()
 
 
+def test_a_file_that_was_copied_from_a_web_page_is_read(staff):
+    copied = example("curve").replace(" ", "\N{NO-BREAK SPACE}")
+    found, usual = (preview(staff, text).context["done"] for text in (copied, example("curve")))
+    assert (found.rules, found.settings["name"]) == (usual.rules, usual.settings["name"])
+
+
 def test_a_file_without_marks_changes_only_the_game(staff):
     assert import_file(staff, 'rules = "legacy"\nlength = 3000').endswith("/game/")
     text = staff.get(DOWNLOAD).text
