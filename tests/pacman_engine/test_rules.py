@@ -160,6 +160,6 @@ def test_dispersal_ends_when_the_half_is_full():
 
 
 def test_unknown_rules_are_rejected_with_the_valid_choices():
-    assert Rules.named("classic") is CLASSIC
+    assert Rules.named("classic") == CLASSIC
     with pytest.raises(UnknownRules, match="Choose modern, classic, full-sight"):
         Rules.named("berlin")
