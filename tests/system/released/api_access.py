@@ -17,7 +17,6 @@ from wsgiref.simple_server import WSGIRequestHandler, make_server
 from django.apps import apps
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.handlers.wsgi import WSGIHandler
-from django.db import connection
 from django.test import Client
 
 from pacman_engine import cli
@@ -32,16 +31,8 @@ def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
             _recalculate_grades()
             response = _send(request, expected["tokens"])
         found = {"status": response.status_code, "body": json.loads(response.getvalue())}
-        if connection.vendor != "sqlite":
-            _ignore_new_recalculations(found["body"], request["body"])
         where = f"{request['address']} with the token {request['token'] or 'missing'}"
         yield from difference(where, found, {name: request[name] for name in found})
-
-
-def _ignore_new_recalculations(new: Any, old: Any) -> None:
-    """The sample's grades were calculated on SQLite, so another database calculates them again."""
-    if isinstance(new, dict) and "calculating" in new and "calculating" in old:
-        new["calculating"] = [pk for pk in new["calculating"] if pk in old["calculating"]]
 
 
 def _send(request: dict[str, Any], tokens: dict[str, str]) -> Any:

@@ -235,15 +235,17 @@ def _digest(grading: Grading) -> str:
     graded = grading.tournament
     people = Enrolment.objects.filter(course=course).order_by("pk")
     events = AuditEvent.objects.filter(tournament__in=sources)
+    participants = Participant.objects.filter(entry__tournament__in=sources).aggregate(
+        rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
+    )
     inputs = (
         CALCULATION_VERSION,
         grading.digest_values,
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
         events.exclude(action__in=(Action.GRADES, Action.PRUNED)).count(),
-        Participant.objects.filter(entry__tournament__in=sources).aggregate(
-            rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
-        ),
+        # MySQL returns decimals, and a digest must survive a move to another database.
+        {name: None if total is None else int(total) for name, total in participants.items()},
         list(people.values_list("pk", "user", "role", "has_left")),
         list(Team.objects.filter(course=course).order_by("pk").values_list("pk", "name")),
         sorted(days_late(sources).items()) if grading.late_penalty else [],
