@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import os
 import sys
+from _thread import allocate_lock
 
 from pymw_bridge.child.ring_buffer import RingBuffer
 
@@ -57,6 +58,8 @@ class Capture:
         self._tails = (out, err)
         self._pipes = dict(zip(pipes, self._tails, strict=True))
         self._streams = (text_stream(out, 1), text_stream(err, 2))
+        # Without it, a task could end while the watchdog has read output but not yet stored it.
+        self._draining = allocate_lock()
 
     def begin(self) -> None:
         """Clear the buffers and restore the `sys` streams, which the last task may have changed."""
@@ -77,14 +80,15 @@ class Capture:
     def drain(self, pipe: int) -> bool:
         """Copy the available data from a pipe to its ring buffer. Return False at end of file."""
         tail = self._pipes[pipe]
-        for _ in range(_DRAIN_LIMIT):
-            try:
-                data = os.read(pipe, _CHUNK)
-            except BlockingIOError:
-                return True
-            if not data:
-                return False
-            tail.write(data)
+        with self._draining:
+            for _ in range(_DRAIN_LIMIT):
+                try:
+                    data = os.read(pipe, _CHUNK)
+                except BlockingIOError:
+                    return True
+                if not data:
+                    return False
+                tail.write(data)
         return True
 
 
