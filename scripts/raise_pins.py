@@ -15,7 +15,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-FILES = [ROOT / name for name in ("requirements.txt", "requirements-dev.txt", "constraints.txt")]
+FILES = [*sorted(ROOT.glob("requirements*.txt")), ROOT / "constraints.txt"]
 UPGRADED_BY_HAND = {"wasmtime", "componentize-py", "gunicorn"}
 PIN = re.compile(
     r"^(?P<name>[\w.-]+(?:\[[\w,]+\])?)==(?P<version>[\w.]+)(?P<space> *)", re.MULTILINE

@@ -107,6 +107,11 @@ if ! grep -qsx "$stamp" .venv/ready-"$kind"; then
     # The development requirements include everything that the site needs.
     [ "$requirements" != requirements-dev.txt ] || stamp_of requirements.txt > .venv/ready-run
 fi
+stamp=$(stamp_of requirements-editors.txt)
+if [ "$mode" = test-all ] && ! grep -qsx "$stamp" .venv/ready-editors; then
+    scripts/python-packages.sh .venv/bin/python dev requirements-editors.txt
+    echo "$stamp" > .venv/ready-editors
+fi
 
 # --- The sandbox's runtime image ----------------------------------------------------------------------
 [ -d "${VAR_DIR:-var}" ] || mkdir -p -m 700 "${VAR_DIR:-var}"
