@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 import os
 import secrets
-import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from itertools import count
@@ -14,16 +13,20 @@ from typing import Any
 
 from pacman_engine.cli.course_defaults import (
     chosen_game,
-    game_arguments,
     image_for_teams,
     load_course,
 )
-from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
-from pacman_engine.cli.match_pool import MatchRequest, play_in_parallel
+from pacman_engine.cli.match_player import Entrant, MatchPlayer, MatchRequest
+from pacman_engine.cli.match_pool import play_in_parallel
 from pacman_engine.cli.play import check_seed, find_layout
-from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
+from pacman_engine.cli.series_arguments import (
+    MAX_SEED_LENGTH,
+    layout_argument,
+    play_command,
+    split_values,
+)
 from pacman_engine.client.course_settings import CourseSettings
 from pacman_engine.layout import Layout, layout_names
 from pacman_engine.match.game import Game
@@ -33,14 +36,13 @@ from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pacman_engine.trials.comparison import OPPONENTS, TYPICAL_MATCHES, Comparison, Plan
 
 _VERSIONS = 2
-_MAX_SEED_LENGTH = 40
 
 
 def run(options: argparse.Namespace) -> int:
     """Compare two versions of a team and print the verdict. Return 0, whatever the verdict."""
-    check_seed(options.seed, _MAX_SEED_LENGTH)
+    check_seed(options.seed, MAX_SEED_LENGTH)
     check_writable(options.json)
-    against = _split_values(options.against or OPPONENTS)
+    against = split_values("--against", options.against or OPPONENTS)
     versions = [options.old, options.new]
     teams = [*(find_team(one, options.main) for one in versions), *map(find_team, against)]
     course = load_course(options)
@@ -49,7 +51,7 @@ def run(options: argparse.Namespace) -> int:
         boards = course.game_layouts
         layouts = [course.layouts[name] for name in boards]
     else:
-        boards = _split_values(options.layout) if options.layout else layout_names()
+        boards = split_values("--layout", options.layout) if options.layout else layout_names()
         layouts = [find_layout(text, course) for text in boards]
     plan = Plan(len(against), len(layouts), options.seed or secrets.token_hex(4))
     comparison = Comparison(plan, _names(versions), max_pairs=options.matches // 2)
@@ -68,29 +70,12 @@ def run(options: argparse.Namespace) -> int:
         write_json(options.json, {**figures, "counts": comparison.counts, "seed": plan.seed})
     if options.json != "-":
         _print(comparison, found)
-        layout_arguments = [
-            text if Path(text).is_file() else one.name
-            for text, one in zip(boards, layouts, strict=True)
-        ]
+        layout_arguments = list(map(layout_argument, boards, layouts))
         for line in _worst_match_lines(comparison, against, layout_arguments, options):
             print(line)
     if stopped:
         raise KeyboardInterrupt
     return 0
-
-
-def _split_values(texts: Sequence[str]) -> list[str]:
-    """Split comma-separated values, except names of existing files, and remove duplicates."""
-    parts = (
-        part for text in texts for part in ([text] if os.path.exists(text) else text.split(","))
-    )
-    found = list(dict.fromkeys(filter(None, map(str.strip, parts))))
-    if not found:
-        raise UsageError(
-            "--against and --layout each need at least one name, for example --against "
-            "baseline,tactician."
-        )
-    return found
 
 
 def _names(versions: Sequence[str]) -> list[str]:
@@ -112,7 +97,7 @@ def _play(
 ) -> bool:
     """Play matches until the comparison is finished. Return True if Ctrl-C interrupted it."""
     image = image_for_teams(METERED_BACKEND, options.image, course, teams, game.library)
-    assert image is not None  # noqa: S101 - the sandbox always has one
+    player = MatchPlayer([Entrant(team) for team in teams], image, game)
 
     def requests() -> Iterator[MatchRequest]:
         for number in count():
@@ -125,9 +110,9 @@ def _play(
     progress = Progress("Playing", delay=0.0, bar=True)
     progress(0.0, STARTING)
     try:
-        with closing(play_in_parallel(requests(), teams, image, game, options.cores)) as results:
+        with closing(play_in_parallel(requests(), player, options.cores)) as results:
             while not comparison.is_over:
-                comparison.add((next(results), next(results)))
+                comparison.add((next(results).result, next(results).result))
                 now = comparison.document()
                 score = now["estimate"] and f": {now['estimate']}"
                 progress(now["share"], f"{now['matches']} matches{score}")
@@ -164,13 +149,10 @@ def _worst_match_lines(
         return
     setup = comparison.plan[max(behind, key=behind.__getitem__)]
     given = {
-        setup.side: options.new,
-        setup.side.other: against[setup.opponent],
+        str(setup.side): options.new,
+        str(setup.side.other): against[setup.opponent],
         f"{setup.side}-main": options.main,
         "layout": boards[setup.board],
         "seed": setup.seed,
     }
-    args = [word for name, value in given.items() if value for word in (f"--{name}", str(value))]
-    args += game_arguments(options)
-    args += ["--image", options.image] if options.image else []
-    yield f"Watch the worst match of {comparison.new}: {command()} play {shlex.join(args)} --view"
+    yield f"Watch the worst match of {comparison.new}: {play_command(options, given)} --view"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
+from collections.abc import Mapping
 from pathlib import Path
 
 from pacman_engine.cli.errors import UsageError
@@ -58,7 +59,11 @@ class LocalTeam:
             )
 
     def keep(self, files: dict[str, bytes]) -> None:
-        """Save the team's written files in its source folder, skipping paths that lead outside."""
+        if kept := self.save(files):
+            print(f"Saved in {self.folder}: {format_file_list(kept)}", file=sys.stderr)
+
+    def save(self, files: Mapping[str, bytes]) -> list[str]:
+        """Save files in the source folder and return their names. Skip paths that lead outside."""
         kept = []
         for name, data in files.items():
             path = Path(self.folder or "", name)
@@ -66,8 +71,7 @@ class LocalTeam:
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(data)
                 kept.append(name)
-        if kept:
-            print(f"Saved in {self.folder}: {format_file_list(kept)}", file=sys.stderr)
+        return kept
 
 
 def require_source_folder(*teams: LocalTeam) -> None:

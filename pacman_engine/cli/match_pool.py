@@ -1,86 +1,86 @@
-"""A process pool that plays many sandboxed matches in parallel and returns the results in order."""
+"""A process pool that plays many matches in parallel and returns the results in order."""
 
 from __future__ import annotations
 
 import multiprocessing
+import os
+import tempfile
 from collections import deque
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Generator, Iterator
 from concurrent.futures import ProcessPoolExecutor
 from concurrent.futures.process import BrokenProcessPool
+from contextlib import contextmanager
 from itertools import islice
-from typing import Any, NamedTuple
 
+from pacman_engine.cli.match_player import MatchPlayer, MatchRequest, Played
 from pacman_engine.job.parent_watch import follow_parent
-from pacman_engine.match.game import Game
-from pacman_engine.runtime import Image
-from pacman_engine.teams.faults import Side
 from pacman_engine.teams.interface import HostFault
-from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pacman_engine.trials.comparison import Result
-from pacman_engine.trials.practice import play_without_updates
 from pymw_bridge.interpreter.cpus import usable_cpus
 
-_QUEUED_PER_PROCESS = (
-    3  # matches queued per process, so that one long match does not idle the others
-)
+_QUEUED_PER_PROCESS = 3  # so that one long match does not idle the other processes
 _MAX_PROCESSES = 61  # the limit on Windows
-_worker_state: dict[str, Any] = {}
-
-
-class MatchRequest(NamedTuple):
-    """A match for the process pool to play.
-
-    - `match` holds the match settings for `practice.play_without_updates`.
-    - `team` and `opponent` are indices into the list of teams given to `play_in_parallel`.
-    """
-
-    match: dict[str, Any]
-    team: int
-    opponent: int
+_HASH_SEED = "PYTHONHASHSEED"
+_worker_state: dict[str, MatchPlayer] = {}
 
 
 def play_in_parallel(
-    requests: Iterator[MatchRequest],
-    teams: Sequence[TeamArchive],
-    image: Image,
-    game: Game,
-    cores: int | None,
-) -> Generator[Result, None, None]:
-    """Play the requested matches in parallel and yield their results in request order.
+    requests: Iterator[MatchRequest], player: MatchPlayer, cores: int | None
+) -> Generator[Played, None, None]:
+    """Play the requested matches in other processes and yield their results in request order.
 
-    Closing the generator kills the running matches. Raises `HostFault` if a process of the pool
-    dies.
+    With one core, a request is taken only after the previous result has been handled, so it may
+    depend on that result. Closing the generator kills the running matches. Raises `HostFault` if a
+    process of the pool dies.
     """
     processes = min(_MAX_PROCESSES, cores or usable_cpus())
+    queued = 1 if processes == 1 else _QUEUED_PER_PROCESS * processes
+    with _pool(processes, player) as pool:
+        try:
+            ahead = deque(pool.submit(_play, request) for request in islice(requests, queued))
+            while ahead:
+                yield ahead.popleft().result()
+                ahead.extend(pool.submit(_play, request) for request in islice(requests, 1))
+        except BrokenProcessPool as error:
+            raise HostFault(
+                "A process was killed while it was playing a match. Try a lower number for --cores."
+                + (" Without a sandbox, a team can also end it." * (player.backend == "none"))
+            ) from error
+
+
+@contextmanager
+def _pool(processes: int, player: MatchPlayer) -> Iterator[ProcessPoolExecutor]:
+    """Yield a pool whose temporary files are removed even though its processes are killed."""
     others = set(multiprocessing.active_children())
     spawning = multiprocessing.get_context("spawn")
-    pool = ProcessPoolExecutor(processes, spawning, _init_worker, (teams, image, game))
+    temporary = tempfile.TemporaryDirectory(prefix="pacman-pool-", ignore_cleanup_errors=True)
+    with temporary as folder, _same_hashes():
+        pool = ProcessPoolExecutor(processes, spawning, _init_worker, (player, folder))
+        try:
+            yield pool
+        finally:
+            for process in set(multiprocessing.active_children()) - others:
+                process.kill()
+            pool.shutdown()
+
+
+@contextmanager
+def _same_hashes() -> Iterator[None]:
+    """Give new processes the same order of sets, on which a team without a sandbox may depend."""
+    is_set = _HASH_SEED in os.environ
+    os.environ.setdefault(_HASH_SEED, "0")
     try:
-        ahead = deque(
-            pool.submit(_play, request)
-            for request in islice(requests, _QUEUED_PER_PROCESS * processes)
-        )
-        while ahead:
-            yield ahead.popleft().result()
-            ahead.extend(pool.submit(_play, request) for request in islice(requests, 1))
-    except BrokenProcessPool as error:
-        raise HostFault(
-            "A process was killed while it was playing a match. Try a lower number for --cores."
-        ) from error
+        yield
     finally:
-        for process in set(multiprocessing.active_children()) - others:
-            process.kill()
-        pool.shutdown()
+        if not is_set:
+            del os.environ[_HASH_SEED]
 
 
-def _init_worker(teams: Sequence[TeamArchive], image: Image, game: Game) -> None:
+def _init_worker(player: MatchPlayer, folder: str) -> None:
     follow_parent()
-    _worker_state.update(teams=teams, image=image, game=game)
+    if player.backend == "none":  # a jailed team may run as a user who cannot enter the folder
+        tempfile.tempdir = folder
+    _worker_state["player"] = player
 
 
-def _play(request: MatchRequest) -> Result:
-    team, opponent = (_worker_state["teams"][index] for index in (request.team, request.opponent))
-    record = play_without_updates(
-        request.match, team, opponent, _worker_state["image"], _worker_state["game"]
-    )
-    return Result.of(record.replay, Side(request.match["side"]))
+def _play(request: MatchRequest) -> Played:
+    return _worker_state["player"].play(request)

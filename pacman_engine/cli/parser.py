@@ -14,6 +14,8 @@ from pacman_engine.cli.program_name import command
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
     CommandParser,
+    Repeatable,
+    add_cores,
     add_fps,
     add_game,
     add_image_option,
@@ -35,6 +37,10 @@ _TEAM = "a folder, a .zip file, a .py file or the name of a built-in team"
 _REPLAY = (
     "save the replay to FILE, and the teams' output and debug drawings to a .logs.json file next "
     "to it"
+)
+_GAMES = (
+    "play N matches in total and print the win rates of the --red team, which plays both colours "
+    "in turn. --blue and --layout can then be repeated or be lists, as in --blue baseline,greedy"
 )
 _MATCH = "a replay file, or the ID or URL of a match on the site"
 _NUMPY = (
@@ -132,11 +138,19 @@ def _add_new(commands: Commands) -> None:
     )
 
 
+def _play(options: argparse.Namespace) -> int:
+    return _lazy("games" if options.games else "play")(options)
+
+
 def _add_play(commands: Commands) -> None:
-    parser = _command(commands, "play", "Play one match between two teams.", _lazy("play"))
+    parser = _command(commands, "play", "Play one match, or many with --games.", _play)
     for side in ("red", "blue"):
         parser.add_argument(
-            f"--{side}", required=True, metavar="TEAM", help=f"the {side} team: {_TEAM}"
+            f"--{side}",
+            action=Repeatable,
+            required=True,
+            metavar="TEAM",
+            help=f"the {side} team: {_TEAM}",
         )
         add_main(parser, f"--{side}-main")
         parser.add_argument(
@@ -149,6 +163,8 @@ def _add_play(commands: Commands) -> None:
             help=f"arguments for the {side} team's createTeam",
         )
     add_layout(parser)
+    parser.add_argument("--games", type=at_least(1), metavar="N", help=_GAMES)
+    add_cores(parser)
     parser.add_argument(
         "--seed",
         metavar="SEED",
@@ -169,7 +185,8 @@ def _add_play(commands: Commands) -> None:
         "--keep-files",
         action="store_true",
         help="save files that the teams write, such as learned weights, in their folders (always "
-        "on with --sandbox none)",
+        "on for a single match with --sandbox none). With --games, the matches are played one "
+        "after another, and each starts with the files of the previous one",
     )
     parser.add_argument("--watch", action="store_true", help="show the match in the terminal")
     add_fps(parser)
@@ -258,12 +275,7 @@ def _add_compare(commands: Commands) -> None:
         metavar="N",
         help=f"stop after this many matches (default: {2 * MAX_PAIRS})",
     )
-    parser.add_argument(
-        "--cores",
-        type=at_least(1),
-        metavar="N",
-        help="number of matches to play in parallel (default: one per CPU core)",
-    )
+    add_cores(parser)
     add_image_option(parser)
     add_no_course(parser)
     parser.add_argument(

@@ -6,6 +6,7 @@ Students run it all the time, so modules that most matches do not need are impor
 from __future__ import annotations
 
 import argparse
+import os
 import secrets
 import sys
 from pathlib import Path
@@ -57,13 +58,14 @@ if TYPE_CHECKING:
 
 LocalTeams = tuple[LocalTeam, LocalTeam]
 _SEARCHING = "finding the line that timed out"
-_RANDOM_MAZE_SEEDS = 1_000_000
+RANDOM_MAZE_SEEDS = 1_000_000
 _JOINERS = dict.fromkeys(map(ord, "\u200c\u200d"))  # zero-width joiners in text and emoji
 
 
 def run(options: argparse.Namespace) -> int:
     """Play a match, print the result and write the requested files."""
     _check_options(options)
+    _note_repeated_options(options)
     keeps = options.keep_files or options.sandbox == "none"
     teams = (
         LocalTeam(options.red, options.red_main, keeps=keeps),
@@ -72,6 +74,8 @@ def run(options: argparse.Namespace) -> int:
     if options.keep_files:
         require_source_folder(*teams)
     course = load_course(options)
+    if _is_list(options.layout or "") and not course_layout(options.layout, course):
+        raise UsageError("To play on several layouts, add --games N.")
     game = chosen_game(options, course)
     default_layout = course.default_layout if course else DEFAULT_LAYOUT
     layout = find_layout(default_layout if options.layout is None else options.layout, course)
@@ -127,7 +131,28 @@ def _check_options(options: argparse.Namespace) -> None:
         raise UsageError("--view and --json - both write to stdout. Pass a file name to --json.")
     if options.fps is not None and not options.watch:
         raise UsageError("--fps can only be used with --watch.")
+    if options.cores is not None:
+        raise UsageError("--cores can only be used with --games.")
+    if _is_list(options.blue):
+        raise UsageError("To play against several opponents, add --games N.")
     check_seed(options.seed)
+    check_team_options(options)
+    check_writable(options.gif, options.replay, options.json)
+
+
+def _is_list(text: str) -> bool:
+    return "," in text and not os.path.exists(text)
+
+
+def _note_repeated_options(options: argparse.Namespace) -> None:
+    for name in ("red", "blue", "layout"):
+        if len(set(getattr(options, f"all_{name}", ()))) > 1:
+            advice = "" if name == "red" else " To use all of them, add --games N."
+            print(f"Note: Only the last --{name} is used.{advice}", file=sys.stderr)
+
+
+def check_team_options(options: argparse.Namespace) -> None:
+    """Raise `UsageError` if a team's name or options do not fit into a replay."""
     for side in ("red", "blue"):
         name = getattr(options, f"{side}_name")
         if name is not None and not _is_valid_name(name):
@@ -137,7 +162,6 @@ def _check_options(options: argparse.Namespace) -> None:
                 f"A team's options are too long. The limit is {MAX_OPTIONS_LENGTH} characters when "
                 "written as JSON."
             )
-    check_writable(options.gif, options.replay, options.json)
 
 
 def check_seed(seed: str | None, max_length: int = MAX_NAME_LENGTH) -> None:
@@ -154,7 +178,7 @@ def _is_valid_name(value: str) -> bool:
 def find_layout(text: str, course: CourseSettings | None = None) -> Layout:
     """Return the layout for a `--layout` value: a name, a file, "RANDOM" or "RANDOM<seed>"."""
     if text == RANDOM_PREFIX:
-        return load_layout(f"{RANDOM_PREFIX}{secrets.randbelow(_RANDOM_MAZE_SEEDS)}")
+        return load_layout(f"{RANDOM_PREFIX}{secrets.randbelow(RANDOM_MAZE_SEEDS)}")
     path = Path(text)
     if not path.is_file():
         return course_layout(text, course) or _built_in_layout(text, course)

@@ -38,6 +38,29 @@ class CommandParser(argparse.ArgumentParser):
         return super().parse_known_args(args, namespace)
 
 
+class Repeatable(argparse.Action):
+    """Stores an option's last value as usual, and all of its values as the list `all_NAME`."""
+
+    def __call__(
+        self,
+        parser: argparse.ArgumentParser,
+        namespace: argparse.Namespace,
+        values: Any,
+        option_string: str | None = None,
+    ) -> None:
+        setattr(namespace, self.dest, values)
+        vars(namespace).setdefault(f"all_{self.dest}", []).append(values)
+
+
+def add_cores(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--cores",
+        type=at_least(1),
+        metavar="N",
+        help="number of matches to play in parallel (default: one per CPU core)",
+    )
+
+
 def add_game(parser: argparse.ArgumentParser) -> None:
     """Add the options that `course_defaults.chosen_game` reads."""
     choices = (
@@ -81,6 +104,7 @@ def add_match_library(parser: argparse.ArgumentParser) -> None:
 def add_layout(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--layout",
+        action=Repeatable,
         metavar="NAME",
         help="a layout name, a layout file, RANDOM for a random maze, or RANDOM with a seed (such "
         f"as RANDOM7) for a repeatable maze. {OTHER_MAZES} (default: {DEFAULT_LAYOUT}, or the "

@@ -24,10 +24,12 @@ def parse_team_options(text: str) -> dict[str, str | int]:
 
 
 def display_names(options: argparse.Namespace) -> tuple[str, str]:
-    return _name(options.red_name, options.red), _name(options.blue_name, options.blue)
+    return display_name(options.red_name, options.red), display_name(
+        options.blue_name, options.blue
+    )
 
 
-def _name(given: str | None, team: str) -> str:
+def display_name(given: str | None, team: str) -> str:
     """Return the name `given`, or else a printable name derived from the team's path."""
     stem = "".join(c for c in Path(team).absolute().stem if c.isprintable())
     return given or stem[:MAX_NAME_LENGTH] or "team"

@@ -329,7 +329,7 @@ def test_compare_plays_with_the_course_s_settings(runtime_image, login, monkeypa
     played, games, play = [], [], compare.play_in_parallel
 
     def record(requests, *arguments):
-        games.append(arguments[2])
+        games.append(arguments[0].game)
         return play((played.append(one.match) or one for one in requests), *arguments)
 
     monkeypatch.setattr(compare, "play_in_parallel", record)
