@@ -6,12 +6,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from pacman_engine.cli.failure_text import failure_lines
+from pacman_engine.match.analysis import Analysis, analyse
 from pacman_engine.match.fuel import fuel_to_seconds
 from pacman_engine.match.replay import Replay, Winner
 from pacman_engine.match.text import escape_controls, format_count
 from pacman_engine.rules import Rules
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
-from pacman_engine.teams.faults import FaultKind
+from pacman_engine.teams.faults import FaultKind, Side
 
 _MAX_OUTPUT_LENGTH = 2_000
 _FAULT_DESCRIPTIONS = {
@@ -96,7 +97,7 @@ _ENDS = {
 
 
 def print_summary(replay: Replay) -> None:
-    """Print the teams and layout of a match, its winner and how it ended."""
+    """Print the teams and layout of a match, its winner, how it ended, and its analysis."""
     red, blue, board, seed = (replay[name] for name in ("red", "blue", "layout_name", "seed"))
     print(
         escape_controls(
@@ -116,6 +117,19 @@ def print_summary(replay: Replay) -> None:
                 f"{replay[str(winner)]} ({winner}) wins by {abs(replay['score'])} {moves}."
             )
         )
+    if not replay["faults"] and (analysis := analyse(replay)):  # a forfeit's error comes first
+        _print_analysis(replay, analysis)
+
+
+def _print_analysis(replay: Replay, analysis: Analysis) -> None:
+    labels = [f"{row.label} ({Side.of(row.agent)})" for row in analysis.rows]
+    width = max(map(len, labels))
+    print("\n" + "  ".join([" " * width, *(column.label for column in analysis.columns)]))
+    for label, row in zip(labels, analysis.rows, strict=True):
+        cells = (row.totals.text(column).rjust(len(column.label)) for column in analysis.columns)
+        print("  ".join([label.ljust(width), *cells]))
+    for side, finding in analysis.findings.items():
+        print(escape_controls(f"\n{replay[str(side)]} ({side}): {finding.sentence}"))
 
 
 def print_forfeits(replay: Replay) -> None:

@@ -2,23 +2,22 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from pacman_engine.match.replay import LETTERS, Replay
+from pacman_engine.match.analysis import analyse
+from pacman_engine.match.replay import Replay, Winner
 from pacman_engine.match.text import format_count
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.faults import Side
 
 IDLE_WARNING_MOVES = 150
-"""An agent gets a warning if it chooses Stop this many times in a row, which is half of its moves
+"""An agent gets a warning if it stalls for this many of its own moves, which is half of its moves
 in a match of the default length. In a shorter match, half of its moves are enough.
 """
 _MIN_IDLE_WARNING_MOVES = 50
 STOPPED, GIVEN_UP = "stopped", "given up"
 """The ways in which a trial match can end, in addition to the values of `replay.End`."""
-_STOPS = re.compile(re.escape(LETTERS["Stop"]) + "+")
 
 
 def opponent_label(match: Mapping[str, Any]) -> str:
@@ -57,15 +56,23 @@ def rerun_arguments(match: Mapping[str, Any], team: str) -> list[str]:
 
 
 def idle_warnings(replay: Replay, side: Side) -> Iterator[str]:
-    """Yield a warning if an agent of `side` stood still for much of the match."""
-    still = {}
-    for agent in range(AGENTS):
-        if Side.of(agent) is side:
-            own = replay["moves"][(agent - replay["starter"]) % AGENTS :: AGENTS]
-            still[agent] = max(map(len, _STOPS.findall(own)), default=0)
+    """Yield a warning if an agent of `side` made no progress for much of the match.
+
+    Waiting at a defender's post or near an opponent may be a tactic, unless the side lost.
+    """
+    analysis = analyse(replay)
     half = replay["length"] // (2 * AGENTS)
     limit = min(IDLE_WARNING_MOVES, max(_MIN_IDLE_WARNING_MOVES, half))
-    long = {agent: moves for agent, moves in still.items() if moves >= limit}
+    stalls = sorted(analysis.stalls if analysis else [], key=lambda stall: stall.turns)
+    has_lost = str(Winner.by_score(replay["score"])) == str(side.other)
+    long = {
+        one.agent: one
+        for one in stalls
+        if Side.of(one.agent) is side and one.turns >= limit
+        if has_lost or (not one.is_at_post and one.opponent is None)
+    }
     if long:
         who = "Both agents" if len(long) > 1 else f"Agent {min(long)}"
-        yield f"{who} stood still for {min(long.values())} moves in a row."
+        behaviour, *others = {one.behaviour for one in long.values()}
+        turns = min(one.turns for one in long.values())
+        yield f"{who} {'made no progress' if others else behaviour} for {turns} moves in a row."

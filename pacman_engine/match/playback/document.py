@@ -17,6 +17,8 @@ Documents of earlier releases lack these keys:
 - `carries_food`: present and false if food scores when it is eaten. `carrying` is then always 0.
 - `points`: each side's points, run-length encoded. It is present only if kills score, because
   both sides can then score in one move.
+- `analysis`: the table of what each agent did, and the sides' findings (see `Analysis.document`).
+  It is null if `analyse` returns None, so the live updates of a match do not pay for it.
 """
 
 from __future__ import annotations
@@ -25,6 +27,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pacman_engine.layout import bit_numbers
+from pacman_engine.match.analysis import analyse
 from pacman_engine.match.digests import canonical_json
 from pacman_engine.match.playback.highlights import deciding_move, find_highlights, points_by_side
 from pacman_engine.match.playback.result_text import describe_ending
@@ -45,7 +48,7 @@ def build_playback(replay: Mapping[str, Any]) -> Playback:
     simulated.
     """
     states = list(play_through(replay))
-    decided = deciding_move(replay, states)
+    decided, analysis = deciding_move(replay, states), analyse(replay, states)
     return {
         "format": PLAYBACK_FORMAT,
         **{name: replay[name] for name in _COPIED_FIELDS},
@@ -59,6 +62,7 @@ def build_playback(replay: Mapping[str, Any]) -> Playback:
         "moments": [list(moment) for moment in find_highlights(replay, states)],
         "decided": None if decided is None else {"move": decided[0], "text": list(decided[1])},
         "end": describe_ending(replay, states[0].rules),
+        "analysis": analysis.document() if analysis else None,
         "remark": unsupported_rules_error(replay) or "",
         **_rule_keys(replay, states),
     }

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pacman_engine.layout import STEPS
+from pacman_engine.match.analysis.events import Death, find_deaths, food_scored
 from pacman_engine.match.playback.result_text import TeamText, describe_forfeit
 from pacman_engine.match.replay import ACTIONS, End, faults_of
 from pacman_engine.match.text import format_count
@@ -36,9 +36,10 @@ def find_highlights(replay: Mapping[str, Any], states: Sequence[State]) -> Itera
         if after.capsule_eaten and after.agent_moved is not None:
             eater = after.agent_moved
             yield Highlight(move, "capsule", eater, f"{_agent_label(eater)} eats a capsule")
-        yield from _deaths(move, before, after, ACTIONS[letter])
+        for death in find_deaths(move, before, after, ACTIONS[letter]):
+            yield _death(death, after.rules.kill_points)
         leader, mover = leading_side(after.score), after.agent_moved
-        if mover is not None and after.rules.carries_food and _food_scored(before, after):
+        if mover is not None and after.rules.carries_food and food_scored(before, after):
             yield _food_return(move, before, after, mover)
         elif mover is not None and leader not in ("", last_leader):
             scorer = mover if Side.of(mover) == leader else (mover + 1) % AGENTS
@@ -54,20 +55,13 @@ def _agent_label(agent: int) -> str:
     return f"Agent {agent} ({Side.of(agent)})"
 
 
-def _food_scored(before: State, after: State) -> int:
-    """Return the points that the moving agent has scored with food."""
-    if not after.rules.carries_food:
-        return int(after.food != before.food)
-    return sum(one.returned for one in after.agents) - sum(one.returned for one in before.agents)
-
-
 def points_by_side(replay: Mapping[str, Any], states: Sequence[State]) -> list[list[int]]:
     """Return red's and blue's points in each frame. Their difference is always the score."""
     points = [[0], [0]]
     for letter, before, after in zip(replay["moves"], states, states[1:], strict=False):
         mover = after.agent_moved or 0
         gain = (after.score - before.score) * (-1 if mover % 2 else 1)
-        died = after is not before and _died(mover, before, after, ACTIONS[letter])
+        died = any(one.agent == mover for one in find_deaths(0, before, after, ACTIONS[letter]))
         conceded = max(died * after.rules.kill_points, -gain)
         own, other = points[mover % 2], points[1 - mover % 2]
         own.append(own[-1] + gain + conceded)
@@ -76,7 +70,7 @@ def points_by_side(replay: Mapping[str, Any], states: Sequence[State]) -> list[l
 
 
 def _food_return(move: int, before: State, after: State, agent: int) -> Highlight:
-    food = _food_text(_food_scored(before, after))
+    food = _food_text(food_scored(before, after))
     turned = leading_side(after.score) != leading_side(before.score)
     text = f"{_agent_label(agent)} brings {food} home and {_lead_text(after.score)}"
     return Highlight(move, "lead" if turned else "home", agent, text)
@@ -95,24 +89,13 @@ def leading_side(score: int) -> str:
     return "" if score == 0 else str(Side.RED if score > 0 else Side.BLUE)
 
 
-def _deaths(move: int, before: State, after: State, action: str) -> Iterator[Highlight]:
-    dead = [agent for agent in range(len(after.agents)) if _died(agent, before, after, action)]
-    for agent in dead:
-        lost = len(after.food_added) if len(dead) == 1 else before.agents[agent].carrying
-        loss = f" and loses {_food_text(lost)}" if lost and after.rules.carries_food else ""
-        if points := after.rules.kill_points:
-            loss += f", which gives {Side.of(agent).other} {format_count(points, 'point')}"
-        yield Highlight(move, "death", agent, f"{_agent_label(agent)} is eaten{loss}")
-
-
-def _died(agent: int, before: State, after: State, action: str) -> bool:
-    """Return True if the agent was eaten in this move, even if it was already on its start cell."""
-    then, now = before.agents[agent], after.agents[agent]
-    if after.agent_moved != agent:
-        return now.cell != then.cell or now.scared < then.scared
-    dx, dy = STEPS[action]
-    stepped = now.cell == (then.x + dx, then.y + dy)
-    return not stepped or now.scared < then.scared - 1
+def _death(death: Death, points: int) -> Highlight:
+    loss = f" and loses {_food_text(death.lost)}" if death.lost else ""
+    if points:
+        loss += f", which gives {Side.of(death.agent).other} {format_count(points, 'point')}"
+    return Highlight(
+        death.move, "death", death.agent, f"{_agent_label(death.agent)} is eaten{loss}"
+    )
 
 
 def deciding_move(
@@ -133,7 +116,7 @@ def deciding_move(
     if move == len(states):  # a match from another rules version can end differently here
         return None
     before, after = states[move - 1], states[move]
-    dots = _food_scored(before, after)
+    dots = food_scored(before, after)
     if not after.rules.carries_food or dots != abs(after.score - before.score):
         return move, (winner, f" took the lead at move {move} and kept it")
     return move, (winner, f" brought {_food_text(dots)} home at move {move} and led from then on")

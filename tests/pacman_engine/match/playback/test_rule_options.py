@@ -72,7 +72,7 @@ def test_a_picture_names_only_rules_with_options():
 
 
 def test_standing_still_is_noticed_in_a_short_match():
-    replay = {"moves": "-" * 400, "starter": 0, "length": 400}
+    replay = match({0: "-" * 100})
     assert list(idle_warnings(replay, Side.RED)) == [
         "Both agents stood still for 100 moves in a row."
     ]

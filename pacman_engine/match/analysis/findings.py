@@ -1,0 +1,54 @@
+"""The patterns that can cost a side a match, and a finding of one of them."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import NamedTuple
+
+
+class Pattern(StrEnum):
+    """The codes are part of playback documents. Never rename one, and never parse a sentence."""
+
+    STUCK = "stuck"
+    STAND_OFF = "stand-off"
+    EATEN_WITH_FOOD = "eaten-with-food"
+    EATEN_IN_DEAD_ENDS = "eaten-in-dead-ends"
+    EATEN_OFTEN = "eaten-often"
+    UNDELIVERED = "undelivered"
+    SMALL_LOADS = "small-loads"
+    NO_ATTACK = "no-attack"
+    NO_DEFENDER = "no-defender"
+    WEAK_DEFENCE = "weak-defence"
+    CAPSULES = "capsules"
+
+    @property
+    def label(self) -> str:
+        return _LABELS[self]
+
+
+_LABELS = {
+    Pattern.STUCK: "Getting stuck",
+    Pattern.STAND_OFF: "A stand-off at the border",
+    Pattern.EATEN_WITH_FOOD: "Being eaten with a lot of food",
+    Pattern.EATEN_IN_DEAD_ENDS: "Being eaten in dead ends",
+    Pattern.EATEN_OFTEN: "Being eaten again and again",
+    Pattern.UNDELIVERED: "Not bringing food home",
+    Pattern.SMALL_LOADS: "Carrying little food per trip",
+    Pattern.NO_ATTACK: "Not attacking",
+    Pattern.NO_DEFENDER: "Leaving your half undefended",
+    Pattern.WEAK_DEFENCE: "Letting invaders escape",
+    Pattern.CAPSULES: "The opponent's capsules",
+}
+
+
+class Finding(NamedTuple):
+    """A pattern in one side's play.
+
+    `sentence` states only facts of the replay. `cost` is an estimate in points, which serves only
+    to compare findings and is never shown. `move` is the frame that shows the pattern best.
+    """
+
+    pattern: Pattern
+    sentence: str
+    move: int
+    cost: float
