@@ -112,12 +112,12 @@ class FactCheck:
         return is_close and all(abs(x + 0.5 - layout.width // 2) < 4 for x, _ in cells)
 
     def _stuck_share(self, agent, share):
-        """The agent spent at least this share of its turns on cells that it visited often."""
-        agents = [int(agent)] if agent else self.own
-        for one in agents:
+        """At least this share of the agent's turns is part of 20 turns on at most 12 cells."""
+        for one in [int(agent)] if agent else self.own:
             path = [state.agents[one].cell for state in self.states if state.agent_moved == one]
-            repeated = sum(path.count(cell) >= 3 for cell in path)
-            if 100 * repeated >= int(share) * len(path):
+            windows = (range(start, start + 20) for start in range(len(path) - 19))
+            small = (window for window in windows if len({path[n] for n in window}) <= 12)
+            if 100 * len(set().union(*small)) >= int(share) * len(path):
                 return True
         return False
 
