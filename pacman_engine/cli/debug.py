@@ -5,15 +5,17 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Mapping
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pacman_engine.agents import BASELINE
 from pacman_engine.cli.course_defaults import chosen_library, image_for_teams, load_course
-from pacman_engine.cli.debugging import breakpoints
+from pacman_engine.cli.debugging import debug_session, debuggable_opener
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.failure_text import local_advice
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
+from pacman_engine.cli.keep_files import LocalTeam
 from pacman_engine.cli.library_option import match_library
 from pacman_engine.cli.logs_file import write_logs
 from pacman_engine.cli.match_source import LoadedMatch, load_match, result_of, with_json_errors
@@ -34,15 +36,15 @@ from pacman_engine.match.text import escape_controls
 from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime.pinned import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
 from pacman_engine.runtime.versions import METERED_BACKEND, is_supported, version_of
-from pacman_engine.teams.backends import opener
 from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.library import Library
-from pacman_engine.teams.upload.archive import TeamArchive, builtin_team, find_team
+from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings
     from pacman_engine.runtime import Image
 
+_TIMEOUTS = {FaultKind.MOVE_TIME, FaultKind.WARNINGS, FaultKind.TOTAL_TIME}
 _OTHER_IMAGE = (
     "Note: This computer does not have the match's runtime image, so timeouts may differ. To use "
     "that image, download it from the site and pass it with --image."
@@ -61,31 +63,31 @@ def run(options: argparse.Namespace) -> int:
     recorded = load_match(options.replay, with_logs=True)
     replay = recorded.replay
     resimulate(replay)  # raises ReplayError for impossible moves, which would be blamed on a team
-    team = find_team(options.team, options.main)
+    local = LocalTeam(options.team, options.main, keeps=False)
+    team = local.archive
     side = Side(options.side) if options.side else _side_of(team, recorded)
     library = _library(options, recorded)
     image = _image(options, recorded, team, library)
-    own, substitute = (
-        opener(options.sandbox, one, image) for one in (team, builtin_team(BASELINE))
-    )
-    match = RecordedMatch(replay, side, own, substitute, version_of(image), library)
-    with breakpoints():
+    with debug_session(options.sandbox) as session:
+        start = partial(debuggable_opener, session, options.sandbox, image)
+        own, substitute = start(team, local.sources), start(builtin_team(BASELINE), {})
+        match = RecordedMatch(replay, side, own, substitute, version_of(image), library)
         record = play_match(match.spec, match.red, match.blue, limits=match.limits)
     contestant = match.red if side is Side.RED else match.blue
     TeamTimeouts(team, image, contestant.options, library).update_log(record, side)
+    verdict = _verdict(recorded, record, side, is_timed=not session.active)
     if options.json:
-        write_json("-", _document(recorded, record, side, image))
+        write_json("-", _document(recorded, record, side, image, verdict))
     else:
-        _print_result(recorded, record, side)
+        _print_result(recorded, record, side, verdict[1])
     if options.save:
         write_json(options.save, record.replay)
         write_logs(options.save, record.replay, record.logs)
     return 0
 
 
-def _print_result(recorded: LoadedMatch, record: MatchRecord, side: Side) -> None:
+def _print_result(recorded: LoadedMatch, record: MatchRecord, side: Side, summary: str) -> None:
     name, log = f"{recorded.replay[side]} ({side})", record.logs[side]
-    _, summary = _verdict(recorded, record, side)
     print(summary)
     if log["fault"]:
         print_fault(name, log["fault"], local_advice(log["fault"]))
@@ -95,9 +97,17 @@ def _print_result(recorded: LoadedMatch, record: MatchRecord, side: Side) -> Non
     print_output(name, log)
 
 
-def _verdict(recorded: LoadedMatch, record: MatchRecord, side: Side) -> tuple[ErrorStatus, str]:
+def _verdict(
+    recorded: LoadedMatch, record: MatchRecord, side: Side, *, is_timed: bool
+) -> tuple[ErrorStatus, str]:
     """Compare the two matches. The recorded log, if there is one, tells two exceptions apart."""
     status = error_status(recorded.replay, record.replay, side)
+    kinds = {fault.kind for fault in faults_of(recorded.replay) if fault.team is side}
+    if status is ErrorStatus.GONE and not is_timed and kinds & _TIMEOUTS:
+        return (
+            ErrorStatus.NOT_REACHED,
+            "To see whether the timeout is gone, run without a debugger.",
+        )
     before, after = recorded.logs.get(side, {}).get("fault"), record.logs[side]["fault"]
     is_comparable = status is ErrorStatus.REPEATED and after["kind"] == FaultKind.CRASH
     if before and is_comparable and _origin(before) != _origin(after):
@@ -112,10 +122,14 @@ def _origin(fault: Mapping[str, Any]) -> tuple[str, list[str]]:
 
 
 def _document(
-    recorded: LoadedMatch, record: MatchRecord, side: Side, image: Image | None
+    recorded: LoadedMatch,
+    record: MatchRecord,
+    side: Side,
+    image: Image | None,
+    verdict: tuple[ErrorStatus, str],
 ) -> dict[str, Any]:
     divergence = find_divergence(recorded.replay, record.replay, side)
-    status, summary = _verdict(recorded, record, side)
+    status, summary = verdict
     return {
         "side": str(side),
         "image": image and image.sha256,

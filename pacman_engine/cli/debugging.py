@@ -1,30 +1,72 @@
-"""Support for `breakpoint()` in agents that run without a sandbox.
-
-An agent's output is captured, so the debugger must use the real terminal streams to be visible.
-"""
+"""Support for pdb, `breakpoint()` and editors' debuggers in the commands that play matches."""
 
 from __future__ import annotations
 
 import contextlib
 import os
 import sys
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Iterator, Mapping
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, TextIO
+
+from pacman_engine.teams.backends import Opener, opener
+from pacman_engine.teams.runners.debugger import (
+    DebugSession,
+    debugger_is_attached,
+    editor_is_attached,
+)
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
+
+if TYPE_CHECKING:
+    from pacman_engine.runtime import Image
+
+_NO_LIMITS = "Note: A debugger is attached, so time limits are not enforced."
+_OUT_OF_REACH = "Note: To stop at breakpoints in your team, add --sandbox none."
 
 
 @contextlib.contextmanager
-def breakpoints() -> Iterator[None]:
-    """Make `breakpoint()` open pdb on the real terminal, unless `PYTHONBREAKPOINT` is set."""
+def debug_session(sandbox: str) -> Iterator[DebugSession]:
+    """Yield the session for a command's teams, in which `breakpoint()` stops.
+
+    It opens pdb on the real terminal, unless an editor or `PYTHONBREAKPOINT` handles it.
+    """
+    session = DebugSession(partial(_note, sys.stderr, _NO_LIMITS))
+    if sandbox == "none":
+        session.poll()
+    elif debugger_is_attached():
+        _note(sys.stderr, _OUT_OF_REACH)
     before = sys.breakpointhook
-    if "PYTHONBREAKPOINT" not in os.environ:
-        sys.breakpointhook = _stop
+    if "PYTHONBREAKPOINT" not in os.environ and not editor_is_attached():
+        sys.breakpointhook = partial(_stop, session)
     try:
-        yield
+        yield session
     finally:
         sys.breakpointhook = before
 
 
-def _stop(*arguments: Any, **options: Any) -> None:
+def debuggable_opener(
+    session: DebugSession,
+    sandbox: str,
+    image: Image | None,
+    archive: TeamArchive,
+    sources: Mapping[str, Path],
+) -> Opener:
+    """Like `opener`, but without a sandbox, breakpoints stop in the files that `sources` names."""
+    if sandbox != "none":
+        return opener(sandbox, archive, image)
+    from pacman_engine.teams.runners.debuggable import DebuggableTeam  # imports the whole agent API
+
+    return partial(DebuggableTeam, archive, sources, session)
+
+
+def _note(stream: TextIO, text: str) -> None:
+    print("\r" * stream.isatty() + text, file=stream, flush=True)  # overwrites a progress line
+
+
+def _stop(session: DebugSession, /, *arguments: Any, **options: Any) -> None:
     import pdb  # slow to import and rarely needed
 
-    pdb.Pdb(stdin=sys.__stdin__, stdout=sys.__stdout__).set_trace(sys._getframe(1))
+    debugger = pdb.Pdb(stdin=sys.__stdin__, stdout=sys.__stdout__)
+    session.attach(debugger)
+    debugger.set_trace(sys._getframe(1))

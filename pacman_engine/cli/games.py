@@ -10,6 +10,7 @@ from collections.abc import Generator, Iterator, Mapping
 from contextlib import closing, contextmanager
 from typing import Any
 
+from pacman_engine.cli.debugging import debug_session, debuggable_opener
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.games_series import Series
@@ -21,7 +22,9 @@ from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.report import print_fault
 from pacman_engine.cli.series_arguments import MAX_SEED_LENGTH
 from pacman_engine.match.text import escape_controls, format_count
+from pacman_engine.teams.backends import Opener
 from pacman_engine.teams.runners.written_files import format_file_list
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.trials.sprt import MIN_PAIRS
 
 _FOR_ONE_MATCH = ("watch", "fps", "view", "logs", "gif", "replay")
@@ -82,8 +85,22 @@ def _check_options(options: argparse.Namespace) -> None:
 
 
 def _play(series: Series, options: argparse.Namespace) -> Generator[Played, None, None]:
-    cores = 1 if options.keep_files else options.cores
-    return play_in_parallel(series.requests(), series.player, cores)
+    """Yield the results in order. Under a debugger, play here, so that breakpoints stop."""
+    with debug_session(options.sandbox) as session:
+        if not session.active:
+            cores = 1 if options.keep_files else options.cores
+            yield from play_in_parallel(series.requests(), series.player, cores)
+            return
+
+        def opener(index: int, archive: TeamArchive) -> Opener:
+            sources = series.teams[index].sources
+            return debuggable_opener(session, options.sandbox, None, archive, sources)
+
+        for request in series.requests():
+            played = series.player.play(request, opener)
+            if session.was_quit:
+                raise KeyboardInterrupt
+            yield played
 
 
 @contextmanager

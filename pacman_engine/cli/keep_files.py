@@ -27,6 +27,7 @@ class LocalTeam:
     """A team on the user's computer, with its source folder if it has one.
 
     If `keeps` is true, files that the team writes during a match are saved in that folder.
+    `sources` has the user's file for each Python file of the archive.
     """
 
     def __init__(self, text: str, main: str, *, keeps: bool) -> None:
@@ -35,10 +36,14 @@ class LocalTeam:
         self._keeps = keeps
         self.archive = find_team(text, main)
         self.folder: Path | None = None
+        self.sources: dict[str, Path] = {}
         if path.is_dir():
             self.folder = _archive_root(path, self.archive)
+            found = {name: self.folder / name for name in self.archive.files}
+            self.sources = {k: v for k, v in found.items() if k.endswith(".py") and v.is_file()}
         elif path.is_file() and path.suffix.lower() == ".py":
             self.folder = path.absolute().parent
+            self.sources = {self.archive.main: path.absolute()}
             if keeps:
                 self.archive = _with_named_files(self.archive, self.folder)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pacman_engine.match.game import Game
@@ -21,6 +22,8 @@ if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 Files = Mapping[str, bytes]
+MakeOpener = Callable[[int, TeamArchive], Opener]
+"""Takes the index of an entrant and its current archive."""
 
 
 def written_names(team: RpcTeam) -> Files:
@@ -68,25 +71,28 @@ class MatchPlayer:
     game: Game
     backend: str = METERED_BACKEND
 
-    def play(self, request: MatchRequest) -> Played:
+    def play(self, request: MatchRequest, make_opener: MakeOpener | None = None) -> Played:
+        contestant = partial(self._contestant, make_opener or self._opener)
         side = Side(request.match["side"])
         written: tuple[dict[str, bytes], ...] = ({}, {})
-        own, other = map(self._contestant, (request.team, request.opponent), request.files, written)
+        own, other = map(contestant, (request.team, request.opponent), request.files, written)
         red, blue = (own, other) if side is Side.RED else (other, own)
         spec = spec_of(request.match, self.image, self.game)
         record = play_match(spec, red, blue, limits=self.game.limits)
         faults = [record.logs[one]["fault"] for one in (side, side.other)]
         return Played(Result.of(record.replay, side), faults, written)
 
-    def opener(self, index: int, archive: TeamArchive) -> Opener:
+    def _opener(self, index: int, archive: TeamArchive) -> Opener:
         return opener(self.backend, archive, self.image)
 
-    def _contestant(self, index: int, files: Files, written: dict[str, bytes]) -> Contestant:
+    def _contestant(
+        self, make_opener: MakeOpener, index: int, files: Files, written: dict[str, bytes]
+    ) -> Contestant:
         entrant = self.entrants[index]
         archive, collect = entrant.archive, entrant.collect
         if files:
             archive = replace(archive, files={**archive.files, **files})
-        open_team = self.opener(index, archive)
+        open_team = make_opener(index, archive)
         if collect is not None:
             open_team = BeforeClose(open_team, lambda team: written.update(collect(team)))
         return Contestant("Team", open_team, entrant.options)

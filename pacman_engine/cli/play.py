@@ -9,6 +9,7 @@ import argparse
 import os
 import secrets
 import sys
+from functools import partial
 from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING, Any
@@ -19,7 +20,7 @@ from pacman_engine.cli.course_defaults import (
     image_for_teams,
     load_course,
 )
-from pacman_engine.cli.debugging import breakpoints
+from pacman_engine.cli.debugging import debug_session, debuggable_opener
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.keep_files import LocalTeam, require_source_folder
@@ -47,7 +48,6 @@ from pacman_engine.match.game import Game
 from pacman_engine.match.referee import Contestant, MatchRecord, play_match
 from pacman_engine.match.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
 from pacman_engine.runtime.pinned import runtime_of
-from pacman_engine.teams.backends import opener
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.library import sha256_of
 from pacman_engine.trials.standalone_match import spec_of
@@ -55,6 +55,7 @@ from pacman_engine.trials.standalone_match import spec_of
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings
     from pacman_engine.runtime import Image
+    from pacman_engine.teams.runners.debugger import DebugSession
 
 LocalTeams = tuple[LocalTeam, LocalTeam]
 _SEARCHING = "finding the line that timed out"
@@ -95,8 +96,8 @@ def _play_shared(
     from pacman_engine.cli import shared_rng  # lazy: imports the whole agent API
     from pacman_engine.cli.watch import show_replay
 
-    with breakpoints():
-        replay, extra = shared_rng.play(options, teams, layout, game)
+    with debug_session(options.sandbox) as session:
+        replay, extra = shared_rng.play(options, teams, layout, game, session)
     if options.watch:
         show_replay(replay, options.fps)
     if options.json != "-":
@@ -110,8 +111,8 @@ def _play_shared(
 def _play_refereed(
     options: argparse.Namespace, teams: LocalTeams, layout: Layout, game: Game, image: Image | None
 ) -> None:
-    with breakpoints():
-        record = _play(options, teams, layout, game, image)
+    with debug_session(options.sandbox) as session:
+        record = _play(options, teams, layout, game, image, session)
     if options.json != "-":
         print_summary(record.replay)
         _print_logs(record, everything=options.logs)
@@ -205,26 +206,34 @@ def _built_in_layout(name: str, course: CourseSettings | None) -> Layout:
 
 
 def _play(
-    options: argparse.Namespace, teams: LocalTeams, layout: Layout, game: Game, image: Image | None
+    options: argparse.Namespace,
+    teams: LocalTeams,
+    layout: Layout,
+    game: Game,
+    image: Image | None,
+    session: DebugSession,
 ) -> MatchRecord:
     names = display_names(options)
     passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
-    red, blue = (
-        Contestant(name, team.wrap_opener(opener(options.sandbox, team.archive, image)), given)
-        for name, team, given in zip(names, teams, passed, strict=True)
-    )
+    start = partial(debuggable_opener, session, options.sandbox, image)
+    openers = (team.wrap_opener(start(team.archive, team.sources)) for team in teams)
+    red, blue = map(Contestant, names, openers, passed)
     match = {"board": layout.name, "layout": layout.text, "seed": options.seed}
     screen = Screen(layout, names, game.length, options.fps) if options.watch else None
     progress = Progress("Playing", delay=0.0)
-    if screen is None:
-        progress(0.0, STARTING)
+
+    def show_progress(share: float, note: str = "") -> None:
+        if screen is None and not session.active:  # the line would overwrite the debugger's
+            progress(share, note)
+
+    show_progress(0.0, STARTING)
     try:
         record = play_match(
             spec_of(match, image, game),
             red,
             blue,
             limits=game.limits,
-            progress=None if screen else progress,
+            progress=None if screen else show_progress,
             watch=screen.show if screen else None,
         )
         if image and any(log["fault"] for log in record.logs.values()):

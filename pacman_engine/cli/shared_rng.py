@@ -23,6 +23,7 @@ from pacman_engine.match.game import Game
 from pacman_engine.match.replay import Replay
 from pacman_engine.match.shared_rng_game import SharedRngGame
 from pacman_engine.teams.library import Library
+from pacman_engine.teams.runners.debugger import DebugSession
 from pacman_engine.teams.runners.process_state import ProcessState
 from pacman_engine.teams.runners.rpc_server import load_module
 from pacman_engine.teams.runners.written_files_guest import changed_files, digest
@@ -30,7 +31,11 @@ from pymw_bridge.interpreter.native import workdir
 
 
 def play(
-    options: argparse.Namespace, teams: tuple[LocalTeam, LocalTeam], layout: Layout, game: Game
+    options: argparse.Namespace,
+    teams: tuple[LocalTeam, LocalTeam],
+    layout: Layout,
+    game: Game,
+    session: DebugSession,
 ) -> tuple[Replay, dict[str, Any]]:
     """Play a match in this process, with both teams sharing the global random number generator.
 
@@ -42,6 +47,8 @@ def play(
     passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
     with _team_environments(teams, game.library) as homes:
         red, blue = homes
+        for home, team in ((blue, teams[1]), (red, teams[0])):  # red's files, if they share a copy
+            session.add_copy(home.folder, team.sources)
         try:
             after = match.play(
                 lambda: load_module(str(red.folder), teams[0].archive.main),

@@ -8,11 +8,14 @@ from __future__ import annotations
 
 import contextlib
 import random
+import sys
 from collections.abc import Iterator
+from importlib import import_module
 from time import monotonic
 from typing import Any
 
 from pacman_engine.agent_api import debug_draw, importing
+from pacman_engine.teams.diagnosis.native_only import imports
 from pacman_engine.teams.interface import TeamSetup
 from pacman_engine.teams.runners.process_state import ProcessState
 from pacman_engine.teams.runners.rpc_client import RpcTeam, timeout_fault
@@ -20,6 +23,9 @@ from pacman_engine.teams.runners.rpc_server import TeamServer
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest.streams import text_stream
 from pymw_bridge.interpreter.native import workdir
+
+DRAWINGS = 3
+"""The number of the output stream that carries debug drawings."""
 
 
 class _AgentApiRefCount:
@@ -43,6 +49,13 @@ class _AgentApiRefCount:
 _names = _AgentApiRefCount()
 
 
+def _import_numpy_early(archive: TeamArchive, setup: TeamSetup) -> None:
+    """Import numpy before a team that needs it is loaded, or its first match would be unseeded."""
+    if "numpy.random" not in sys.modules and imports(archive, "numpy", setup.library):
+        with contextlib.suppress(Exception):  # the team's own import reports the error
+            import_module("numpy.random")
+
+
 class InProcessTeam(RpcTeam):
     """A `Team` that runs in the current process without isolation."""
 
@@ -50,6 +63,7 @@ class InProcessTeam(RpcTeam):
         super().__init__(setup, archive.main, archive.files)
         self._folder = workdir.make()
         TeamArchive(self.files, archive.main).extract(self._folder)
+        _import_numpy_early(archive, setup)
         _names.enter()
         self._home = ProcessState(self._folder)
         self._guest = TeamServer(str(self._folder))
@@ -64,19 +78,22 @@ class InProcessTeam(RpcTeam):
         began = monotonic()
         with self._team_context():
             reply = self._guest.reply(request)
-        taken = monotonic() - began
+        taken = self._seconds_since(began)
         # After Ctrl-C the traceback shows where the agent was stuck, which a timeout would hide.
         interrupted = reply.get("fault", {}).get("error") == "KeyboardInterrupt"
         if taken > seconds and not interrupted:
             raise timeout_fault(request[0], seconds, taken)
         return reply, taken
 
+    def _seconds_since(self, began: float) -> float:
+        return monotonic() - began
+
     @contextlib.contextmanager
     def _team_context(self) -> Iterator[None]:
         """Switch to the team's process state, random state and output streams."""
         outside, note = random.getstate(), debug_draw.note
         random.setstate(self._random)
-        debug_draw.note = lambda text: self._write(3, text)
+        debug_draw.note = lambda text: self._write(DRAWINGS, text)
         try:
             with (
                 self._home.entered(),
