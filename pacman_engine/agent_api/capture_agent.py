@@ -222,14 +222,14 @@ class CaptureAgent(Agent):
         """Return the score from your team's point of view. It is positive if your team is ahead."""
         return gameState.getScore() if self.red else gameState.getScore() * -1
 
-    def getMazeDistance(self, pos1: Any, pos2: Any) -> Any:
+    def getMazeDistance(self, pos1: Any, pos2: Any) -> int:
         """Return the length of the shortest path between two positions."""
         distancer: Any = self.distancer
         try:
-            return distancer._near[pos1][pos2]
+            return distancer._near[pos1][pos2]  # type: ignore[no-any-return]
         except (KeyError, TypeError, AttributeError):
             pass  # The agent may have replaced `distancer` or not set it up.
-        return distancer.getDistance(pos1, pos2)
+        return distancer.getDistance(pos1, pos2)  # type: ignore[no-any-return]
 
     def getPreviousObservation(self) -> GameState | None:
         """Return the observation from the agent's previous turn, or None on its first turn.

@@ -35,6 +35,9 @@ _MODULES = {
     "maze_generator": ["mazeGenerator"],
 }
 _PACKAGE = "contest"
+STUBS_PACKAGE = "pacman_engine.stubs"
+"""The package from which the files in students' folders import the API. Its name is permanent."""
+_PACKAGES = (_PACKAGE, STUBS_PACKAGE)
 _MODULES_PACKAGE = f"{__name__.rpartition('.')[0]}.modules"
 
 FLAT_NAMES: dict[str, str] = {
@@ -54,7 +57,11 @@ def names_of(module: str) -> list[str]:
     return [*(f"{_PACKAGE}.{name}" for name in flat), *flat]
 
 
-_ALL_NAMES = [_PACKAGE, *FLAT_NAMES, *(f"{_PACKAGE}.{name}" for name in FLAT_NAMES)]
+_SOURCES = {
+    **FLAT_NAMES,
+    **{f"{package}.{name}": home for package in _PACKAGES for name, home in FLAT_NAMES.items()},
+}
+_ALL_NAMES = [*_PACKAGES, *_SOURCES]
 
 
 class AgentApiFinder(Loader):
@@ -64,20 +71,20 @@ class AgentApiFinder(Loader):
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
         """Return a spec for an agent API module, or None to leave the name to the other finders."""
-        if fullname == _PACKAGE:
+        if fullname in _PACKAGES:
             return ModuleSpec(fullname, self, is_package=True)
-        if fullname.removeprefix(f"{_PACKAGE}.") in FLAT_NAMES:
+        if fullname in _SOURCES:
             return ModuleSpec(fullname, self)
         return None
 
     def create_module(self, spec: ModuleSpec) -> ModuleType | None:
         """Return a placeholder that `exec_module` replaces with the real agent API module.
 
-        For the `contest` package itself, return None so that Python creates an empty package.
+        For a package such as `contest`, return None so that Python creates an empty package.
         """
-        if spec.name == _PACKAGE:
+        if spec.name in _PACKAGES:
             return None
-        return _PlaceholderModule(spec.name, FLAT_NAMES[spec.name.removeprefix(f"{_PACKAGE}.")])
+        return _PlaceholderModule(spec.name, _SOURCES[spec.name])
 
     def exec_module(self, module: ModuleType) -> None:
         """Replace `module` in `sys.modules` with the real agent API module, if `module` is a
@@ -97,10 +104,13 @@ class _PlaceholderModule(ModuleType):
         self.source = source
 
 
-def install() -> None:
-    """Make the agent API modules importable in this process. Idempotent."""
+def install(*, first: bool = True) -> None:
+    """Make the agent API modules importable in this process. Idempotent.
+
+    Unless `first` is true, files with the same names take precedence over the API.
+    """
     if not any(isinstance(finder, AgentApiFinder) for finder in sys.meta_path):
-        sys.meta_path.insert(0, AgentApiFinder())
+        sys.meta_path.insert(0 if first else len(sys.meta_path), AgentApiFinder())
 
 
 def uninstall() -> None:

@@ -1,4 +1,4 @@
-"""The `new` command, which creates a starter team in a new folder."""
+"""The `new` command, which creates a starter team, or prepares a team's folder for editors."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from pathlib import Path
 
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.program_name import command
+from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_files
 
 STYLES = ("classic", "contest")
 _STARTERS = Path(__file__).parent / "starters"
@@ -20,21 +21,39 @@ It is a working team with one attacker and one defender. Edit it, then try:
   {command} play --red {team} --blue baseline --watch
   {command} play --red {team} --blue baseline --gif match.gif
 
-Teams run in the same sandbox as on the server. To use a debugger, add
---sandbox none, which runs them directly, without the sandbox.
+The other files in the folder are for your editor, and are not submitted.
+Teams run in the same sandbox as on the server. To use a debugger, press F5
+in VS Code, or add --sandbox none, which runs them without the sandbox.
 
 To submit, drop the folder on the "My team" page of your course's site, or run:
   {command} login URL  (only the first time)
   {command} submit {team}
 """
+_ADDED = """\
+{team} already contains a team, whose code has not been changed.
+Added these files for your editor. They are not submitted.
+  {files}
+"""
 
 
 def run(options: argparse.Namespace) -> int:
-    """Create a folder with the starter team. Raises `UsageError` if the path already exists."""
+    """Create a folder with the starter team. No existing file is ever changed."""
+    from pacman_engine.cli.editor_files import add_editor_files  # every command imports this module
+
+    if team := _existing_team(options.team):
+        added = add_editor_files(Path(options.team), team)
+        if not added:
+            raise UsageError(
+                f"{options.team} already contains a team and the files for editors. To create "
+                "another team, choose a different name."
+            )
+        print(_ADDED.format(team=options.team, files="\n  ".join(added)), end="")
+        return 0
     folder = _new_folder(options.team)
     text = starter(options.style)
     folder.mkdir()
     (folder / _FILE).write_text(text, encoding="utf-8")
+    add_editor_files(folder, TeamArchive({_FILE: text.encode()}, _FILE))
     file, team = (shlex.quote(str(path)) for path in (folder / _FILE, folder))
     print(_NEXT_STEPS.format(file=file, team=team, command=command()), end="")
     return 0
@@ -42,6 +61,18 @@ def run(options: argparse.Namespace) -> int:
 
 def starter(style: str) -> str:
     return (_STARTERS / style / _FILE).read_text(encoding="utf-8")
+
+
+def _existing_team(name: str) -> TeamArchive | None:
+    """Return the team whose own folder is `name`. A folder that merely encloses a team has none."""
+    folder = Path(name)
+    if not name or not any(folder.glob("*.py")):
+        return None
+    try:
+        team = read_files(folder)
+    except ArchiveError:
+        return None
+    return team if "/" not in team.main and (folder / team.main).is_file() else None
 
 
 def _new_folder(name: str) -> Path:

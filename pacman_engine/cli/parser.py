@@ -128,7 +128,8 @@ def _command(
 
 def _add_new(commands: Commands) -> None:
     parser = _command(commands, "new", "Create a starter team in a new folder.", new.run)
-    parser.add_argument("team", metavar="TEAM", help="the folder to create; it must not exist yet")
+    text = "the folder to create; a team's existing folder only gets the files for editors"
+    parser.add_argument("team", metavar="TEAM", help=text)
     parser.add_argument(
         "--style",
         choices=new.STYLES,

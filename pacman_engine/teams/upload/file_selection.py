@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from itertools import takewhile
 
+from pacman_engine.teams.upload.api_shims import is_shim
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name, quote_names
 from pacman_engine.teams.upload.junk import is_attachment, is_hidden, is_program, without_junk
 from pacman_engine.teams.upload.safe_paths import (
@@ -38,7 +39,7 @@ def cleaned(members: Sequence[Member]) -> list[Member]:
     """Return the archive members with normalised paths, without junk left by systems and tools."""
     members = normalise_paths(members)
     left = without_junk(member.path for member in members)
-    return [member for member in members if member.path in left]
+    return [member for member in members if member.path in left and not is_shim(member)]
 
 
 def contents(members: Sequence[Member], limits: Limits) -> tuple[dict[str, bytes], list[str]]:

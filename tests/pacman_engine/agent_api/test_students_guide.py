@@ -34,7 +34,9 @@ GUIDE = "\n".join((DOCS / name).read_text("utf-8") for name in PAGES)
 BLOCKS = re.findall(r"```python\n(.*?)```", GUIDE, flags=re.DOTALL)
 TEAMS = [block for block in BLOCKS if block.startswith("# myTeam.py")]
 OUTPUT_BLOCKS = re.findall(r"```text\n(.*?)```", GUIDE, flags=re.DOTALL)
-SNIPPETS = [block for block in BLOCKS if not block.startswith(("# myTeam.py", "# careless.py"))]
+SNIPPETS = [
+    block for block in BLOCKS if not block.startswith(("# myTeam.py", "# careless.py", "# test_"))
+]
 
 
 def play(text: str, moves: int) -> tuple[list[agent_adapter.AgentAdapter], Any]:

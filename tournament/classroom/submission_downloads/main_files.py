@@ -13,8 +13,8 @@ from pacman_engine.teams.upload.main_file import FRAMEWORK
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 from tournament.classroom.submission_downloads.agent_files import base_name, is_agent
 
-_EARLIER_STARTERS = ("92306743204ad617", "9522456fb7df156f")
-"""Digests of the `_squashed` starters of release 0.11.0, which students may still hand in."""
+_EARLIER_STARTERS = ("92306743204ad617", "9522456fb7df156f", "d49e1ea044628ac2", "3fcffa8cdfd2f4a0")
+"""Digests of the `_squashed` starters of releases 0.11 to 0.13, which students may still submit."""
 _STATEMENT = re.compile(r"\b(?:if|for|while|lambda|min|max)\b")
 
 

@@ -10,7 +10,7 @@ dead ends, or find a way around a ghost that blocks the path.
 
 import random
 
-from capture import DUMP_FOOD_ON_DEATH
+from capture import DUMP_FOOD_ON_DEATH, GameState
 from captureAgents import CaptureAgent
 from game import Actions, Directions
 
@@ -33,7 +33,7 @@ def createTeam(firstIndex, secondIndex, isRed):
 class Walker(CaptureAgent):
     """Base class: walks towards a target while avoiding ghosts."""
 
-    def registerInitialState(self, gameState):
+    def registerInitialState(self, gameState: GameState):
         """Called once before the first move.
 
         Do any slow set-up here (usually up to 15 seconds).
@@ -42,7 +42,7 @@ class Walker(CaptureAgent):
         CaptureAgent.registerInitialState(self, gameState)
         self.border = self.findBorder(gameState)
 
-    def chooseAction(self, gameState):
+    def chooseAction(self, gameState: GameState):
         """Called on every turn.
 
         Return a legal action, usually within 1 second.
@@ -63,11 +63,11 @@ class Walker(CaptureAgent):
         random.shuffle(actions)  # break ties at random
         return min(actions, key=cost)
 
-    def chooseTarget(self, gameState, here):
+    def chooseTarget(self, gameState: GameState, here):
         """Return the (x, y) cell to move towards (never a wall)."""
         raise NotImplementedError
 
-    def isDangerous(self, gameState, cell):
+    def isDangerous(self, gameState: GameState, cell):
         """Return True if a visible ghost can catch us in `cell`."""
         if gameState.isRed(cell) == self.red:
             return False  # ghosts cannot catch us on our own half
@@ -81,7 +81,7 @@ class Walker(CaptureAgent):
                 return True
         return False
 
-    def findBorder(self, gameState):
+    def findBorder(self, gameState: GameState):
         """Return the open cells on our side of the border."""
         middle = gameState.data.layout.width // 2
         x = middle - 1 if self.red else middle
@@ -95,7 +95,7 @@ class Walker(CaptureAgent):
 class Attacker(Walker):
     """Eats the nearest food, and carries it home if necessary."""
 
-    def chooseTarget(self, gameState, here):
+    def chooseTarget(self, gameState: GameState, here):
         dots = self.getFood(gameState).asList()
         home = self.nearest(here, self.border)
         carried = gameState.getAgentState(self.index).numCarrying
@@ -113,7 +113,7 @@ class Defender(Walker):
 
     waypoint = None
 
-    def chooseTarget(self, gameState, here):
+    def chooseTarget(self, gameState: GameState, here):
         invaders = [
             gameState.getAgentPosition(enemy)
             for enemy in self.getOpponents(gameState)

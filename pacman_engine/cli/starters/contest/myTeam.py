@@ -10,7 +10,7 @@ dead ends, or find a way around a ghost that blocks the path.
 
 import random
 
-from contest.capture import DUMP_FOOD_ON_DEATH
+from contest.capture import DUMP_FOOD_ON_DEATH, GameState
 from contest.capture_agents import CaptureAgent
 from contest.game import Actions, Directions
 
@@ -33,7 +33,7 @@ def create_team(first_index, second_index, is_red):
 class Walker(CaptureAgent):
     """Base class: walks towards a target while avoiding ghosts."""
 
-    def register_initial_state(self, game_state):
+    def register_initial_state(self, game_state: GameState):
         """Called once before the first move.
 
         Do any slow set-up here (usually up to 15 seconds).
@@ -42,7 +42,7 @@ class Walker(CaptureAgent):
         CaptureAgent.register_initial_state(self, game_state)
         self.border = self.find_border(game_state)
 
-    def choose_action(self, game_state):
+    def choose_action(self, game_state: GameState):
         """Called on every turn.
 
         Return a legal action, usually within 1 second.
@@ -63,11 +63,11 @@ class Walker(CaptureAgent):
         random.shuffle(actions)  # break ties at random
         return min(actions, key=cost)
 
-    def choose_target(self, game_state, here):
+    def choose_target(self, game_state: GameState, here):
         """Return the (x, y) cell to move towards (never a wall)."""
         raise NotImplementedError
 
-    def is_dangerous(self, game_state, cell):
+    def is_dangerous(self, game_state: GameState, cell):
         """Return True if a visible ghost can catch us in `cell`."""
         if game_state.is_red(cell) == self.red:
             return False  # ghosts cannot catch us on our own half
@@ -81,7 +81,7 @@ class Walker(CaptureAgent):
                 return True
         return False
 
-    def find_border(self, game_state):
+    def find_border(self, game_state: GameState):
         """Return the open cells on our side of the border."""
         middle = game_state.data.layout.width // 2
         x = middle - 1 if self.red else middle
@@ -95,7 +95,7 @@ class Walker(CaptureAgent):
 class Attacker(Walker):
     """Eats the nearest food, and carries it home if necessary."""
 
-    def choose_target(self, game_state, here):
+    def choose_target(self, game_state: GameState, here):
         dots = self.get_food(game_state).as_list()
         home = self.nearest(here, self.border)
         carried = game_state.get_agent_state(self.index).num_carrying
@@ -113,7 +113,7 @@ class Defender(Walker):
 
     waypoint = None
 
-    def choose_target(self, game_state, here):
+    def choose_target(self, game_state: GameState, here):
         invaders = [
             game_state.get_agent_position(enemy)
             for enemy in self.get_opponents(game_state)

@@ -43,6 +43,10 @@ def test_a_method_is_found_in_every_naming_style(question):
         ("infinite loop", "troubleshooting.md#timeouts-and-infinite-loops"),
         ("how does scoring work", "rules.md#scoring-and-winning"),
         ("run locally", "getting-started.md#run-matches-locally"),
+        *(
+            (question, "getting-started.md#use-vs-code-pycharm-pytest-or-a-notebook")
+            for question in ("vscode", "pycharm autocomplete", "pytest", "jupyter", "unit tests")
+        ),
         ("forgot password", "submitting.md#reset-a-forgotten-password"),
         ("minimax", "recipes.md#simulate-moves-for-minimax-expectimax-or-mcts"),
         ("where does my agent start?", "rules.md#the-board"),

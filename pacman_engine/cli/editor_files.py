@@ -1,0 +1,64 @@
+"""The files that make a team's folder work in an editor. None of them is part of a submission."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+
+from pacman_engine.agent_api.importing import FLAT_NAMES
+from pacman_engine.teams.upload.api_shims import shim_text
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.teams.upload.strip_literals import source_text, without_literals
+
+_PACKAGE = "contest"
+_ALWAYS = ("capture", "game", "util")
+_IMPORT = re.compile(r"^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+([\w., \t]+|\*|\()", re.M)
+_DEBUG_MATCH = {
+    "name": "Debug a match against baseline",
+    "type": "debugpy",
+    "request": "launch",
+    "module": "pacman_engine",
+    "args": ["play", "--red", ".", "--blue", "baseline", "--sandbox", "none"],
+    "cwd": "${workspaceFolder}",
+}
+
+
+def add_editor_files(folder: Path, team: TeamArchive) -> list[str]:
+    """Create the files that the team in `folder` lacks, and return their relative paths.
+
+    Nothing is overwritten, and no shim hides one of the team's own modules.
+    """
+    files = {
+        module.replace(".", "/") + ".py": shim_text(module.rpartition(".")[2])
+        for module in _api_modules(team)
+    }
+    launch = {"version": "0.2.0", "configurations": [_DEBUG_MATCH]}
+    files[".vscode/launch.json"] = json.dumps(launch, indent=2) + "\n"
+    missing = [name for name in files if _is_free(folder, Path(name))]
+    for name in missing:
+        (folder / name).parent.mkdir(exist_ok=True)
+        (folder / name).write_text(files[name], encoding="utf-8")
+    return missing
+
+
+def _api_modules(team: TeamArchive) -> list[str]:
+    """Return the API modules that the team imports, and the usual ones in the same style."""
+    imported: set[str] = set()
+    for source in (data for path, data in team.files.items() if path.endswith(".py")):
+        for parent, names in _IMPORT.findall(without_literals(source_text(source))):
+            words = [name.split()[0] for name in names.split(",") if name.strip()]
+            imported.update([parent, *(f"{parent}.{word}" for word in words)] if parent else words)
+    modules = {name for name in imported if name.removeprefix(f"{_PACKAGE}.") in FLAT_NAMES}
+    prefix = f"{_PACKAGE}." if any("." in name for name in modules) else ""
+    return sorted({*modules, *(prefix + name for name in _ALWAYS)})
+
+
+def _is_free(folder: Path, relative: Path) -> bool:
+    path, parent = folder / relative, folder / relative.parent
+    taken = [path, path.with_suffix("")]  # a package also takes the module's name
+    if relative.parent.name == _PACKAGE:
+        taken.append(parent.with_suffix(".py"))
+    if parent != folder and (parent.is_symlink() or parent.is_file()):
+        return False
+    return not any(one.exists() or one.is_symlink() for one in taken)
