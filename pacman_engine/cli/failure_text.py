@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from pacman_engine.cli.program_name import command
-from pacman_engine.match.fault_text import traceback_entries
+from pacman_engine.match.fault_text import traceback_entries, variable_lines
 from pacman_engine.match.text import format_count
 from pacman_engine.teams.faults import FaultKind
 
@@ -15,7 +15,7 @@ _EXCEPTIONS = (FaultKind.CREATE_TEAM, FaultKind.START, FaultKind.CRASH, FaultKin
 
 
 def failure_lines(error: Mapping[str, Any], context: str, debug: str = "") -> list[str]:
-    """Return an error's exception, its line, `context`, the way to debug it, and then the details.
+    """Return an error's exception, its line and variables, `context`, advice and the details.
 
     `error` is a logged fault or an error from the API. The caller must escape control characters.
     """
@@ -24,6 +24,7 @@ def failure_lines(error: Mapping[str, Any], context: str, debug: str = "") -> li
     lines = [
         error["message"],
         *_frame_lines(last_own),
+        *(f"      {line}" for line in variable_lines(frames)),
         context,
         debug and f"Debug: {debug}",
         error["hint"] and f"Hint: {error['hint']}",

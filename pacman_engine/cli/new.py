@@ -40,8 +40,8 @@ def run(options: argparse.Namespace) -> int:
     """Create a folder with the starter team. No existing file is ever changed."""
     from pacman_engine.cli.editor_files import add_editor_files  # every command imports this module
 
-    if team := _existing_team(options.team):
-        added = add_editor_files(Path(options.team), team)
+    if existing := _existing_team(options.team):
+        added = add_editor_files(Path(options.team), existing)
         if not added:
             raise UsageError(
                 f"{options.team} already contains a team and the files for editors. To create "

@@ -10,6 +10,7 @@ from pacman_engine.match.replay import MAX_LENGTH, MAX_NAME_LENGTH
 from pacman_engine.match.schema import ListOf, Nullable, Omissible, Seconds, Text
 from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
 from pacman_engine.teams.diagnosis.hint_codes import MAX_HINT_LENGTH
+from pacman_engine.teams.interface import MAX_VARIABLE_NAME, MAX_VARIABLE_VALUE, MAX_VARIABLES
 
 SPEC_FORMAT = "pacman-job/2"
 RESULT_FORMAT = "pacman-result/3"
@@ -49,7 +50,15 @@ SPEC_SCHEMA = {
     ),
 }
 
-_FRAME = {"file": _NAME, "line": int, "function": Text(100), "code": _NAME, "own": bool}
+_VARIABLE = {"name": Text(MAX_VARIABLE_NAME), "value": Text(MAX_VARIABLE_VALUE)}
+_FRAME = {
+    "file": _NAME,
+    "line": int,
+    "function": Text(100),
+    "code": _NAME,
+    "own": bool,
+    "variables": Omissible(ListOf(_VARIABLE, MAX_VARIABLES)),
+}
 _LOG = {
     "fault": Nullable(
         {

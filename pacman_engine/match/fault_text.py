@@ -49,6 +49,12 @@ def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str
         yield location, frame["code"]
 
 
+def variable_lines(frames: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return `name = value` for each variable in the last line of the team's own code."""
+    frame = next((frame for frame in reversed(frames) if frame.get("own")), None) or {}
+    return [f"{one['name']} = {one['value']}" for one in frame.get("variables") or ()]
+
+
 def own_move_number(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
     """Return the number of the move in which an agent failed, counting only its own moves from 1.
 

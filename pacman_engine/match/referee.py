@@ -263,7 +263,8 @@ class _Match:
             action = self._timed_action(agent)
             if action not in legal_actions(self.state, agent):
                 shown = action[:MAX_ACTION_TEXT_LENGTH]
-                raise TeamFault(FaultKind.ILLEGAL, f"Illegal action {shown}")
+                origin = team.locate_action(agent, action)
+                raise TeamFault(FaultKind.ILLEGAL, f"Illegal action {shown}", traceback=origin)
         except TeamFault as fault:
             self._forfeit(fault, agent)
         self.state = successor(self.state, agent, action)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 from pacman_engine.observation import Observation
 from pacman_engine.state import State
-from pacman_engine.teams.interface import MissingModule, Output, Team, TeamFault, TeamSetup
+from pacman_engine.teams.interface import Frame, MissingModule, Output, Team, TeamFault, TeamSetup
 
 
 class IdleTeam:
@@ -38,6 +38,9 @@ class IdleTeam:
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
         return "Stop", 0.0
+
+    def locate_action(self, agent: int, action: str) -> tuple[Frame, ...]:
+        return ()
 
     def final(self, agent: int, state: State, seconds: float) -> float:
         return 0.0
@@ -138,6 +141,9 @@ class RecordingTeam:
         self.account.moves.append((agent, taken))
         self.account.call("act", taken)
         return action, taken
+
+    def locate_action(self, agent: int, action: str) -> tuple[Frame, ...]:
+        return self._team.locate_action(agent, action)
 
     def final(self, agent: int, state: State, seconds: float) -> float:
         """Call the agent's `final` method and return the seconds taken.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Protocol, TypedDict
+from typing import NotRequired, Protocol, TypedDict
 
 from pacman_engine.layout import Layout
 from pacman_engine.observation import Observation
@@ -12,6 +12,9 @@ from pacman_engine.rules import MODERN, Rules
 from pacman_engine.state import State
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.library import Library
+
+MAX_VARIABLES = 8
+MAX_VARIABLE_NAME, MAX_VARIABLE_VALUE = 60, 100  # characters
 
 
 class BackendUnavailable(Exception):
@@ -26,10 +29,18 @@ class HostFault(Exception):
     """A failure of the machine and not of a team. The match has no result and must be re-run."""
 
 
+class Variable(TypedDict):
+    """A name or an attribute chain in a line of code, and a short description of its value."""
+
+    name: str
+    value: str
+
+
 class Frame(TypedDict):
     """One frame of a traceback.
 
-    `own` is True for the student's files, whose paths are relative to the team's archive.
+    `own` is True for the student's files, whose paths are relative to the team's archive. Only the
+    innermost of these frames can have `variables`, and only if the runtime image reports them.
     """
 
     file: str
@@ -37,6 +48,7 @@ class Frame(TypedDict):
     function: str
     code: str
     own: bool
+    variables: NotRequired[list[Variable]]
 
 
 class MissingModule(TypedDict):
@@ -195,6 +207,9 @@ class Team(Protocol):
 
         The action is a short string. The caller must check that it is a legal move.
         """
+
+    def locate_action(self, agent: int, action: str) -> tuple[Frame, ...]:
+        """Return the line that returned an illegal action as a traceback, or (). Never fails."""
 
     def final(self, agent: int, state: State, seconds: float) -> float:
         """Call the agent's `final` method with the last state of the match."""

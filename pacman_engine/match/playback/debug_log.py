@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pacman_engine.layout import Cell, Layout
-from pacman_engine.match.fault_text import traceback_entries
+from pacman_engine.match.fault_text import traceback_entries, variable_lines
 from pacman_engine.match.fuel import fuel_to_seconds
 from pacman_engine.match.log import LogDoc, log_for_display
 from pacman_engine.match.playback.rle import encode_runs
@@ -189,6 +189,7 @@ def _fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
         **{name: fault[name] for name in ("agent", "move")},
         "message": escape_controls(fault["message"]),
         "where": [escape_controls(line) for line in lines],
+        "variables": [escape_controls(line) for line in variable_lines(fault["traceback"])],
         "hint": escape_controls(parse_hint(fault["hint"]).text),
     }
 

@@ -82,8 +82,8 @@ def with_location(fault: Mapping[str, Any], location: Location | None) -> dict[s
     if not location:
         return dict(fault)
     frame, is_inferred = location["traceback"][-1], location.get("is_inferred")
-    name = frame["file"] if frame["function"] == "<module>" else frame["function"]
-    place = f"`{name}`, line {frame['line']}"
+    name = frame["file"] if frame["function"] in ("<module>", "") else f"{frame['function']}()"
+    place = f"{name}, line {frame['line']}"
     if fault["kind"] == FaultKind.WARNINGS:
         moves = "In another match, the last slow move" if is_inferred else "The last slow move"
         message = f"{readable_message(fault['message'])} {moves} was in {place}."

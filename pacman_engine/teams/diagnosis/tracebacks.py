@@ -9,9 +9,11 @@ import sys
 import traceback
 import zlib
 from functools import lru_cache
+from types import FrameType, TracebackType
 from typing import Any
 
 from pacman_engine.agent_api.importing import names_of
+from pacman_engine.teams.diagnosis.static_attributes import type_name
 from pacman_engine.teams.interface import Frame
 from pacman_engine.teams.loader.stub_module import STUB_FILENAME
 
@@ -121,11 +123,10 @@ def _is_disguised_memory_error(error: BaseException) -> bool:
 
 
 def _is_class(name: str) -> bool:
-    name_of = vars(type)["__name__"].__get__  # Bypasses any `__name__` on a team's metaclass.
     waiting: list[type] = [object]
     while waiting:
         each = waiting.pop()
-        if name_of(each) == name:
+        if type_name(each) == name:
             return True
         waiting += type.__subclasses__(each)
     return False
@@ -137,10 +138,10 @@ def _frames(error: BaseException, folder: str) -> list[Frame]:
     )
     if summary and summary[-1].filename == STUB_FILENAME:
         summary.pop()
-    frames = [_frame(s.filename, s.lineno or 0, s.name, folder) for s in summary]
+    frames = [frame_at(s.filename, s.lineno or 0, s.name, folder) for s in summary]
     kept = [f for f in frames[:-1] if f["own"]] + frames[-1:]
     if isinstance(error, SyntaxError) and error.filename:
-        location = _frame(error.filename, error.lineno or 0, "", folder)
+        location = frame_at(error.filename, error.lineno or 0, "", folder)
         location["code"] = (error.text or "").strip()[:MAX_CODE_LENGTH]
         kept = [f for f in kept if f["own"]] + [location]
     for frame, found in zip(frames, summary, strict=True):
@@ -153,7 +154,19 @@ def _frames(error: BaseException, folder: str) -> list[Frame]:
     )
 
 
-def _frame(filename: str, line: int, function: str, folder: str) -> Frame:
+def running_frame(
+    entries: TracebackType | None, file: str, line: int, folder: str
+) -> FrameType | None:
+    """Return the innermost frame of a traceback that was at `line` of the team's `file`."""
+    for frame, number in reversed(list(traceback.walk_tb(entries))):
+        if number == line:
+            described = frame_at(frame.f_code.co_filename, line, "", folder)
+            if described["own"] and described["file"] == file:
+                return frame
+    return None
+
+
+def frame_at(filename: str, line: int, function: str, folder: str) -> Frame:
     own = filename.startswith(folder + os.sep)
     name = _name_in(folder, filename) if own else os.path.basename(filename)
     return {"file": name[:200], "line": line, "function": function[:100], "code": "", "own": own}

@@ -7,21 +7,34 @@ from __future__ import annotations
 
 import sys
 from abc import ABC, abstractmethod
-from collections.abc import Mapping
-from typing import Any
+from collections.abc import Callable, Mapping
+from typing import Any, TypeVar
 
 from pacman_engine.observation import Observation
 from pacman_engine.state import State
 from pacman_engine.teams.faults import FaultKind
-from pacman_engine.teams.interface import Frame, MissingModule, Output, TeamFault, TeamSetup
+from pacman_engine.teams.interface import (
+    MAX_VARIABLE_NAME,
+    MAX_VARIABLE_VALUE,
+    MAX_VARIABLES,
+    Frame,
+    HostFault,
+    MissingModule,
+    Output,
+    TeamFault,
+    TeamSetup,
+    Variable,
+)
 from pacman_engine.teams.runners.output import OutputByCall
 from pacman_engine.teams.runners.wire import observation_message, state_message
 
 MAX_ACTION_LENGTH = 200
 _MAX_FRAMES = 40
 MAX_MISSING = 20
+_DETAILS_SECONDS = 2.0
 _TEXTS = {"error": 100, "message": 2_100, "module": 100}
 _FRAME_TEXTS = {"file": 200, "function": 100, "code": 200}
+T = TypeVar("T")
 
 
 def action_in(reply: Any) -> str | None:
@@ -104,6 +117,13 @@ def _frame(frame: Any) -> Frame:
     )
 
 
+def _variable(entry: Any) -> Variable:
+    name, value = _text(entry["name"], MAX_VARIABLE_NAME), _text(entry["value"], MAX_VARIABLE_VALUE)
+    if not (name + value).isprintable():
+        raise ValueError("no variable")
+    return Variable(name=name, value=value)
+
+
 def _line(number: Any) -> int:
     if type(number) is not int or not 0 <= number < 10**9:
         raise TypeError("no line")
@@ -119,6 +139,8 @@ KIND_OF_CALL = {
     "written": FaultKind.FINAL,
     "piece": FaultKind.FINAL,
     "sample": FaultKind.REPLY,
+    "variables": FaultKind.REPLY,
+    "origin": FaultKind.REPLY,
 }
 _NAMES = {
     "load": "Loading the file",
@@ -129,6 +151,8 @@ _NAMES = {
     "written": "Looking at its files",
     "piece": "Reading one of its files",
     "sample": "Starting the sampler",
+    "variables": "Reading its variables",
+    "origin": "Finding the line of its action",
 }
 
 
@@ -205,6 +229,10 @@ class RpcTeam(ABC):
             raise call_fault("act", FaultKind.REPLY, "It sent a reply that is no action.", taken)
         return action, taken
 
+    def locate_action(self, agent: int, action: str) -> tuple[Frame, ...]:
+        frames = self._details(["origin", agent, action], _frame, 1)
+        return tuple(frame for frame in frames if frame["file"] in self._files)
+
     def final(self, agent: int, state: State, seconds: float) -> float:
         return self._call(["final", agent, state_message(state)], seconds, state)[1]
 
@@ -227,8 +255,29 @@ class RpcTeam(ABC):
             for frame in fault.traceback:
                 if frame["file"] in self.files and frame["file"] not in self._files:
                     frame["own"] = False  # the student cannot change the library
+            self._add_variables(fault)
             raise fault
         return reply, taken
+
+    def _add_variables(self, fault: TeamFault) -> None:
+        own = [frame for frame in fault.traceback if frame["own"]]
+        if not own or fault.error == "MemoryError":
+            return
+        request = ["variables", own[-1]["file"], own[-1]["line"]]
+        if variables := self._details(request, _variable, MAX_VARIABLES):
+            own[-1]["variables"] = variables
+
+    def _details(self, request: list[Any], read: Callable[[Any], T], limit: int) -> list[T]:
+        """Return details about a fault that is already decided, or [] if anything goes wrong.
+
+        This is a separate call with its own time limit, so it cannot turn a crash into a timeout,
+        and its fuel is not recorded. An older runtime image replies with an error.
+        """
+        try:
+            reply, _ = self.ask(request, _DETAILS_SECONDS)
+            return [read(entry) for entry in reply["ok"][:limit]]
+        except (TeamFault, HostFault, TypeError, LookupError, ValueError):
+            return []
 
 
 def setup_message(setup: TeamSetup, main: str) -> dict[str, Any]:

@@ -7,7 +7,7 @@ import random
 import sys
 from collections.abc import Mapping
 from importlib.util import module_from_spec, spec_from_file_location
-from types import ModuleType
+from types import ModuleType, TracebackType
 from typing import Any
 
 from pacman_engine.agent_api import current_rules
@@ -15,8 +15,10 @@ from pacman_engine.agent_api.agent_adapter import make_team
 from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.layout import Layout
 from pacman_engine.rules import Rules
-from pacman_engine.teams.diagnosis.tracebacks import describe
-from pacman_engine.teams.interface import MissingModule
+from pacman_engine.teams.diagnosis.action_origin import action_origin
+from pacman_engine.teams.diagnosis.tracebacks import describe, running_frame
+from pacman_engine.teams.diagnosis.variables import variables_at
+from pacman_engine.teams.interface import Frame, MissingModule, Variable
 from pacman_engine.teams.loader import search_path, unused_imports
 from pacman_engine.teams.loader.large_literals import loader_of
 from pacman_engine.teams.runners import written_files_guest
@@ -43,6 +45,7 @@ class TeamServer:
         self.folder = folder
         self.link = link
         self.reserve = bytearray()
+        self._failure: TracebackType | None = None
 
     def reply(self, request: list[Any]) -> dict[str, Any]:
         """Execute a request and return `{"ok": result}` or `{"fault": description}`.
@@ -56,6 +59,8 @@ class TeamServer:
         except BaseException as error:
             self.reserve.clear()
             fault = describe(error, self.folder)
+            # After running out of memory, the frames must be freed before the reply is sent.
+            self._failure = None if fault["error"] == "MemoryError" else error.__traceback__
             return {"fault": {**fault, "missing": unused_imports.missing(error)}}
         finally:
             _flush_output()
@@ -93,6 +98,14 @@ class TeamServer:
 
     def _final(self, agent: int, message: Message) -> None:
         self._agents[agent].final(full_state(self._state(message)))
+
+    def _variables(self, file: str, line: int) -> list[Variable]:
+        failure, self._failure = self._failure, None
+        frame = running_frame(failure, file, line, self.folder)
+        return variables_at(frame, line) if frame else []
+
+    def _origin(self, agent: int, action: str) -> list[Frame]:
+        return action_origin(self._agents[agent], action, self.folder)
 
     def _written(self, known: Mapping[str, str]) -> list[str]:
         return written_files_guest.changed_files(self.folder, known)

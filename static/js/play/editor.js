@@ -17,11 +17,15 @@ class BlockWidget extends cm.WidgetType {
   }
 }
 
-// Return a fault's message as a block below the line that ends at `end`. The block belongs to the next line, if
-// there is one: CodeMirror loses the line break when the user types directly before a line's own block.
-function faultBelow({ message }, end, doc) {
-  const widget = new BlockWidget(element("div", { className: "play-error" }, message)), isLast = end === doc.length;
-  return cm.Decoration.widget({ widget, block: true, side: isLast ? 1 : -1 }).range(isLast ? end : end + 1);
+// Return a fault's message and the line's variables as blocks below the line that ends at `end`. The blocks belong
+// to the next line, if there is one: CodeMirror loses the line break when the user types directly before a line's
+// own block.
+function faultBelow({ message, variables = [] }, end, doc) {
+  const values = variables.map(({ name, value }) => element("li", {}, element("strong", {}, name), ` = ${value}`));
+  const blocks = [element("div", { className: "play-error" }, message)], isLast = end === doc.length;
+  if (values.length) blocks.push(element("ul", { className: "play-variables", ariaLabel: "Variables in this line" }, ...values));
+  return blocks.map((node, index) =>
+    cm.Decoration.widget({ widget: new BlockWidget(node), block: true, side: index + (isLast ? 1 : -2) }).range(isLast ? end : end + 1));
 }
 
 // Handles requests to centre a line. CodeMirror calls it after measuring the lines, and would otherwise scroll
@@ -126,12 +130,12 @@ export class Editor {
   }
 
   // Move the cursor to a line, highlight the line and show the optional `fault` below it. The page does not
-  // scroll.
-  mark(number, fault) {
+  // scroll. `isEmphasised` outlines the line as well.
+  mark(number, fault, isEmphasised = false) {
     const { view } = this, { doc } = view.state;
     const { from, to, text } = doc.line(Math.max(1, Math.min(doc.lines, number)));
-    const below = fault ? [faultBelow(fault, to, doc)] : [];
-    const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
+    const below = fault ? faultBelow(fault, to, doc) : [];
+    const all = cm.Decoration.set([cm.Decoration.line({ class: isEmphasised ? "play-faulty play-emphasised" : "play-faulty" }).range(from), ...below]);
     view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: [setMarks.of(all), cm.EditorView.scrollIntoView(from, { y: "center" })] });
   }
 

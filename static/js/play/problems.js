@@ -2,7 +2,8 @@
 import { viewer } from "./live-viewer.js";
 import { byId } from "./page.js";
 import { isPanelOpen, selectPanel, setCount, showPanel } from "./panels.js";
-import { faultCard, ownFrames, toast } from "./report.js";
+import { faultCard, ownFrames, placeOf, toast } from "./report.js";
+import { showStatus } from "./status.js";
 import { workspace } from "./workspace.js";
 
 const findings = byId("findings");
@@ -28,8 +29,10 @@ export function addToProblems(node) {
 export function showProblems(team, { fault, warnings = [], film }, verdict = "") {
   const debug = (frame) => {
     if (film) viewer.player.jump(fault.move);
-    if (frame) workspace.mark(frame, fault);
+    workspace.mark(frame, fault, true);
     workspace.editor.focus();
+    const isOpen = workspace.versions.current.files.has(frame.file);
+    showStatus(isOpen ? `The cursor is at ${placeOf(frame)}. Edit the code, then press Run.` : `The open code has no file ${frame.file}.`);
   };
   findings.replaceChildren(...(fault ? [faultCard(fault, debug, { verdict, move: film && fault.move })] : []), ...warnings.map((message) => toast(message)));
   byId("panel-problems").scrollTop = 0;

@@ -3,6 +3,8 @@ import { element } from "../viewer/elements.js";
 import { config, libraryNeedsNumpy, missesNumpy } from "./game.js";
 
 const MAX_FRAMES = 4;
+// The kinds of error that always belong to one agent, and not to the team's start-up.
+const AGENT_FAULTS = ["crash", "illegal", "move_time", "warnings", "total_time"];
 
 // Split a stored hint into its text and its link to the guide, as tournament/web/guide/hint_links.py does.
 function readHint(stored) {
@@ -24,7 +26,8 @@ export function button(label, action, className = "button button-small") {
 // Return the traceback frames that are in the team's own files, innermost first and without duplicates.
 export function ownFrames({ traceback }) {
   const own = traceback.filter((frame) => frame.own).reverse();
-  return [...new Map(own.map((frame) => [`${frame.file} ${frame.line}`, frame])).values()].slice(0, MAX_FRAMES);
+  const isFirst = (frame, index) => own.findIndex(({ file, line }) => file === frame.file && line === frame.line) === index;
+  return own.filter(isFirst).slice(0, MAX_FRAMES);
 }
 
 export const lacksNumpy = (fault) => !config.images.numpy && missesNumpy(fault);
@@ -43,11 +46,11 @@ function hintParagraph(fault) {
 export const placeOf = ({ file, line }) => `${file}, line ${line}`;
 
 // Render an agent's error: exception, line, Debug button, hint and traceback. `debug(frame)` is called with a
-// frame of the traceback, or with undefined if the error has no line. `verdict` is a sentence to put first.
+// frame of the traceback. An error without a line has no button. `verdict` is a sentence to put first.
 export function faultCard(fault, debug, { verdict, move } = {}) {
   const frames = ownFrames(fault), [frame] = frames;
   const codeOf = ({ code }) => (code ? element("code", { title: code.trim() }, code.trim()) : "");
-  const place = [frame && placeOf(frame), move && `at\u00a0move\u00a0${move}`].filter(Boolean).join(", ");
+  const place = [frame && placeOf(frame), AGENT_FAULTS.includes(fault.kind) && `agent\u00a0${fault.agent}`, move && `at\u00a0move\u00a0${move}`].filter(Boolean).join(", ");
   const error = element(
     "div",
     { role: "alert" },
@@ -57,5 +60,6 @@ export function faultCard(fault, debug, { verdict, move } = {}) {
   );
   const entries = frames.map((one) => element("p", {}, button(placeOf(one), () => debug(one), "link"), codeOf(one)));
   const traceback = frames.length > 1 ? element("details", {}, element("summary", {}, "Traceback"), ...entries) : "";
-  return element("div", { className: "play-failure" }, error, button("Debug", () => debug(frame), "button button-small button-main"), hintParagraph(fault) ?? "", traceback);
+  const action = frame ? button("Debug", () => debug(frame), "button button-small button-main") : "";
+  return element("div", { className: "play-failure" }, error, action, hintParagraph(fault) ?? "", traceback);
 }

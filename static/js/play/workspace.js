@@ -96,10 +96,10 @@ class Workspace {
   }
 
   // Highlight a line from a traceback, if the current draft contains that file. `fault` is optional.
-  mark({ file, line }, fault) {
+  mark({ file, line, variables }, fault, isEmphasised) {
     if (!this.versions.current.files.has(file)) return;
     this.showFile(file);
-    this.editor.mark(line, fault);
+    this.editor.mark(line, fault && { message: fault.message, variables }, isEmphasised);
   }
 
   renderVersions() {

@@ -1,4 +1,4 @@
-// The card in the debug panel that shows a team's error: message, line, link to the editor, hint and traceback.
+// The card in the debug panel that shows a team's error: message, line, variables, link to the editor, hint and traceback.
 import { element } from "./elements.js";
 
 // Return the innermost traceback entry in the team's own code. Only those entries have a second line, the code.
@@ -11,6 +11,7 @@ export function errorCard(fault, editorUrl) {
   const more = fault.more ? [" ", element("a", { href: fault.more }, "Learn more")] : [];
   const code = (text) => element("pre", { tabIndex: 0 }, text);
   if (fault.where.length) card.append(code(failingEntry(fault)));
+  if (fault.variables?.length) card.append(code(fault.variables.join("\n")));
   if (editorUrl) card.append(element("a", { href: editorUrl, className: "button button-small button-main" }, "Debug"));
   if (fault.hint) card.append(element("p", {}, "Hint: ", fault.hint, ...more));
   if (fault.where.length > 1) card.append(element("details", {}, element("summary", {}, "Traceback"), code(fault.where.join("\n"))));

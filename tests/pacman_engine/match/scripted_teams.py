@@ -83,6 +83,9 @@ class Scripted:
         step = self._do("act", agent, seconds)
         return (step, 0.0) if isinstance(step, str) else ("Stop", step)
 
+    def locate_action(self, agent, action):
+        return ()
+
     def final(self, agent, state, seconds):
         return self._do("final", agent, seconds)
 

@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 
 from pacman_engine.teams.upload.archive import find_team
 from tests.system.browser.accessibility import axe_violations
+from tests.system.browser.conftest import screenshot
 from tests.system.browser.test_end_to_end import BACKGROUND_TIMEOUT_MS, archive, sign_up, upload
 from tests.tournament.pipeline.submissions.test_trials import CRASHES_LATE
 
@@ -43,8 +44,11 @@ def test_a_crash_needs_no_scrolling_and_the_fix_gets_a_level(open_page, site, tm
         page.goto(url)
         for part in (page.get_by_text("KeyError: 60"), page.get_by_text("line 12").first, debug):
             expect(part).to_be_in_viewport(ratio=1)
+        expect(page.locator(".failure-variables")).to_contain_text("self.moves = 60")
         assert axe_violations(page) == []
+    screenshot(page, "crash-card")
     debug.click()
+    expect(page.locator(".play-variables")).to_contain_text("self.moves = 60")
     expect(page.locator(".play-failure")).to_contain_text("KeyError: 60")
     expect(page.get_by_role("button", name="Debug", exact=True)).to_be_in_viewport(ratio=1)
 

@@ -18,5 +18,5 @@ def test_an_infinite_loop_is_marked_at_its_line(open_page: OpenPage):
     write(page, archive.files["myTeam.py"].decode())
     press(page, "Run")
     expect(page.locator(".play-faulty")).to_contain_text("# here")
-    expect(page.get_by_text(f"`chooseTarget`, line {marked_line(archive)}").first).to_be_attached()
+    expect(page.get_by_text(f"chooseTarget(), line {marked_line(archive)}").first).to_be_attached()
     screenshot(page, "play-timeout")

@@ -142,8 +142,10 @@ def test_events_are_announced_during_the_first_playback(open_viewer: Open) -> No
 
 def test_an_error_is_shown_as_message_line_link_hint_and_traceback(open_viewer: Open) -> None:
     html = lost_match().replace("<div data-viewer", '<div data-editor-red="/debug/" data-viewer')
+    html = html.replace('"variables":[]', '"variables":["food = []"]')
     page = open_viewer(re.sub(r'"hint":"[^"]*"', '"hint":"Check the list"', html))
-    order = "IndexError.*owls.py, line 38.*Debug.*Check the list.*Traceback"
+    screenshot(page, "viewer-error")
+    order = "IndexError.*owls.py, line 38.*food = .*Debug.*Check the list.*Traceback"
     expect(page.locator(".viewer-fault")).to_have_text(re.compile(order, re.DOTALL))
     expect(page.get_by_role("link", name="Debug")).to_have_attribute("href", "/debug/")
 

@@ -12,6 +12,7 @@ from typing import Any
 
 from pacman_engine.job import check_result
 from pacman_engine.match.digests import canonical_json
+from pacman_engine.teams.faults import FaultKind
 from pymw_bridge.boinc.task_documents import read_output
 from pymw_bridge.boinc.validation.output_check import Finding
 from pymw_bridge.errors import CodecError
@@ -86,21 +87,25 @@ def _match_content(match: Mapping[str, Any]) -> dict[str, Any]:
     evidence = {name: match[name] for name in _MATCH_EVIDENCE}
     return {
         **evidence,
-        "logs": {s: _log_content(_without_hint(log)) for s, log in match["logs"].items()},
+        "logs": {s: _log_content(_without_advice(log)) for s, log in match["logs"].items()},
     }
 
 
-def _without_hint(log: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a copy of a team's match log with a blank hint.
+def _without_advice(log: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a copy of a team's match log without the parts that only explain an agent error.
 
-    The hint is the text that explains an agent error.
-
-    The wording of hints varies between software releases, so hints are ignored when hosts' results
-    are compared. This does not let an untrusted host forge a hint, because a result with an agent
-    error is accepted only from this server or a trusted host.
+    The hint, the variables and the line of an illegal action vary between software releases, so
+    they are ignored when hosts' results are compared. This does not let an untrusted host forge
+    them, because a result with an agent error is accepted only from this server or a trusted host.
     """
     fault = log["fault"]
-    return {**log, "fault": fault and {**fault, "hint": ""}}
+    if not fault:
+        return dict(log)
+    frames = [
+        {key: value for key, value in frame.items() if key != "variables"}
+        for frame in (() if fault["kind"] == FaultKind.ILLEGAL else fault["traceback"])
+    ]
+    return {**log, "fault": {**fault, "hint": "", "traceback": frames}}
 
 
 def _log_content(log: Mapping[str, Any]) -> dict[str, Any]:

@@ -52,6 +52,7 @@ class MatchReplay(Schema):
 
 
 class LogFrame(Schema):
+    # Do not add `variables`: released command lines reject a log with an unknown key.
     file: str
     line: int
     function: str

@@ -8,6 +8,7 @@ from typing import Any
 
 from django.utils.text import Truncator
 
+from pacman_engine.match.fault_text import variable_lines
 from tournament.results.fault_groups import LoggedFault
 
 MAX_HEADLINE = 200
@@ -28,7 +29,9 @@ FAULT_TITLES = {
 }
 
 
-def fault_title(kind: str) -> str:
+def fault_title(kind: str, agent: int | None = None) -> str:
+    if kind == "illegal" and agent is not None:  # its line may be shared by both agents
+        return f"Agent {agent} chose an illegal action"
     return FAULT_TITLES.get(str(kind), "Your agent failed")
 
 
@@ -62,9 +65,14 @@ class FailureCard:
         return Truncator((frame.get("code") or "").strip()).chars(MAX_CODE)
 
     @property
+    def variables(self) -> list[str]:
+        return variable_lines(self.frames)
+
+    @property
     def summary(self) -> str:
         move = self.fault.get("move")
-        event = f"{self._title} at move {move}." if move else f"{self._title}."
+        title = fault_title(self.fault.get("kind", ""), self.fault.get("agent"))
+        event = f"{title} at move {move}." if move else f"{title}."
         return f"{event} {self.cost}." if self.cost else event
 
     @property

@@ -17,5 +17,5 @@ def test_the_line_of_a_timeout_is_in_the_private_logs_only(workspace):
     workspace.add("Owls")
     workspace.run("--length", "160")
     logs = [path.read_text("utf-8") for path in workspace.private.rglob("logs/*.txt")]
-    assert any(f"`chooseTarget`, line {marked_line(archive)}" in text for text in logs)
+    assert any(f"chooseTarget(), line {marked_line(archive)}" in text for text in logs)
     assert b"chooseTarget" not in all_text(workspace.out)

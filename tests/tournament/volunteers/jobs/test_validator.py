@@ -27,7 +27,7 @@ from tournament.domain.tournaments.models import Job
 from tournament.pipeline.dispatch.validation import Validator
 from tournament.volunteers.jobs.output_check import (
     MAX_OUTPUT_BYTES,
-    _without_hint,
+    _without_advice,
     validate_output_file,
 )
 from tournament.volunteers.jobs.validator import MatchJudge
@@ -95,14 +95,26 @@ def test_wall_clock_time_does_not_affect_the_digest(examine):
     assert examine(slower).digest == examine().digest
 
 
+def test_hosts_agree_whether_or_not_they_report_variables_and_the_line_of_an_illegal_action():
+    def compared(kind, *frames):
+        return _without_advice({"fault": {"kind": kind, "hint": "", "traceback": [*frames]}})
+
+    frame = {"file": "myTeam.py", "line": 3}
+    with_variables = {**frame, "variables": [{"name": "a", "value": "1"}]}
+    assert compared("crash", with_variables) == compared("crash", frame) != compared("crash")
+    assert compared("illegal", frame) == compared("illegal")
+
+
 def test_the_wording_of_hints_does_not_affect_the_digest():
-    fault = {"kind": "crash", "message": "IndexError", "hint": "Look at the list."}
+    fault = {"kind": "crash", "message": "IndexError", "hint": "Look at the list.", "traceback": []}
     log = {"stdout": "", "fault": fault}
-    assert _without_hint(log) == _without_hint(
+    assert _without_advice(log) == _without_advice(
         {**log, "fault": {**fault, "hint": "Test it first."}}
     )
-    assert _without_hint(log) != _without_hint({**log, "fault": {**fault, "message": "KeyError"}})
-    assert _without_hint({**log, "fault": None})["fault"] is None
+    assert _without_advice(log) != _without_advice(
+        {**log, "fault": {**fault, "message": "KeyError"}}
+    )
+    assert _without_advice({**log, "fault": None})["fault"] is None
 
 
 @pytest.mark.parametrize(

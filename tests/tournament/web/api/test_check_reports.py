@@ -76,6 +76,14 @@ def test_a_report_from_an_earlier_release_is_readable(api):
     assert (error["line"], error["traceback"]) == (None, [])
 
 
+def test_an_error_has_the_variables_of_its_line(api):
+    variables = [{"name": "food", "value": "[]"}]
+    frames = [{"file": "myTeam.py", "own": True}, {"own": True, "variables": variables}]
+    report = {"verdict": "rejected", "steps": [], "fault": {**OLD_FAULT, "traceback": frames}}
+    error = report_of(api, checked(submit(api), report).pk)["error"]
+    assert [frame["variables"] for frame in error["traceback"]] == [[], variables]
+
+
 def test_an_accepted_submission_shows_its_warnings_and_trial_matches(api):
     agent = checked(submit(api), {**READY, "warnings": ["Slow."], "layout_fault": OLD_FAULT})
     trial = released_trial()

@@ -159,6 +159,16 @@ def test_only_the_team_and_staff_read_a_log(match, bobs_team, ada, bob, vic, ano
     assert problem_of(api_client(ada).get(f"{url}/logs/green"))[0] == 422
 
 
+def test_a_log_has_no_variables_because_released_command_lines_would_reject_it(match, ada):
+    log = TeamLog()
+    frame = {"file": "team.py", "line": 3, "function": "f", "code": "1 / n", "own": True}
+    stored = {**frame, "variables": [{"name": "n", "value": "0"}]}
+    log.fault(TeamFault(FaultKind.CRASH, "ZeroDivisionError", traceback=(stored,)), 1, 1)
+    store_logs(match.job, stored_log(log.document(), by_call=True))
+    body = api_client(ada).get(f"{API}/matches/{match.pk}/logs/blue").json()
+    assert body["logs"]["blue"]["fault"]["traceback"] == [frame]
+
+
 @pytest.mark.parametrize("by_call", [True, False])
 def test_a_log_gives_the_viewer_what_the_page_does(match, ada, client_of, by_call):
     log = TeamLog()

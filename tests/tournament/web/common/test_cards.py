@@ -9,6 +9,13 @@ OWN = {"file": "myTeam.py", "line": 7, "code": "  act()\n", "own": True}
 ENGINE = {"file": "game.py", "line": 90, "code": "call()", "own": False}
 
 
+def test_the_card_has_the_variables_of_the_teams_line_and_the_agent_of_an_illegal_action():
+    own = {**OWN, "variables": [{"name": "food", "value": "[]"}]}
+    assert FailureCard({"kind": "crash", "traceback": [own, ENGINE]}).variables == ["food = []"]
+    assert FailureCard({"kind": "crash", "traceback": [OWN]}).variables == []
+    assert "2" in FailureCard({"kind": "illegal", "agent": 2, "move": 7}).summary
+
+
 def test_a_long_message_is_shortened_and_repeated_in_full():
     message = "x" * (MAX_HEADLINE + 1)
     card = FailureCard({"kind": "crash", "message": message})

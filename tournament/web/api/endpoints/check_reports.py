@@ -36,6 +36,11 @@ class CheckStep(Schema):
     detail: str
 
 
+class CheckVariable(Schema):
+    name: str = Field(description="A name or an attribute chain, such as `self.target`.")
+    value: str = Field(description="A short description of the value, for display.")
+
+
 class CheckFrame(Schema):
     """One frame of a traceback."""
 
@@ -44,6 +49,9 @@ class CheckFrame(Schema):
     function: str = ""
     code: str = ""
     own: bool = Field(False, description="Whether the file is part of the submission.")
+    variables: list[CheckVariable] = Field(
+        [], description="The values in this line, if it is the last of the team's own lines."
+    )
 
 
 class CheckError(Schema):
