@@ -31,6 +31,7 @@ RESERVE = 3 * 1024 * 1024
 The reserve is freed after an error. CPython allocates a whole MiB even when it needs space for a
 small object.
 """
+_traceback_of = vars(BaseException)["__traceback__"].__get__  # A team's exception can hide it.
 
 
 class TeamServer:
@@ -60,7 +61,7 @@ class TeamServer:
             self.reserve.clear()
             fault = describe(error, self.folder)
             # After running out of memory, the frames must be freed before the reply is sent.
-            self._failure = None if fault["error"] == "MemoryError" else error.__traceback__
+            self._failure = None if fault["error"] == "MemoryError" else _traceback_of(error)
             return {"fault": {**fault, "missing": unused_imports.missing(error)}}
         finally:
             _flush_output()
