@@ -35,7 +35,7 @@ _MODULES = {
     "maze_generator": ["mazeGenerator"],
 }
 _PACKAGE = "contest"
-STUBS_PACKAGE = "pacman_engine.stubs"
+STUBS_PACKAGE = "pacman_engine.agent_api.stubs"
 """The package from which the files in students' folders import the API. Its name is permanent."""
 _PACKAGES = (_PACKAGE, STUBS_PACKAGE)
 _MODULES_PACKAGE = f"{__name__.rpartition('.')[0]}.modules"

@@ -15,17 +15,18 @@ _EXCEPTIONS = (FaultKind.CREATE_TEAM, FaultKind.START, FaultKind.CRASH, FaultKin
 
 
 def failure_lines(error: Mapping[str, Any], context: str, debug: str = "") -> list[str]:
-    """Return an error's exception, its line and variables, `context`, advice and the details.
+    """Return an error's exception, its line, `context`, the variables, advice and the details.
 
     `error` is a logged fault or an error from the API. The caller must escape control characters.
     """
     frames = error["traceback"]
     last_own = [frame for frame in frames if frame["own"]][-1:]
+    variables = [f"  {line}" for line in variable_lines(frames)]
     lines = [
         error["message"],
         *_frame_lines(last_own),
-        *(f"      {line}" for line in variable_lines(frames)),
         context,
+        *(["Variables in that line:", *variables] if variables else []),
         debug and f"Debug: {debug}",
         error["hint"] and f"Hint: {error['hint']}",
         error.get("guide_url") and f"See {error['guide_url']}",

@@ -135,4 +135,4 @@ def test_the_play_and_debug_commands_name_the_line(tmp_path, capsys):
     play = ["play", "--red", source, "--blue", "baseline", "--replay", replay]
     for command in (play, ["debug", replay, source], ["verify", replay]):
         assert run(*map(str, command)) == 0
-    assert capsys.readouterr().out.count(f"`chooseTarget`, line {marked_line(TEAM)}") == 2
+    assert capsys.readouterr().out.count(f"chooseTarget(), line {marked_line(TEAM)}") == 2

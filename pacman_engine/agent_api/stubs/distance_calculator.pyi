@@ -2,7 +2,7 @@
 """The `distanceCalculator` module that agents import: shortest-path distances in a layout."""
 import builtins
 from typing import Any, Callable, Iterable, Mapping, NoReturn, Sequence
-from pacman_engine.stubs.layout import Layout
+from pacman_engine.agent_api.stubs.layout import Layout
 import sys as sys
 
 class DistanceCalculator:
@@ -83,7 +83,7 @@ def getGrids2D(pos: tuple[Any, Any]) -> list[tuple[tuple[int, int], float]]:
 
 def isInt(pos: tuple[Any, Any]) -> bool:
     """Return True if both coordinates are whole numbers."""
-from pacman_engine.stubs.util import manhattanDistance as manhattanDistance
+from pacman_engine.agent_api.stubs.util import manhattanDistance as manhattanDistance
 distanceMap: dict[Any, Any]
 
 def compute_distances(layout: Layout) -> dict[tuple[tuple[Any, Any], tuple[Any, Any]], int]:
@@ -104,5 +104,5 @@ def get_grids_2D(pos: tuple[Any, Any]) -> list[tuple[tuple[int, int], float]]:
 
 def is_int(pos: tuple[Any, Any]) -> bool:
     """Return True if both coordinates are whole numbers."""
-from pacman_engine.stubs.util import manhattan_distance as manhattan_distance
+from pacman_engine.agent_api.stubs.util import manhattan_distance as manhattan_distance
 distance_map: dict[Any, Any]

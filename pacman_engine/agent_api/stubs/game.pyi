@@ -4,7 +4,7 @@ in `util`.
 """
 import builtins
 from typing import Any, Callable, Iterable, Mapping, NoReturn, Sequence
-from pacman_engine.stubs.layout import Layout
+from pacman_engine.agent_api.stubs.layout import Layout
 import os as os
 import time as time
 import traceback as traceback
@@ -226,44 +226,44 @@ import io as io
 import random as random
 import signal as signal
 import sys as sys
-from pacman_engine.stubs.util import WritableNull as WritableNull
-from pacman_engine.stubs.util import lookup as lookup
-from pacman_engine.stubs.util import mutePrint as mutePrint
-from pacman_engine.stubs.util import pause as pause
-from pacman_engine.stubs.util import raiseNotDefined as raiseNotDefined
-from pacman_engine.stubs.util import unmutePrint as unmutePrint
-from pacman_engine.stubs.util import PriorityQueue as PriorityQueue
-from pacman_engine.stubs.util import PriorityQueueWithFunction as PriorityQueueWithFunction
-from pacman_engine.stubs.util import Queue as Queue
-from pacman_engine.stubs.util import Stack as Stack
-from pacman_engine.stubs.util import Counter as Counter
-from pacman_engine.stubs.util import arrayInvert as arrayInvert
-from pacman_engine.stubs.util import manhattanDistance as manhattanDistance
-from pacman_engine.stubs.util import matrixAsList as matrixAsList
-from pacman_engine.stubs.util import nearestPoint as nearestPoint
-from pacman_engine.stubs.util import sign as sign
-from pacman_engine.stubs.util import chooseFromDistribution as chooseFromDistribution
-from pacman_engine.stubs.util import flipCoin as flipCoin
-from pacman_engine.stubs.util import getProbability as getProbability
-from pacman_engine.stubs.util import normalize as normalize
-from pacman_engine.stubs.util import nSample as nSample
-from pacman_engine.stubs.util import sample as sample
-from pacman_engine.stubs.util import sampleFromCounter as sampleFromCounter
-from pacman_engine.stubs.util import TimeoutFunction as TimeoutFunction
-from pacman_engine.stubs.util import TimeoutFunctionException as TimeoutFunctionException
-from pacman_engine.stubs.util import FixedRandom as FixedRandom
-from pacman_engine.stubs.util import mute_print as mute_print
-from pacman_engine.stubs.util import raise_not_defined as raise_not_defined
-from pacman_engine.stubs.util import unmute_print as unmute_print
-from pacman_engine.stubs.util import array_invert as array_invert
-from pacman_engine.stubs.util import manhattan_distance as manhattan_distance
-from pacman_engine.stubs.util import matrix_as_list as matrix_as_list
-from pacman_engine.stubs.util import nearest_point as nearest_point
-from pacman_engine.stubs.util import choose_from_distribution as choose_from_distribution
-from pacman_engine.stubs.util import flip_coin as flip_coin
-from pacman_engine.stubs.util import get_probability as get_probability
-from pacman_engine.stubs.util import n_sample as n_sample
-from pacman_engine.stubs.util import sample_from_counter as sample_from_counter
+from pacman_engine.agent_api.stubs.util import WritableNull as WritableNull
+from pacman_engine.agent_api.stubs.util import lookup as lookup
+from pacman_engine.agent_api.stubs.util import mutePrint as mutePrint
+from pacman_engine.agent_api.stubs.util import pause as pause
+from pacman_engine.agent_api.stubs.util import raiseNotDefined as raiseNotDefined
+from pacman_engine.agent_api.stubs.util import unmutePrint as unmutePrint
+from pacman_engine.agent_api.stubs.util import PriorityQueue as PriorityQueue
+from pacman_engine.agent_api.stubs.util import PriorityQueueWithFunction as PriorityQueueWithFunction
+from pacman_engine.agent_api.stubs.util import Queue as Queue
+from pacman_engine.agent_api.stubs.util import Stack as Stack
+from pacman_engine.agent_api.stubs.util import Counter as Counter
+from pacman_engine.agent_api.stubs.util import arrayInvert as arrayInvert
+from pacman_engine.agent_api.stubs.util import manhattanDistance as manhattanDistance
+from pacman_engine.agent_api.stubs.util import matrixAsList as matrixAsList
+from pacman_engine.agent_api.stubs.util import nearestPoint as nearestPoint
+from pacman_engine.agent_api.stubs.util import sign as sign
+from pacman_engine.agent_api.stubs.util import chooseFromDistribution as chooseFromDistribution
+from pacman_engine.agent_api.stubs.util import flipCoin as flipCoin
+from pacman_engine.agent_api.stubs.util import getProbability as getProbability
+from pacman_engine.agent_api.stubs.util import normalize as normalize
+from pacman_engine.agent_api.stubs.util import nSample as nSample
+from pacman_engine.agent_api.stubs.util import sample as sample
+from pacman_engine.agent_api.stubs.util import sampleFromCounter as sampleFromCounter
+from pacman_engine.agent_api.stubs.util import TimeoutFunction as TimeoutFunction
+from pacman_engine.agent_api.stubs.util import TimeoutFunctionException as TimeoutFunctionException
+from pacman_engine.agent_api.stubs.util import FixedRandom as FixedRandom
+from pacman_engine.agent_api.stubs.util import mute_print as mute_print
+from pacman_engine.agent_api.stubs.util import raise_not_defined as raise_not_defined
+from pacman_engine.agent_api.stubs.util import unmute_print as unmute_print
+from pacman_engine.agent_api.stubs.util import array_invert as array_invert
+from pacman_engine.agent_api.stubs.util import manhattan_distance as manhattan_distance
+from pacman_engine.agent_api.stubs.util import matrix_as_list as matrix_as_list
+from pacman_engine.agent_api.stubs.util import nearest_point as nearest_point
+from pacman_engine.agent_api.stubs.util import choose_from_distribution as choose_from_distribution
+from pacman_engine.agent_api.stubs.util import flip_coin as flip_coin
+from pacman_engine.agent_api.stubs.util import get_probability as get_probability
+from pacman_engine.agent_api.stubs.util import n_sample as n_sample
+from pacman_engine.agent_api.stubs.util import sample_from_counter as sample_from_counter
 
 class Game:
     """A simulated game between the given agents.

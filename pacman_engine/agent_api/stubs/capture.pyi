@@ -2,7 +2,7 @@
 """The `capture` module that agents import: the game state and the rules of the game."""
 import builtins
 from typing import Any, Callable, Iterable, Mapping, NoReturn, Sequence
-from pacman_engine.stubs.layout import Layout
+from pacman_engine.agent_api.stubs.layout import Layout
 import random as random
 import sys as sys
 import time as time
@@ -70,9 +70,9 @@ class AgentRules:
         """Resolve collisions between the agent that has just moved and its opponents, in index
         order.
         """
-from pacman_engine.stubs.game import AgentState as AgentState
-from pacman_engine.stubs.game import Configuration as Configuration
-from pacman_engine.stubs.game import Agent as Agent
+from pacman_engine.agent_api.stubs.game import AgentState as AgentState
+from pacman_engine.agent_api.stubs.game import Configuration as Configuration
+from pacman_engine.agent_api.stubs.game import Agent as Agent
 CRASH_PENALTY: int
 """The course's points for eating an opponent (usually 0) and for a forfeit (usually 1)"""
 DUMP_FOOD_ON_DEATH: bool
@@ -95,8 +95,8 @@ def halfGrid(grid: Grid, red: bool) -> Grid:
 
 def halfList(l: list[tuple[int, int]], grid: Grid, red: bool) -> list[tuple[int, int]]:
     """Return the cells of `l` on the red half, or on the blue half if `red` is false, in order."""
-from pacman_engine.stubs.game import Actions as Actions
-from pacman_engine.stubs.game import Directions as Directions
+from pacman_engine.agent_api.stubs.game import Actions as Actions
+from pacman_engine.agent_api.stubs.game import Directions as Directions
 SONAR_NOISE_RANGE: int
 """The number of possible errors in a noisy distance (13), and the list of those errors (-6 to 6)"""
 SONAR_NOISE_VALUES: list[float]
@@ -276,11 +276,11 @@ class GameState:
 
 def noisyDistance(pos1: tuple[int, int], pos2: tuple[int, int]) -> int:
     """Return the Manhattan distance plus random noise from -6 to 6. Calls `random.choice` once."""
-from pacman_engine.stubs.game import Grid as Grid
-from pacman_engine.stubs import util as _util
+from pacman_engine.agent_api.stubs.game import Grid as Grid
+from pacman_engine.agent_api.stubs import util as _util
 util = _util
-from pacman_engine.stubs.util import manhattanDistance as manhattanDistance
-from pacman_engine.stubs.util import nearestPoint as nearestPoint
+from pacman_engine.agent_api.stubs.util import manhattanDistance as manhattanDistance
+from pacman_engine.agent_api.stubs.util import nearestPoint as nearestPoint
 
 class CaptureRules:
     """The time limits of the Berkeley contest, and a factory for simulated games."""
@@ -323,7 +323,7 @@ class CaptureRules:
         One call to `random.randint` decides whether agent 0 or agent 1 moves first, unless the
         rules let red start.
         """
-from pacman_engine.stubs.game import Game as Game
+from pacman_engine.agent_api.stubs.game import Game as Game
 
 def loadAgents(*arguments: Any, **options: Any) -> NoReturn:
     """Raise `NotImplementedError`, because agents cannot use the contest's command line."""
@@ -339,7 +339,7 @@ def replayGame(*arguments: Any, **options: Any) -> NoReturn:
 
 def runGames(*arguments: Any, **options: Any) -> NoReturn:
     """Raise `NotImplementedError`, because agents cannot use the contest's command line."""
-from pacman_engine.stubs.game import GameStateData as GameStateData
+from pacman_engine.agent_api.stubs.game import GameStateData as GameStateData
 
 def make_half_grid(grid: Grid, red: bool) -> Grid:
     """Return a new `Grid` with only the cells on the red half, or on the blue half if `red` is
@@ -351,8 +351,8 @@ def half_list(l: list[tuple[int, int]], grid: Grid, red: bool) -> list[tuple[int
 
 def compute_noisy_distance(pos1: tuple[int, int], pos2: tuple[int, int]) -> int:
     """Return the Manhattan distance plus random noise from -6 to 6. Calls `random.choice` once."""
-from pacman_engine.stubs.util import manhattan_distance as manhattan_distance
-from pacman_engine.stubs.util import nearest_point as nearest_point
+from pacman_engine.agent_api.stubs.util import manhattan_distance as manhattan_distance
+from pacman_engine.agent_api.stubs.util import nearest_point as nearest_point
 
 def load_agents(*arguments: Any, **options: Any) -> NoReturn:
     """Raise `NotImplementedError`, because agents cannot use the contest's command line."""

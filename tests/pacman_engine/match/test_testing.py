@@ -9,8 +9,8 @@ import pytest
 from pacman_engine.agent_api import current_rules, importing
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.layout import LayoutError, load_layout
+from pacman_engine.match.testing import first_turn
 from pacman_engine.rules import MODERN
-from pacman_engine.testing import first_turn
 
 
 @pytest.fixture(params=STYLES)

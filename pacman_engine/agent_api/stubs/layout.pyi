@@ -75,8 +75,8 @@ class Layout:
         """Return the corner cell farthest from `pacPos` by Manhattan distance."""
     def deep_copy(self) -> Layout:
         """Return an independent layout, rebuilt from the layout text."""
-from pacman_engine.stubs.game import Grid as Grid
-from pacman_engine.stubs.util import manhattanDistance as manhattanDistance
+from pacman_engine.agent_api.stubs.game import Grid as Grid
+from pacman_engine.agent_api.stubs.util import manhattanDistance as manhattanDistance
 VISIBILITY_MATRIX_CACHE: dict[Any, Any]
 
 def getLayout(name: str, back: int = 2) -> Layout | Any:
@@ -84,7 +84,7 @@ def getLayout(name: str, back: int = 2) -> Layout | Any:
 
 def tryToLoad(fullname: str) -> Layout | Any:
     """Load a layout from a file. Return None if the file cannot be opened."""
-from pacman_engine.stubs.util import manhattan_distance as manhattan_distance
+from pacman_engine.agent_api.stubs.util import manhattan_distance as manhattan_distance
 
 def get_layout(name: str, back: int = 2) -> Layout | Any:
     """Load a built-in layout by name, or else a `.lay` file. Return None if neither exists."""

@@ -2,20 +2,20 @@
 """The `baselineTeam` module that agents import: the standard pair of reflex agents."""
 import builtins
 from typing import Any, Callable, Iterable, Mapping, NoReturn, Sequence
-from pacman_engine.stubs.capture import GameState
-from pacman_engine.stubs.util import Counter
+from pacman_engine.agent_api.stubs.capture import GameState
+from pacman_engine.agent_api.stubs.util import Counter
 import random as random
 import sys as sys
 import time as time
-from pacman_engine.stubs.capture_agents import CaptureAgent as CaptureAgent
-from pacman_engine.stubs.game import Directions as Directions
-from pacman_engine.stubs import distance_calculator as _distance_calculator
+from pacman_engine.agent_api.stubs.capture_agents import CaptureAgent as CaptureAgent
+from pacman_engine.agent_api.stubs.game import Directions as Directions
+from pacman_engine.agent_api.stubs import distance_calculator as _distance_calculator
 distance_calculator = _distance_calculator
-from pacman_engine.stubs import game as _game
+from pacman_engine.agent_api.stubs import game as _game
 game = _game
-from pacman_engine.stubs import util as _util
+from pacman_engine.agent_api.stubs import util as _util
 util = _util
-from pacman_engine.stubs.util import nearestPoint as nearestPoint
+from pacman_engine.agent_api.stubs.util import nearestPoint as nearestPoint
 
 class DefensiveReflexAgent(ReflexCaptureAgent):
     """A reflex agent that stays on its own half and chases the nearest visible invader."""
@@ -94,9 +94,9 @@ class ReflexCaptureAgent(CaptureAgent):
 
 def createTeam(firstIndex: int, secondIndex: int, isRed: bool, first: str = 'OffensiveReflexAgent', second: str = 'DefensiveReflexAgent', **options: Any) -> list[Any]:
     """Return the team's two agents. `first` and `second` are names of classes in this module."""
-from pacman_engine.stubs import distance_calculator as _distanceCalculator
+from pacman_engine.agent_api.stubs import distance_calculator as _distanceCalculator
 distanceCalculator = _distanceCalculator
-from pacman_engine.stubs.util import nearest_point as nearest_point
+from pacman_engine.agent_api.stubs.util import nearest_point as nearest_point
 
 def create_team(first_index: int, second_index: int, is_red: bool, first: str = 'OffensiveReflexAgent', second: str = 'DefensiveReflexAgent', **options: Any) -> list[Any]:
     """Return the team's two agents. `first` and `second` are names of classes in this module."""

@@ -1,8 +1,8 @@
 """The agent API for editors, tests and notebooks on a student's computer.
 
-The files that `new` writes (see `teams/upload/api_shims.py`) import `pacman_engine.stubs.NAME`. An
-editor resolves that name to a `.pyi` file in this folder, and Python to the real module. Students'
-folders therefore contain neither a path nor a copy of the API, and follow every upgrade.
+Each file that `new` writes (see `teams/upload/api_shims.py`) imports a module of this package. An
+editor resolves it to a `.pyi` file in this folder, and Python to the real module. Students' folders
+therefore contain neither a path nor a copy of the API, and follow every upgrade.
 
 The stubs are needed because the snake_case names exist only at run time.
 `python -m scripts.api_stubs` generates them.

@@ -2,8 +2,8 @@
 """Stub of the `keyboardAgents` module. Tournaments have no keyboard, so these agents never move."""
 import builtins
 from typing import Any, Callable, Iterable, Mapping, NoReturn, Sequence
-from pacman_engine.stubs.game import Agent as Agent
-from pacman_engine.stubs.game import Directions as Directions
+from pacman_engine.agent_api.stubs.game import Agent as Agent
+from pacman_engine.agent_api.stubs.game import Directions as Directions
 
 class KeyboardAgent(Agent):
     """Stub of the keyboard-controlled agent. It never moves."""

@@ -2,11 +2,11 @@
 """The `captureAgents` module that agents import: the base classes for students' agents."""
 import builtins
 from typing import Any, Callable, Iterable, Mapping, NoReturn, Sequence
-from pacman_engine.stubs.capture import GameState
-from pacman_engine.stubs.distance_calculator import Distancer
-from pacman_engine.stubs.game import Grid
-from pacman_engine.stubs.util import Counter
-from pacman_engine.stubs.game import Agent as Agent
+from pacman_engine.agent_api.stubs.capture import GameState
+from pacman_engine.agent_api.stubs.distance_calculator import Distancer
+from pacman_engine.agent_api.stubs.game import Grid
+from pacman_engine.agent_api.stubs.util import Counter
+from pacman_engine.agent_api.stubs.game import Agent as Agent
 
 class AgentFactory:
     """Factory for the agents of one team. Older teams use it instead of `createTeam`."""
@@ -179,13 +179,13 @@ class TimeoutAgent(Agent):
         """Sleep for two seconds, then return a random legal action."""
     def get_action(self, state: GameState) -> str:
         """Sleep for two seconds, then return a random legal action."""
-from pacman_engine.stubs.game import Actions as Actions
-from pacman_engine.stubs.game import Directions as Directions
-from pacman_engine.stubs import distance_calculator as _distance_calculator
+from pacman_engine.agent_api.stubs.game import Actions as Actions
+from pacman_engine.agent_api.stubs.game import Directions as Directions
+from pacman_engine.agent_api.stubs import distance_calculator as _distance_calculator
 distance_calculator = _distance_calculator
-from pacman_engine.stubs import util as _util
+from pacman_engine.agent_api.stubs import util as _util
 util = _util
-from pacman_engine.stubs.util import nearestPoint as nearestPoint
-from pacman_engine.stubs import distance_calculator as _distanceCalculator
+from pacman_engine.agent_api.stubs.util import nearestPoint as nearestPoint
+from pacman_engine.agent_api.stubs import distance_calculator as _distanceCalculator
 distanceCalculator = _distanceCalculator
-from pacman_engine.stubs.util import nearest_point as nearest_point
+from pacman_engine.agent_api.stubs.util import nearest_point as nearest_point

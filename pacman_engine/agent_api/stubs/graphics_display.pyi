@@ -4,7 +4,7 @@ no tkinter.
 """
 import builtins
 from typing import Any, Callable, Iterable, Mapping, NoReturn, Sequence
-from pacman_engine.stubs.text_display import NullGraphics as NullGraphics
+from pacman_engine.agent_api.stubs.text_display import NullGraphics as NullGraphics
 
 class PacmanGraphics(NullGraphics):
     """Stub of the Berkeley contest's game window. It draws nothing."""

@@ -15,7 +15,7 @@ from pacman_engine.rules import Rules
 from pacman_engine.state import AGENTS, State
 
 if TYPE_CHECKING:
-    from pacman_engine.stubs.capture import GameState
+    from pacman_engine.agent_api.stubs.capture import GameState
 
 __all__ = ["first_turn"]
 
