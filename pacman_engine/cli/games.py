@@ -25,14 +25,13 @@ from pacman_engine.match.text import escape_controls, format_count
 from pacman_engine.teams.backends import Opener
 from pacman_engine.teams.runners.written_files import format_file_list
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pacman_engine.trials.sprt import MIN_PAIRS
 
 _FOR_ONE_MATCH = ("watch", "fps", "view", "logs", "gif", "replay")
 _MAX_FINGERPRINTS = 1_000  # enough to notice that the teams repeat themselves
 _TRENDS = {
     "rose": "The win rate rose during training.",
     "fell": "The win rate fell during training.",
-    "unclear": "The win rate did not clearly change during training.",
+    "unclear": "These matches show no change of the win rate beyond the margins.",
 }
 
 
@@ -197,11 +196,7 @@ class _Report:
 
     def _notes(self) -> list[str]:
         total, games = self.tally.total, self._options.games
-        notes = [
-            "The margins are for 95% confidence."
-            if total.margin is not None
-            else f"A margin needs at least {MIN_PAIRS} matches."
-        ]
+        notes = ["The margins are for 95% confidence."]
         if total.games < games:
             notes.append(f"Stopped after {total.games} of {games} matches.")
         if total.opponent_errors:

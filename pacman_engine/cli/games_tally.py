@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
+from math import ceil, hypot, sqrt
 from typing import Any
 
 from pacman_engine.cli.match_player import Played
 from pacman_engine.cli.tables import format_table
 from pacman_engine.teams.faults import Side
 from pacman_engine.trials.comparison import Setup
-from pacman_engine.trials.sprt import MIN_PAIRS, estimate
 
 _STAGES = 4
+_MIN_STAGE_LENGTH = 10
+_Z = 1.96
 _HEADINGS = ("", "Matches", "Won", "Drawn", "Lost", "Win rate", "Margin", "Mean score", "Errors")
 
 
@@ -43,25 +45,28 @@ class Totals:
         return self.wins / self.games
 
     @property
-    def margin(self) -> float | None:
-        """Half the width of the win rate's 95% interval, or None if there are too few matches."""
-        if self.games < MIN_PAIRS:
-            return None
-        return estimate([self.games - self.wins, 0, 0, 0, self.wins])[1]
+    def margin(self) -> float:
+        """The distance from the win rate to the farther end of its 95% Wilson interval.
+
+        The normal approximation of `compare` is too narrow near 0% and 100%, where many win rates
+        are.
+        """
+        rate, shift = self.win_rate, _Z**2 / self.games
+        spread = sqrt(shift * rate * (1 - rate) + shift**2 / 4)
+        return (shift * abs(rate - 0.5) + spread) / (1 + shift)
 
     def document(self) -> dict[str, Any]:
         return {
             **asdict(self),
             "win_rate": self.win_rate if self.games else None,
-            "margin": self.margin,
+            "margin": self.margin if self.games else None,
             "mean_score": self.score / self.games if self.games else None,
         }
 
     def cells(self) -> list[object]:
-        margin = "?" if self.margin is None else f"±{self.margin:.0%}"
         counts = (self.games, self.wins, self.draws, self.losses)
         mean_score = f"{self.score / self.games:+.1f}"
-        return [*counts, f"{self.win_rate:.0%}", margin, mean_score, self.errors]
+        return [*counts, f"{self.win_rate:.0%}", f"±{self.margin:.0%}", mean_score, self.errors]
 
 
 class Tally:
@@ -77,7 +82,7 @@ class Tally:
         self._stages: list[Totals] | None = [] if trains else None
         # Each stage has the same mix of opponents and colours, so that stages can be compared.
         cycle = len(Side) * len(opponents)
-        self._stage_length = -(-games // (_STAGES * cycle)) * cycle
+        self._stage_length = ceil(max(games / _STAGES, _MIN_STAGE_LENGTH) / cycle) * cycle
 
     def add(self, setup: Setup, played: Played) -> None:
         """Count the next match. Matches must be added in the order of the schedule."""
@@ -91,19 +96,15 @@ class Tally:
 
     @property
     def trend(self) -> str | None:
-        """The change of the win rate in training: `rose`, `fell` or `unclear`.
-
-        The first stage is compared with the last one that is long enough to have a margin.
-        """
-        if self._stages is None:
+        """The change of the win rate from the first to the last stage: rose, fell or unclear."""
+        if not self._stages:
             return None
-        known = [(one.win_rate, one.margin) for one in self._stages if one.margin is not None]
-        if len(known) <= 1:
+        first, *later = self._stages
+        last = next((one for one in reversed(later) if one.games >= _MIN_STAGE_LENGTH), first)
+        change = last.win_rate - first.win_rate
+        if abs(change) <= hypot(first.margin, last.margin):
             return "unclear"
-        (first, first_margin), (last, last_margin) = known[0], known[-1]
-        if (last - first) ** 2 <= first_margin**2 + last_margin**2:
-            return "unclear"
-        return "rose" if last > first else "fell"
+        return "rose" if change > 0 else "fell"
 
     def table(self) -> list[str]:
         rows = [[label, *totals.cells()] for label, totals in self._rows() if totals.games]

@@ -86,5 +86,6 @@ def launch(arguments: list[str], breakpoints: Mapping[Path, int]) -> Iterator[Ed
             editor.ask("configurationDone")
             yield editor
             editor.ask("disconnect")
+            adapter.communicate()
         finally:
             watchdog.cancel()

@@ -325,6 +325,15 @@ def test_check_uses_the_site_s_layouts_and_its_command_repeats_the_trial(login, 
 
 
 @pytest.mark.slow
+def test_many_matches_use_the_course_s_settings(runtime_image, login, capsys):
+    teams = ("--red", "greedy", "--blue", "wanderer", "--layout", "Café arena", "--length", "12")
+    assert run("play", *teams, "--games", "2", "--cores", "1", "--json", "games.json") == 0
+    found = json.loads(Path("games.json").read_text())
+    assert (found["rules"], found["games"], found["errors"]) == ("classic", 2, 0)
+    assert [layout["name"] for layout in found["layouts"]] == ["Café arena"]
+
+
+@pytest.mark.slow
 def test_compare_plays_with_the_course_s_settings(runtime_image, login, monkeypatch, capsys):
     played, games, play = [], [], compare.play_in_parallel
 
