@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import multiprocessing
 import os
 import tempfile
@@ -54,7 +55,8 @@ def _pool(processes: int, player: MatchPlayer) -> Iterator[ProcessPoolExecutor]:
     spawning = multiprocessing.get_context("spawn")
     temporary = tempfile.TemporaryDirectory(prefix="pacman-pool-", ignore_cleanup_errors=True)
     with temporary as folder, _same_hashes():
-        pool = ProcessPoolExecutor(processes, spawning, _init_worker, (player, folder))
+        arguments = (player, folder, gc.get_threshold()[0])
+        pool = ProcessPoolExecutor(processes, spawning, _init_worker, arguments)
         try:
             yield pool
         finally:
@@ -75,12 +77,16 @@ def _same_hashes() -> Iterator[None]:
             del os.environ[_HASH_SEED]
 
 
-def _init_worker(player: MatchPlayer, folder: str) -> None:
+def _init_worker(player: MatchPlayer, folder: str, young_objects: int) -> None:
     follow_parent()
+    gc.set_threshold(young_objects)
+    gc.freeze()
     if player.backend == "none":  # a jailed team may run as a user who cannot enter the folder
         tempfile.tempdir = folder
     _worker_state["player"] = player
 
 
 def _play(request: MatchRequest) -> Played:
-    return _worker_state["player"].play(request)
+    played = _worker_state["player"].play(request)
+    gc.collect()  # With the command's high threshold, old teams would pile up.
+    return played

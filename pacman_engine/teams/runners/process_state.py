@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import builtins
 import contextlib
+import linecache
 import os
 import sys
 from collections.abc import Iterator
@@ -52,6 +53,13 @@ class ProcessState:
                 sys.modules.pop(name, None)
             self._import, builtins.__import__ = builtins.__import__, importing
             self._main, sys.modules["__main__"] = sys.modules["__main__"], main
+
+    def clear_caches(self) -> None:
+        """Drop what Python caches by path, or a long series of matches would grow in memory."""
+        home = f"{self.folder}{os.sep}"
+        for cache in (sys.path_importer_cache, linecache.cache):
+            for path in [path for path in cache if f"{path}{os.sep}".startswith(home)]:
+                del cache[path]
 
     def _own_modules(self) -> dict[str, ModuleType]:
         home = f"{self.folder}{os.sep}"

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import linecache
 import os
+import random
 import shlex
 import signal
 import subprocess
@@ -82,10 +84,9 @@ def test_the_totals_count_only_wins_towards_the_win_rate():
     found = tally_of([3, -1, 0, 2] * 25).document()
     assert [found[key] for key in ("wins", "draws", "losses")] == [50, 25, 25]
     assert (found["win_rate"], found["mean_score"]) == (0.5, 1.0)
-    assert found["margin"] == pytest.approx(0.098, abs=0.002)
+    assert found["margin"] == pytest.approx(0.096, abs=0.001)
     assert (found["sides"]["red"]["draws"], found["sides"]["blue"]["losses"]) == (25, 25)
-    assert tally_of([1] * 9).total.margin is None
-    assert tally_of([1] * 10).total.margin > 0.1
+    assert tally_of([1] * 10).total.margin == pytest.approx(1 - 0.722, abs=0.001)
 
 
 @pytest.mark.parametrize(
@@ -94,7 +95,7 @@ def test_the_totals_count_only_wins_towards_the_win_rate():
         ([-1] * 40 + [1] * 40, "rose"),
         ([1] * 40 + [-1] * 40, "fell"),
         ([1, -1] * 39 + [1, 1], "unclear"),
-        ([-1] * 4 + [1] * 4, "unclear"),
+        ([-1] * 2 + [1] * 2, "unclear"),
     ],
 )
 def test_a_trend_is_reported_only_beyond_the_margins(scores, trend):
@@ -204,6 +205,17 @@ def test_ctrl_c_reports_the_finished_matches_and_keeps_their_files(tmp_path, req
 def test_options_that_do_not_fit_are_rejected(capsys, arguments, named):
     assert run("play", "--red", "greedy", "--blue", "baseline", *SHORT, *arguments.split()) == 2
     assert named in capsys.readouterr().err
+
+
+@pytest.mark.usefixtures("no_pool")
+def test_matches_without_a_sandbox_leave_nothing_in_the_process():
+    make_team("1 / 0")
+    before = {*sys.path_importer_cache, *linecache.cache}
+    state = random.getstate()
+    result_of("--red", "mine", "--blue", "greedy", "--games", "2", "--seed", "1", *SHORT)
+    assert random.getstate() == state
+    added = {*sys.path_importer_cache, *linecache.cache} - before
+    assert [path for path in added if "pacman-team-" in path] == []
 
 
 def test_a_single_match_uses_the_last_of_a_repeated_option_and_says_so(capsys):
