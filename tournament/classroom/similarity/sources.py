@@ -134,6 +134,9 @@ def _published(tournament: Tournament) -> QuerySet[Agent]:
 
 def _provided_code(published: QuerySet[Agent]) -> Iterator[tuple[str, TeamArchive]]:
     starters = {f"{style}.py": starter(style).encode() for style in STYLES}
+    for style in STYLES:  # Up to release 0.13, the starters had no annotations.
+        plain = starter(style).replace(": GameState", "").replace(", GameState", "")
+        starters[f"{style}_unannotated.py"] = plain.encode()
     yield "starters", TeamArchive(starters, min(starters))
     stock = files("pacman_engine") / "agent_api" / "reflex_agents.py"
     yield "stock", TeamArchive({stock.name: stock.read_bytes()}, stock.name)

@@ -195,3 +195,12 @@ def test_copies_of_current_and_earlier_libraries_are_ignored(staff, course):
     files = {"myTeam.py": b"import copied, own", "copied.py": OWN.encode(), "own.py": b"X = 1"}
     kept = without_library_files(TeamArchive(files, "myTeam.py"), library_digests(course.pk))
     assert sorted(kept.files) == ["myTeam.py", "own.py"]
+
+
+def test_the_starter_without_annotations_is_not_shared_code(make_team, ada, client_of):
+    earlier = (Path(__file__).parents[3] / "data" / "unannotated_starter.txt").read_text()
+    teams = [make_team(name) for name in ("One", "Two")]
+    for team in teams:
+        upload_agent(team, ada, f"# {team.name}\n{earlier}".encode())
+    enter_teams(make_tournament(state="running"), teams)
+    assert listed(client_of(ada)) == set()
