@@ -16,7 +16,7 @@ import { showStatus } from "./status.js";
 import { isRunning } from "./tasks.js";
 import { workspace } from "./workspace.js";
 
-const EDITOR_PERCENT = 32; // The editor's share of the height while the user reads the table.
+const MATCH_PERCENT = 32; // The match pane's share of the height while the user reads the table.
 
 const section = byId("all-layouts");
 const signed = (number) => (number < 0 ? `−${-number}` : `${number ? "+" : ""}${number}`);
@@ -54,7 +54,7 @@ class ResultsTable {
     byId("results").prepend(section);
     showPanel("results");
     byId("panel-results").scrollTop = 0;
-    shrinkPane(byId("split-rows"), EDITOR_PERCENT, byId("editor"));
+    shrinkPane(byId("split-rows"), MATCH_PERCENT);
   }
 
   showTotals() {

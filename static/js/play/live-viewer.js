@@ -1,11 +1,13 @@
 // Shows a match in the viewer and its output in the console while the match is being played. Each update
 // contains every move played so far.
+import { analysisTable } from "../viewer/analysis.js";
 import { element } from "../viewer/elements.js";
 import { loadModule } from "./lazy-modules.js";
 import { byId } from "./page.js";
 import { isPanelOpen } from "./panels.js";
 import { Preview } from "./preview.js";
 import { ResultCard } from "./result-card.js";
+import { restorePane } from "./splitter.js";
 
 class LiveViewer {
   speed = 4;
@@ -14,7 +16,6 @@ class LiveViewer {
   constructor(container) {
     this.container = container;
     new ResizeObserver(() => requestAnimationFrame(() => this.start?.fit())).observe(container);
-    container.addEventListener("keydown", ({ key }) => key === "Escape" && this.result.dismiss());
     window.addEventListener("pagehide", () => this.result.settle());
   }
 
@@ -41,6 +42,7 @@ class LiveViewer {
   clear(side) {
     Object.assign(this, { side, isNew: true });
     this.player?.clock.pause();
+    restorePane(byId("split-rows"));
     this.console.clear();
     this.result.clear();
   }
@@ -66,9 +68,15 @@ class LiveViewer {
   // playback does not start by itself, so it skips to that frame.
   offerResult(reveal, frame = this.update.film.moves) {
     const { clock } = this.player;
-    this.result.offer(frame, reveal);
+    // A match that left its recording was finished by another opponent, so its figures would mislead.
+    this.result.offer(frame, () => (this.update.divergence ? reveal() : this.withAnalysis(reveal())));
     if (clock.reducedMotion && !clock.playing && !clock.frame) clock.jump(frame);
     this.result.showFrame(clock.frame);
+  }
+
+  withAnalysis(result) {
+    const text = [this.player.playback.finding(this.side)?.text, result.text].filter(Boolean).join(" ");
+    return { ...result, text, table: analysisTable(this.player) };
   }
 
   skipToResult() {
@@ -76,14 +84,13 @@ class LiveViewer {
     this.result.focus();
   }
 
-  // Play from `frame`. The default is shortly before the deciding moment of a lost match.
+  // Play from `frame`. The default is shortly before the reason for a loss.
   watchFrom(frame = this.player.initialFrame()) {
     this.player.jump(frame);
-    this.result.dismiss();
     this.player.clock.play();
   }
 
-  // Show a finished match, paused at its error or shortly before its deciding moment.
+  // Show a finished match, paused at its error or shortly before the reason for a loss.
   showRecording(match, side) {
     this.clear(side);
     this.load(match, true);
@@ -116,7 +123,6 @@ class LiveViewer {
     };
     container.replaceChildren(element("div"));
     this.player = new this.Player(container.firstChild, this.update.film, { own: [this.side], logLoaders, isPane: true, onFrame });
-    this.player.board.element.append(this.result.element);
     this.player.toggleDetails(hasDetails);
     this.player.panel.open(this.side);
     this.player.clock.setSpeed(this.speed);

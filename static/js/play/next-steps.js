@@ -3,14 +3,13 @@ import { viewer } from "./live-viewer.js";
 import { byId } from "./page.js";
 import { workspace } from "./workspace.js";
 
-const outsideViewer = (action) => async () => {
-  if (document.fullscreenElement) await document.exitFullscreen();
-  action();
-};
-
-export const SUBMIT = { label: "Submit this code", action: outsideViewer(() => byId("hand-in").click()) };
-const EDIT = { label: "Edit your code", action: outsideViewer(() => workspace.editor.focus()) };
-const REVIEW = { label: "Watch the deciding moment", action: () => viewer.watchFrom() };
+export const SUBMIT = { label: "Submit this code", action: () => byId("hand-in").click() };
+const EDIT = { label: "Edit your code", action: () => workspace.editor.focus() };
 
 // Return the step after a match that leads to no further opponent. `score` is the team's lead.
-export const improvementStep = (score) => (score < 0 ? REVIEW : EDIT);
+export function improvementStep(score) {
+  const { playback } = viewer.player;
+  const moment = playback.finding(viewer.side) ?? (score < 0 && playback.decided);
+  if (!moment) return EDIT;
+  return { label: moment.code ? "Watch it happen" : "Watch the deciding moment", action: () => viewer.watchFrom() };
+}

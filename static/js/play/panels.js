@@ -1,4 +1,4 @@
-// The tabs under the editor: "console", "problems", "results" and "rules".
+// The tabs under the board: "console", "problems", "results" and "rules".
 import { byId, isSideBySide } from "./page.js";
 import { markSelected, setUpTabs } from "./tabs.js";
 

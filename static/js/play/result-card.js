@@ -1,28 +1,37 @@
-// The card on the board that gives a match's result and the next step.
-import { element, icon } from "../viewer/elements.js";
+// The card in the Results tab that gives a match's result, its analysis and the next step.
+import { element } from "../viewer/elements.js";
+import { byId, isSideBySide } from "./page.js";
+import { selectPanel } from "./panels.js";
 import { button } from "./report.js";
 
 export class ResultCard {
-  element = element("div", { className: "play-result-region", role: "status" });
+  summary = element("div", { role: "status" });
+  element = element("div", { className: "play-result-region" }, this.summary);
 
-  // Show a result whenever the playback is at `frame`. `reveal()` returns { title, tone, text, step }, where
+  constructor() {
+    byId("panel-results").prepend(this.element);
+  }
+
+  // Show a result once the playback reaches `frame`. `reveal()` returns { title, tone, text, table, step }, where
   // `step` is { label, action }. It is called once, as late as possible, so it may record the result elsewhere.
   offer(frame, reveal) {
     this.clear();
-    Object.assign(this, { frame, reveal, card: null, isReached: false });
+    Object.assign(this, { frame, reveal, result: null });
   }
 
   showFrame(frame) {
-    if (this.isReached === (frame === this.frame)) return;
-    this.isReached = frame === this.frame;
-    if (!this.isReached) return this.dismiss();
+    if (frame !== this.frame || this.summary.firstChild) return;
     this.settle();
-    this.element.replaceChildren(this.card);
+    // A user who is working in another tab keeps it.
+    if (!byId("panels").contains(document.activeElement)) this.open();
+    this.summary.append(this.render(this.result));
+    this.element.append(this.result.table ?? "");
+    if (!isSideBySide() && !byId("code").contains(document.activeElement)) this.summary.scrollIntoView({ block: "nearest" });
   }
 
   // Call `reveal` if that has not happened yet. A win counts even if the user does not watch it to the end.
   settle() {
-    if (this.reveal) this.card ??= this.render(this.reveal());
+    if (this.reveal) this.result ??= this.reveal();
   }
 
   clear() {
@@ -32,18 +41,24 @@ export class ResultCard {
   }
 
   dismiss() {
-    if (this.element.contains(document.activeElement)) this.element.closest(".viewer").focus({ preventScroll: true });
-    this.element.replaceChildren();
+    if (this.element.contains(document.activeElement)) byId("tab-results").focus({ preventScroll: true });
+    this.summary.replaceChildren();
+    this.element.replaceChildren(this.summary);
+  }
+
+  open() {
+    selectPanel("results");
+    byId("panel-results").scrollTop = 0;
   }
 
   focus() {
-    this.element.querySelector("button")?.focus();
+    this.open();
+    this.summary.querySelector("button")?.focus();
   }
 
   render({ title, tone, text, step }) {
-    const close = button(icon("death"), () => this.dismiss(), "viewer-button");
-    close.setAttribute("aria-label", "Dismiss result");
-    const next = button(step.label, step.action, "button button-main");
-    return element("div", { className: "play-result" }, element("h2", { className: `tone-${tone}` }, title), text ? element("p", {}, text) : "", next, close);
+    const heading = element("h2", { className: `tone-${tone}` }, title);
+    const next = button(step.label, step.action, "button button-small button-main");
+    return element("div", { className: "play-result" }, heading, text ? element("p", {}, text) : "", next);
   }
 }

@@ -13,13 +13,21 @@ function setPosition(splitter, percent) {
   splitter.parentElement.style.setProperty(`--${splitter.id}`, `${percent}%`);
 }
 
-// Shrink the first pane to `percent` until `content`, an element in that pane, gets the focus. Does nothing
-// while the user is working in `content`. If the user moves the splitter in the meantime, it stays there.
-export function shrinkPane(splitter, percent, content) {
+const shrunk = new Map();
+
+// Shrink the first pane to `percent` until `restorePane` is called. If the user moves the splitter in the
+// meantime, it stays there.
+export function shrinkPane(splitter, percent) {
   const previous = positionOf(splitter);
-  if (previous <= percent || content.contains(document.activeElement)) return;
+  if (previous <= percent) return;
   setPosition(splitter, percent);
-  content.addEventListener("focusin", () => positionOf(splitter) === percent && setPosition(splitter, previous), { once: true });
+  shrunk.set(splitter, { percent, previous });
+}
+
+export function restorePane(splitter) {
+  const { percent, previous } = shrunk.get(splitter) ?? {};
+  if (positionOf(splitter) === percent) setPosition(splitter, previous);
+  shrunk.delete(splitter);
 }
 
 export function setUpSplitter(splitter) {

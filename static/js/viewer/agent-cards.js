@@ -47,7 +47,7 @@ export class AgentCards {
 
   output(number, frame, move) {
     const calls = this.log.recentOutput(number, frame);
-    if (!calls.length) return [element("p", { className: "viewer-soft" }, "No output so far.")];
+    if (!calls.length) return [];
     const isNow = calls[0].move === move;
     const silent = isNow ? [] : [element("p", { className: "viewer-soft" }, "No output for this move.")];
     return [...silent, ...calls.map((call) => this.renderCall(call, call.move === move))];

@@ -94,6 +94,11 @@ export class Film {
     return this.fault && (isRed(this.fault[2]) ? "red" : "blue");
   }
 
+  // Return { code, text, move } for the pattern that cost `side` the most, or undefined.
+  finding(side) {
+    return this.analysis?.findings[side];
+  }
+
   // Return the display name of the team that plays `side`.
   team(side) {
     return this[side] || (side === "red" ? "Red team" : "Blue team");

@@ -3,7 +3,7 @@
 //     const player = new Player(element, playback, { own: ["red"], logLoaders: { red: async () => log } });
 //
 // `playback` is a playback document. The options are:
-// - own: the visitor's sides. If one of them lost, the viewer opens shortly before the deciding moment.
+// - own: the visitor's sides. If one of them did not win, the viewer opens shortly before the reason.
 // - logLoaders: for each side whose debug log the visitor may read, a function that loads it on demand.
 // - editorUrls: for each such side, the URL of the page that debugs the match in the editor, if there is one.
 // - useUrlHash: if true, #move=236 in the page's URL selects the move to show.
@@ -39,7 +39,7 @@ export class Player {
     this.clock = new Clock(this.playback.moves, (frame, elapsed) => this.show(frame, elapsed), () => this.onClockChange());
     this.timeline = new Timeline(this.playback, (move) => this.jump(move));
     this.controls = new Controls(this);
-    this.summary = new Summary(this.playback, (move) => this.jump(move));
+    this.summary = new Summary(this);
     this.panel = new DebugPanel(this, logLoaders, editorUrls);
     this.status = element("p", { className: "viewer-words", role: "status" });
     this.stage = element("div", { className: "viewer-stage" }, this.summary.line, this.board.element);
@@ -49,11 +49,15 @@ export class Player {
     this.main = element("div", { className: "viewer-main" }, this.whole, this.details, this.announcer.description, this.announcer.liveRegion);
     container.classList.add("viewer");
     container.tabIndex = -1;
-    container.replaceChildren(element("div", { className: "viewer-frame" }, this.main, this.panel.element));
+    const frame = element("div", { className: "viewer-frame" }, this.main);
+    container.replaceChildren(frame);
     if (isPane) this.controls.keys.before(this.panel.element);
     else {
       this.summary.line.after(this.summary.fault ?? "");
-      this.main.append(element("div", { className: "viewer-below" }, this.status, this.summary.element));
+      this.main.append(this.status);
+      const parts = [this.summary.element, this.panel.element];
+      // After a forfeit, the error in the panel matters more than the figures.
+      frame.append(element("div", { className: "viewer-beside" }, ...(this.playback.fault ? parts.reverse() : parts)));
     }
     bindKeys(this);
     this.open();
@@ -80,7 +84,7 @@ export class Player {
     Object.assign(this.playback, new Film(playback));
     Object.assign(this.clock, { lastFrame: this.playback.moves, expectsMore: !isOver });
     const old = this.summary;
-    this.summary = new Summary(this.playback, (move) => this.jump(move));
+    this.summary = new Summary(this);
     old.line.replaceWith(this.summary.line);
     this.timeline.fill([]);
     this.panel.logs = {};
@@ -103,12 +107,13 @@ export class Player {
   }
 
   // Return the frame to open at. A forfeited match opens at the agent's error, and a match that the visitor
-  // lost opens shortly before the deciding moment.
+  // did not win opens shortly before its finding, or else before the move after which the winner kept the lead.
   initialFrame() {
     const { decided, end, fault } = this.playback;
     if (fault) return fault[0];
     const isLost = end.winner && this.own.some((side) => side !== end.winner);
-    return isLost && decided ? Math.max(0, decided.move - LEAD_IN_MOVES) : 0;
+    const moment = this.own.map((side) => this.playback.finding(side)).find(Boolean) ?? (isLost && decided);
+    return moment ? Math.max(0, moment.move - LEAD_IN_MOVES) : 0;
   }
 
   fit() {
@@ -175,6 +180,18 @@ export class Player {
   jump(move) {
     this.clock.pause();
     this.clock.jump(move);
+  }
+
+  // Jump to a move from a link that may be far from the board.
+  showMove(move) {
+    this.jump(move);
+    this.revealBoard();
+  }
+
+  // Play from shortly before `move`.
+  watch(move) {
+    this.jump(Math.max(0, move - LEAD_IN_MOVES));
+    this.clock.play();
   }
 
   // Jump to the next (`direction` 1) or previous (-1) turn of the followed team.

@@ -1,5 +1,6 @@
-// The match summary: the teams, the current score, the result and the deciding moment. If an agent's error
-// decided the match, the error is shown above the board.
+// The match summary: the teams, the current score, the result and the analysis. If an agent's error decided the
+// match, the error is shown above the board.
+import { analysisTable, findingParagraph } from "./analysis.js";
 import { element, icon } from "./elements.js";
 import { failingEntry } from "./error-card.js";
 
@@ -20,19 +21,19 @@ export function teamLine(playback, middle) {
 }
 
 export class Summary {
-  constructor(playback, jump) {
+  constructor(player) {
+    const { playback } = player, { headline, reason } = playback.end;
     this.playback = playback;
     this.lead = element("span", { className: "viewer-lead" });
     this.line = teamLine(playback, this.lead);
-    const { headline, reason } = playback.end;
-    const decided = playback.decided && this.decided(jump);
-    const isReason = playback.decided?.text.join() === reason.join();
+    const decided = playback.decided && this.decided((move) => player.jump(move));
     const ended = element("p", {}, element("strong", {}, `${formatSentence(playback, headline)}.`));
-    this.element = element("div", { className: "viewer-summary" }, ended);
+    const findings = ["red", "blue"].filter((side) => playback.finding(side)).map((side) => findingParagraph(player, side));
+    this.element = element("section", { className: "viewer-summary", "aria-label": "Result" }, ended, ...findings);
     if (playback.fault) this.faultLine(decided);
-    else if (isReason) ended.append(" ", decided);
     else if (reason[1]) ended.append(` ${formatSentence(playback, reason)}.`);
-    if (decided && !isReason) this.element.append(element("p", {}, "Deciding moment: ", decided));
+    if (decided && !playback.fault && !findings.length) this.element.append(element("p", {}, decided));
+    if (!player.isPane) this.element.append(analysisTable(player));
     if (playback.rules) this.element.append(element("p", { className: "viewer-soft" }, `Rules: ${playback.rules.full_title}`));
     if (playback.remark) this.element.append(element("p", { className: "viewer-soft" }, `This match is shown using the current rules. ${playback.remark}`));
   }
@@ -58,11 +59,14 @@ export class Summary {
     this.error.replaceChildren(` ${fault.message} `, ...(own ? [element("code", {}, own.split("\n")[0].replace(/ in \S+$/, ""))] : []));
   }
 
+  // A forfeit overrules the score, so the last frame names the winner instead of the leader.
   show(frame) {
-    const score = this.playback.score[frame];
-    if (score === this.score) return;
-    this.score = score;
-    const side = score > 0 ? "red" : "blue";
-    this.lead.replaceChildren(...(score ? [mark(side), `+${Math.abs(score)}`] : ["0"]));
+    const { end, fault, moves, score: scores } = this.playback;
+    const isForfeited = Boolean(fault) && frame === moves, score = isForfeited ? end.score : scores[frame];
+    const text = isForfeited ? end.headline[1].trim() : `+${Math.abs(score)}`;
+    if (score === this.score && text === this.text) return;
+    Object.assign(this, { score, text });
+    this.lead.classList.toggle("viewer-forfeit", isForfeited);
+    this.lead.replaceChildren(...(score ? [mark(score > 0 ? "red" : "blue"), text] : ["0"]));
   }
 }

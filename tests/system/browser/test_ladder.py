@@ -84,9 +84,10 @@ def test_nothing_shows_the_result_before_the_playback_ends(page: Page):
     expect(beaten).to_be_visible()
     expect(page.locator("#match").get_by_text(re.compile(r"\b(won|wins)\b"))).to_have_count(1)
     expect_accessible(page)
-    card.get_by_role("button").first.press("Escape")
-    expect(card).to_be_hidden()
-    expect(page.locator(".viewer")).to_be_focused()
+    result = card.bounding_box()
+    assert board
+    assert result
+    assert result["y"] >= board["y"] + board["height"]
 
 
 def test_a_win_counts_even_if_it_is_not_watched(page: Page):
@@ -97,15 +98,18 @@ def test_a_win_counts_even_if_it_is_not_watched(page: Page):
     expect(page.get_by_role("radio", name="Beaten")).to_be_visible()
 
 
-def test_a_loss_leads_to_its_deciding_moment(page: Page):
+def test_a_loss_is_explained_and_leads_to_its_reason(page: Page):
     write(page, AGENT.format("pass"))
     page.get_by_role("radio", name="Greedy").check()
     press(page, "Run")
     press(page, "Skip to result")
     expect(page.locator(".play-result")).to_contain_text(re.compile(r"lost 0\u2013[1-9]"))
+    expect(page.locator(".play-result p")).to_contain_text("Agent 0")
+    screenshot(page, "play-loss")
     page.keyboard.press("Enter")
-    expect(page.locator(".play-result")).to_be_hidden()
     expect(page.get_by_role("button", name="Pause")).to_be_visible()
+    page.locator(".viewer-figures").get_by_role("button", name="100%").first.click()
+    expect(page.locator(".viewer-move")).to_have_text(re.compile("^[0-3] / "))
 
 
 def test_settings_are_in_the_url_and_survive_a_new_visit(page: Page):
@@ -170,14 +174,14 @@ def test_every_match_of_a_run_on_all_layouts_can_be_watched(page: Page):
     expect(table).to_contain_text(totals)
 
 
-def test_the_editor_regains_its_height_after_a_run_on_all_layouts(page: Page):
+def test_the_board_regains_its_height_after_a_run_on_all_layouts(page: Page):
     write(page, CRASHES_ON_SMALL_LAYOUTS)
-    splitter = page.get_by_role("separator", name="Editor height")
+    splitter = page.get_by_role("separator", name="Board height")
     height = str(splitter.get_attribute("aria-valuenow"))
     page.locator("#layout-menu summary").click()
     press(page, "Run on all layouts")
     expect(splitter).not_to_have_attribute("aria-valuenow", height)
-    page.locator(".cm-line").last.click()
+    page.locator("#all-layouts").get_by_role("button", name="Watch").first.click()
     expect(splitter).to_have_attribute("aria-valuenow", height)
 
 

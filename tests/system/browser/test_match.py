@@ -19,7 +19,8 @@ def test_two_clicks_lead_from_a_lost_pairing_to_the_deciding_move(open_page: Ope
     page.get_by_role("link", name="Night Owls").first.click()
     page.get_by_role("link", name="Watch replay").first.click()
     # Each site picks its own random seeds, so the match may also be a draw.
-    expect(page.get_by_text(re.compile("Deciding moment:|Draw\\."))).to_be_visible()
+    expect(page.locator(".viewer-summary")).to_contain_text(re.compile("wins by|Draw\\."))
+    expect(page.locator(".viewer-figures")).to_be_in_viewport(ratio=1)
     expect(page.locator(".viewer-notebook")).to_be_visible()
     assert axe_violations(page) == []
     screenshot(page, "match")

@@ -129,9 +129,9 @@ def test_a_file_keeps_its_scroll_position_while_another_tab_is_open(open_page: O
 
 def test_splitters_move_by_pointer_and_keyboard_and_are_remembered(fresh_page: Page):
     page = visit(fresh_page)
-    height = size_of(page, "#code", "height")
-    page.get_by_role("separator", name="Editor height").press("ArrowUp")
-    lower = size_of(page, "#code", "height")
+    height = size_of(page, "#match", "height")
+    page.get_by_role("separator", name="Board height").press("ArrowUp")
+    lower = size_of(page, "#match", "height")
     assert lower < height
     page.get_by_role("separator", name="Editor width").hover()
     page.mouse.down()
@@ -139,7 +139,7 @@ def test_splitters_move_by_pointer_and_keyboard_and_are_remembered(fresh_page: P
     page.mouse.up()
     visit(page)
     assert size_of(page, "#split-columns", "x") == pytest.approx(600, abs=10)
-    assert size_of(page, "#code", "height") == lower
+    assert size_of(page, "#match", "height") == lower
 
 
 def test_output_opens_the_console_which_searches_copies_and_jumps(open_page: OpenPage):

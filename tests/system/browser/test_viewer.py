@@ -120,6 +120,39 @@ def test_a_match_lost_on_points_opens_before_the_deciding_move(open_viewer: Open
     expect_move(open_viewer(page_of(build_playback(replay), [notes])), 17)
 
 
+def test_a_forfeit_replaces_the_lead_on_the_board(open_viewer: Open) -> None:
+    page = open_viewer(lost_match())
+    lead = page.locator(".viewer-lead")
+    expect(lead.locator(".viewer-blue")).to_be_visible()
+    expect(lead).not_to_contain_text("+")
+    page.keyboard.press("ArrowLeft")
+    expect(lead).to_have_text("+2")
+
+
+def test_a_loss_opens_at_its_finding_and_figures_lead_to_their_moves(open_viewer: Open) -> None:
+    replay = match({0: RAID + "ENEESWWW", 1: "-" * 20 + "SN" * 5 + "W" + "-" * 90, 3: "NS" * 60})
+    playback = build_playback({**replay, "blue": "<b>Bob's</b>"})
+    finding = playback["analysis"]["findings"]["blue"]
+    page = open_viewer(
+        page_of(playback, [build_debug_log(replay, Side.BLUE, TeamLog().document())])
+    )
+    expect(page.locator(".viewer-finding")).to_contain_text(f"<b>Bob's</b>: {finding['text']}")
+    expect_move(page, max(0, finding["move"] - 16), 484)
+    first, second = playback["analysis"]["rows"][0]["cells"][0]["moves"]
+    for move in (first, second, first):
+        page.get_by_role("row", name="Agent 0").get_by_role("button").first.click()
+        expect_move(page, move, 484)
+
+
+def test_a_document_without_an_analysis_still_shows_its_result(open_viewer: Open) -> None:
+    playback = build_playback(match({0: RAID}))
+    del playback["analysis"]
+    page = open_viewer(page_of(playback))
+    page.locator(".viewer-summary").get_by_role("button").click()
+    expect_move(page, 33)
+    expect(page.get_by_role("table")).to_have_count(0)
+
+
 def test_the_board_is_described_to_screen_readers(open_viewer: Open) -> None:
     page = open_viewer(lost_match(), "#move=32")
     board = page.get_by_role("img", name="on the layout")

@@ -22,13 +22,14 @@ from tests.tournament.simulated_term import (
     tick,
     update_ratings,
 )
+from tests.tournament.web.agents.test_losses_card import make_replays_real
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.endpoints import readable_urls
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.core.cache import clear_all
 from tournament.core.files import store
 from tournament.domain.courses.models import FIRST, Course, Enrolment
-from tournament.domain.tournaments.models import HIDDEN, Match
+from tournament.domain.tournaments.models import HIDDEN, Match, Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.pipeline import controls
 from tournament.results.ratings.leaderboard import leaderboard
@@ -112,6 +113,24 @@ def test_no_student_page_depends_on_withheld_results(
     assert cup.secret not in str(students)
     assert f"Results are {results}" in students[CUP]
     assert students[f"{CUP}matches.csv"].count("meadow") == (3 if results == "frozen" else 0)
+
+
+@pytest.mark.parametrize("results", ["hidden", "frozen"])
+def test_recent_losses_do_not_depend_on_withheld_results(
+    clock, rivals, client_of, ada, bob, results
+):
+    """The test above cannot notice these, because its losses are forfeits without real replays."""
+    started_tournament(rivals, name="Public")
+    play_to_completion()
+    cup = started_tournament(rivals)
+    student = client_of(bob)
+    client_of(ada).post(f"{CUP}results/", {"results": results})
+    clock.shift(HOUR)
+    play_to_completion(upset=True)
+    make_replays_real()
+    assert 'id="losses"' not in fetch_text(student, "/my-team/")
+    Tournament.objects.filter(pk=cup.pk).update(shown_until=None)
+    assert 'id="losses"' in fetch_text(student, "/my-team/")
 
 
 @pytest.mark.parametrize(

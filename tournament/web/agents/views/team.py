@@ -41,8 +41,10 @@ from tournament.web.agents.forms import (
     UploadForm,
     blank_upload_form,
 )
+from tournament.web.agents.losses_card import losses_card
 from tournament.web.agents.member_lists import MemberList
 from tournament.web.agents.offers import PastedLinkForm
+from tournament.web.agents.recent_losses import recent_losses
 from tournament.web.agents.status_cards import ActiveCard, NewestCard
 from tournament.web.agents.submission_details import submission_rows
 from tournament.web.agents.team_header import TeamHeader, awaits_results
@@ -109,11 +111,14 @@ def team_page(
 ) -> HttpResponse:
     """Render the *Overview* tab for a member. The form `upload` may contain errors to display."""
     latest = next(iter(history(entries_of(team)[:1])), None)
+    status_of_team = status_context(team, leaderboard(course=team.course_id))
+    pairings = recent_pairings(team, PAIRINGS_IN_RESULTS) if latest else []
     context = {
-        **status_context(team, leaderboard(course=team.course_id)),
+        **status_of_team,
+        "losses_card": losses_card(recent_losses(status_of_team["playing"], pairings)),
         "latest": latest,
         "matches": match_counts(latest.entry) if latest else None,
-        "recent": recent_pairings(team, PAIRINGS_IN_OVERVIEW) if latest else [],
+        "recent": pairings[:PAIRINGS_IN_OVERVIEW],
         "upload": upload,
         "sender": sender_id(request, team),
     }
