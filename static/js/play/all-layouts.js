@@ -16,7 +16,7 @@ import { showStatus } from "./status.js";
 import { isRunning } from "./tasks.js";
 import { workspace } from "./workspace.js";
 
-const MATCH_PERCENT = 32; // The match pane's share of the height while the user reads the table.
+const MATCH_PERCENT = 40; // The match pane's share of the height while the user reads the table.
 
 const section = byId("all-layouts");
 const signed = (number) => (number < 0 ? `−${-number}` : `${number ? "+" : ""}${number}`);

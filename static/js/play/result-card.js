@@ -16,14 +16,15 @@ export class ResultCard {
   // `step` is { label, action }. It is called once, as late as possible, so it may record the result elsewhere.
   offer(frame, reveal) {
     this.clear();
-    Object.assign(this, { frame, reveal, result: null });
+    Object.assign(this, { frame, reveal, result: null, isDismissed: false });
   }
 
   showFrame(frame) {
     if (frame !== this.frame || this.summary.firstChild) return;
     this.settle();
+    if (this.isDismissed) return;
     // A user who is working in another tab keeps it.
-    if (!byId("panels").contains(document.activeElement)) this.open();
+    if (!document.activeElement.closest("#panels [role=tabpanel]")) this.open();
     this.summary.append(this.render(this.result));
     this.element.append(this.result.table ?? "");
     if (!isSideBySide() && !byId("code").contains(document.activeElement)) this.summary.scrollIntoView({ block: "nearest" });
@@ -40,7 +41,9 @@ export class ResultCard {
     this.frame = null;
   }
 
+  // Remove the card for good, so that it cannot cover the output of a later task.
   dismiss() {
+    this.isDismissed = true;
     if (this.element.contains(document.activeElement)) byId("tab-results").focus({ preventScroll: true });
     this.summary.replaceChildren();
     this.element.replaceChildren(this.summary);

@@ -90,6 +90,16 @@ def test_nothing_shows_the_result_before_the_playback_ends(page: Page):
     assert result["y"] >= board["y"] + board["height"]
 
 
+def test_the_result_of_each_match_in_a_row_opens_by_itself(page: Page):
+    page.emulate_media(reduced_motion="reduce")
+    press(page, "Run")
+    expect(page.locator(".play-result")).to_be_visible()
+    write(page, AGENT.format("print('hello')"))
+    page.get_by_role("button", name="Next:").click()
+    expect(page.locator(".play-result p").filter(has_text="Agent 0")).to_be_visible()
+    page.emulate_media(reduced_motion="no-preference")
+
+
 def test_a_win_counts_even_if_it_is_not_watched(page: Page):
     press(page, "Run")
     press(page, "Pause")
