@@ -82,7 +82,8 @@ def test_nothing_shows_the_result_before_the_playback_ends(page: Page):
     press(page, "Play")
     expect(card).to_be_in_viewport(ratio=1)
     expect(beaten).to_be_visible()
-    expect(page.locator(".play-right").get_by_text(re.compile(r"\b(won|wins)\b"))).to_have_count(1)
+    outcomes = page.locator("#match, #panel-results").get_by_text(re.compile(r"\b(won|wins)\b"))
+    expect(outcomes).to_have_count(1)
     expect_accessible(page)
     result = card.bounding_box()
     assert board
