@@ -1,6 +1,5 @@
 // Shows a match in the viewer and its output in the console while the match is being played. Each update
 // contains every move played so far.
-import { analysisTable } from "../viewer/analysis.js";
 import { element } from "../viewer/elements.js";
 import { loadModule } from "./lazy-modules.js";
 import { byId } from "./page.js";
@@ -76,7 +75,7 @@ class LiveViewer {
 
   withAnalysis(result) {
     const text = [this.player.playback.finding(this.side)?.text, result.text].filter(Boolean).join(" ");
-    return { ...result, text, table: analysisTable(this.player) };
+    return { ...result, text, table: this.player.summary.table };
   }
 
   skipToResult() {

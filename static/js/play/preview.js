@@ -2,7 +2,7 @@
 import { Board } from "../viewer/board.js";
 import { element } from "../viewer/elements.js";
 import { Film } from "../viewer/playback.js";
-import { teamLine } from "../viewer/summary.js";
+import { teamLine } from "../viewer/team-line.js";
 import { config } from "./game.js";
 
 export class Preview {

@@ -3,22 +3,15 @@
 import { analysisTable, findingParagraph } from "./analysis.js";
 import { element, icon } from "./elements.js";
 import { failingEntry } from "./error-card.js";
+import { mark, teamLine } from "./team-line.js";
 
 const MAX_NAME_LENGTH = 40;
 
-const mark = (side) => element("span", { className: `viewer-dot viewer-${side} ${side === "red" ? "viewer-round" : ""}` });
 const truncate = (text) => (text.length > MAX_NAME_LENGTH ? `${text.slice(0, MAX_NAME_LENGTH - 1)}…` : text);
 
 // Format a sentence from a playback document. The sentence is stored as [side, rest], and starts with the
 // team name of that side.
 export const formatSentence = (playback, [side, rest]) => (side ? truncate(playback.team(side)) : "") + rest;
-
-// Render the line above the board, with `middle` between the names of the two teams.
-export function teamLine(playback, middle) {
-  const team = (side, ...parts) => element("span", { className: `viewer-team viewer-team-${side}`, title: playback.team(side) }, ...parts);
-  const names = ["red", "blue"].map((side) => element("span", { className: "viewer-name" }, playback.team(side)));
-  return element("div", { className: "viewer-line" }, team("red", mark("red"), names[0]), middle, team("blue", names[1], mark("blue")));
-}
 
 export class Summary {
   constructor(player) {
@@ -33,7 +26,8 @@ export class Summary {
     if (playback.fault) this.faultLine(decided);
     else if (reason[1]) ended.append(` ${formatSentence(playback, reason)}.`);
     if (decided && !playback.fault && !findings.length) this.element.append(element("p", {}, decided));
-    if (!player.isPane) this.element.append(analysisTable(player));
+    this.table = analysisTable(player);
+    this.element.append(this.table);
     if (playback.rules) this.element.append(element("p", { className: "viewer-soft" }, `Rules: ${playback.rules.full_title}`));
     if (playback.remark) this.element.append(element("p", { className: "viewer-soft" }, `This match is shown using the current rules. ${playback.remark}`));
   }
