@@ -3,9 +3,10 @@
     python -m benchmarks games
 
 The command, with all of its processes, is compared with the same matches in a bare loop around the
-referee. Both run at the same time, so that a busy machine slows them equally. The original engine's
-time is the estimate of `_original_engine`, for the number of moves that were played. Memory is the
-peak of the largest process, compared with that of a tenth of the matches.
+referee. Both run at the same time, so that a busy machine slows them equally. The command gets one
+core, because it would otherwise finish first and leave the loop a quieter machine. The original
+engine's time is the estimate of `_original_engine`, for the number of moves that were played.
+Memory is the peak of the largest process, compared with that of a tenth of the matches.
 """
 
 from __future__ import annotations
@@ -77,7 +78,7 @@ def _ratio(name: str, value: float, limit: float) -> dict[str, Any]:
 def _command(backend: str, games: int) -> Usage:
     command = [sys.executable, "-m", "pacman_engine", "play", "--red", "baseline"]
     command += ["--blue", "baseline", "--games", str(games), "--seed", SEED, "--no-course"]
-    command += ["--sandbox", backend, "--cores", "2", "--json", "-"]
+    command += ["--sandbox", backend, "--cores", "1", "--json", "-"]
     command += ["--image", current_image().sha256] if backend == "wasm" else []
     launched = [sys.executable, "-S", "-c", LAUNCHER, *command]
     done = subprocess.run(launched, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True)
