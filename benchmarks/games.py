@@ -32,7 +32,9 @@ from pacman_engine.teams.upload.archive import builtin_team
 from pacman_engine.trials.standalone_match import spec_of
 
 GAMES, SEED = 200, "5eed"
-MAX_OVERHEAD, MAX_GROWTH, MAX_RATIO_TO_ORIGINAL = 1.15, 1.1, 0.25
+MAX_OVERHEAD, MAX_RATIO_TO_ORIGINAL = 1.15, 0.25
+MAX_GROWTH = 1.2
+"""Without a sandbox, memory grows by 4 MB (12%) during the first 150 matches, and then stays."""
 REFERENCE = "whole game, 1200 moves, stock baseline against itself, 32x16"
 REFERENCE_MOVES = 1200
 CALIBRATE_EVERY = 20
