@@ -96,8 +96,7 @@ def _play_shared(
     from pacman_engine.cli import shared_rng  # lazy: imports the whole agent API
     from pacman_engine.cli.watch import show_replay
 
-    with debug_session(options.sandbox) as session:
-        replay, extra = shared_rng.play(options, teams, layout, game, session)
+    replay, extra = shared_rng.play(options, teams, layout, game)
     if options.watch:
         show_replay(replay, options.fps)
     if options.json != "-":

@@ -15,6 +15,7 @@ from dataclasses import replace
 from typing import Any
 
 from pacman_engine.agent_api import importing
+from pacman_engine.cli.debugging import debug_session
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.keep_files import LocalTeam
 from pacman_engine.cli.team_options import display_names, parse_team_options
@@ -23,7 +24,6 @@ from pacman_engine.match.game import Game
 from pacman_engine.match.replay import Replay
 from pacman_engine.match.shared_rng_game import SharedRngGame
 from pacman_engine.teams.library import Library
-from pacman_engine.teams.runners.debugger import DebugSession
 from pacman_engine.teams.runners.process_state import ProcessState
 from pacman_engine.teams.runners.rpc_server import load_module
 from pacman_engine.teams.runners.written_files_guest import changed_files, digest
@@ -31,11 +31,7 @@ from pymw_bridge.interpreter.native import workdir
 
 
 def play(
-    options: argparse.Namespace,
-    teams: tuple[LocalTeam, LocalTeam],
-    layout: Layout,
-    game: Game,
-    session: DebugSession,
+    options: argparse.Namespace, teams: tuple[LocalTeam, LocalTeam], layout: Layout, game: Game
 ) -> tuple[Replay, dict[str, Any]]:
     """Play a match in this process, with both teams sharing the global random number generator.
 
@@ -45,7 +41,7 @@ def play(
     """
     match = SharedRngGame(game.rules, layout, options.seed, game.length)
     passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
-    with _team_environments(teams, game.library) as homes:
+    with debug_session("none") as session, _team_environments(teams, game.library) as homes:
         red, blue = homes
         for home, team in ((blue, teams[1]), (red, teams[0])):  # red's files, if they share a copy
             session.add_copy(home.folder, team.sources)

@@ -49,7 +49,9 @@ def play_shared_rng(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tupl
 
     Return the replay and the generator's next number.
     """
-    teams: Any = tuple(SimpleNamespace(archive=team, folder=None) for team in (red, blue))
+    teams: Any = tuple(
+        SimpleNamespace(archive=team, folder=None, sources={}) for team in (red, blue)
+    )
     given = options(**changes)
     game = Game(Rules.named(given.rules), given.length)
     replay, extra = shared_rng.play(given, teams, load_layout(BOARD), game)
