@@ -2,7 +2,7 @@
 
 Each team is a file `<name>.py` or a folder `<name>/` with a `myTeam.py`, written like a student's
 team. Start with `baseline`. The teams are data, not engine modules, and are loaded like any upload.
-This folder must contain nothing else.
+The teams in `ROLE_TEAMS` also get `shared/roles.py`. This folder must contain nothing else.
 """
 
 from __future__ import annotations
@@ -13,6 +13,8 @@ _HOME = Path(__file__).parent
 BASELINE = "baseline"
 BAD_TEAMS = frozenset({"crasher", "rulebreaker", "sleeper"})
 """Teams that forfeit on purpose."""
+ROLE_TEAMS = frozenset({"courier", "gatekeeper", "marauder", "navigator"})
+ROLES_FILE = _HOME / "shared" / "roles.py"
 
 
 def team_names() -> list[str]:

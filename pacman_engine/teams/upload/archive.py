@@ -8,11 +8,12 @@ from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 
-from pacman_engine.agents import team_names, team_path
+from pacman_engine.agents import ROLE_TEAMS, ROLES_FILE, team_names, team_path
 from pacman_engine.teams.upload import trim
 from pacman_engine.teams.upload.canonical_zip import (
     TeamArchive,
     looks_canonical,
+    pack,
     parse_archive,
     read_archive,
 )
@@ -276,6 +277,9 @@ def find_team(text: str, main: str = "") -> TeamArchive:
         path = team_path(text)
     if text and path.is_dir():
         return read_files(path, main=main)
+    if path.stem in ROLE_TEAMS and path == team_path(path.stem):
+        files = {"myTeam.py": path.read_bytes(), ROLES_FILE.name: ROLES_FILE.read_bytes()}
+        return read_upload(pack(files, ""), f"{path.stem}.zip", main=main)
     if path.is_file():
         return read_upload(_read(path, Limits().upload_bytes), path.name, main=main)
     raise ArchiveError(

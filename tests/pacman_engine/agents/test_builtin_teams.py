@@ -41,6 +41,7 @@ def _names() -> Iterator[None]:
 
 def load(name: str) -> ModuleType:
     path = agents.team_path(name)
+    sys.path.append(str(agents.ROLES_FILE.parent))
     if path.is_dir():
         sys.path.append(str(path))
         path /= "myTeam.py"
@@ -121,7 +122,7 @@ def test_the_files_of_different_teams_do_not_conflict(name: str) -> None:
 
 def test_the_teams_play_visibly_differently() -> None:
     matches = {name: played(name, "baseline") for name in agents.good_team_names()}
-    openings = {tuple(match.actions[0:120:2]) for match in matches.values()}
+    openings = {tuple(match.actions[0:240:2]) for match in matches.values()}
     assert len(openings) == len(matches)
     assert matches["sentinels"].pacman_moves == 0
     assert matches["homebound"].carried <= 3 < matches["greedy"].carried

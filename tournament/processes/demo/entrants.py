@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.db.models import QuerySet
 
-from pacman_engine.agents import BAD_TEAMS, team_names
+from pacman_engine.agents import BAD_TEAMS, ROLE_TEAMS, team_names
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pacman_engine.trials.ladder import label
 from tournament.classroom.teams import membership
@@ -32,8 +32,11 @@ An agent's 45th move is move 177 to 180 of the match, and that test plays only 1
 
 
 def entrant_names(number: int = MAX_TEAMS) -> list[str]:
-    """Return the names of the first `number` sample teams, by default one per demo student."""
-    return team_names()[:number]
+    """Return the names of the first `number` sample teams, by default one per demo student.
+
+    The teams that share their code are left out, so that the demo's tournament stays short.
+    """
+    return [name for name in team_names() if name not in ROLE_TEAMS][:number]
 
 
 def ensure_entrants(names: list[str]) -> None:

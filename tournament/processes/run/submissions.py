@@ -5,12 +5,14 @@ from __future__ import annotations
 import difflib
 import os
 import shlex
+import tempfile
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from pacman_engine.agents import team_names, team_path
+from pacman_engine.agents import ROLE_TEAMS, team_names, team_path
+from pacman_engine.teams.upload.archive import builtin_team
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
 from tournament.classroom.submission_downloads.reader import read_downloads
 from tournament.classroom.submission_downloads.tree import ARCHIVE_SUFFIX
@@ -27,17 +29,22 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
     `save` receives each team's canonical zip. Raises DownloadError if a path cannot be read, and
     RunError if `--exclude` or `--main` names an unknown team or file.
     """
-    read = partial(
-        read_downloads,
-        options.submissions,
-        baselines=[_baseline_path(text) for text in options.baselines],
-        exclude=[options.out.resolve(), options.private_folder, *filter(None, [options.library])],
-    )
-    mains = {}
-    if options.main:  # The teams' names are known only after all of them have been read.
-        named = read()
-        mains = {_find("--main", team, named).path: file for team, file in options.main}
-    download = read(mains=mains, save=save)
+    with tempfile.TemporaryDirectory() as folder:
+        read = partial(
+            read_downloads,
+            options.submissions,
+            baselines=[_baseline_path(text, Path(folder)) for text in options.baselines],
+            exclude=[
+                options.out.resolve(),
+                options.private_folder,
+                *filter(None, [options.library]),
+            ],
+        )
+        mains = {}
+        if options.main:  # The teams' names are known only after all of them have been read.
+            named = read()
+            mains = {_find("--main", team, named).path: file for team, file in options.main}
+        download = read(mains=mains, save=save)
     for name, file in dict(options.main).items():
         _check_main(_find("--main", name, download), name, file)
     absent = [name for name in options.saved_exclude if _is_absent(name, download)]
@@ -91,9 +98,16 @@ def _with_advice(skipped: Skipped) -> Skipped:
     return replace(skipped, reason=f"{skipped.reason} To choose, use --main {example}")
 
 
-def _baseline_path(text: str) -> Path:
+def _baseline_path(text: str, folder: Path) -> Path:
+    """Return the path of a baseline. A built-in team with shared code is packed into `folder`."""
     path = Path(os.path.expanduser(text))
-    return team_path(text) if text in team_names() and not path.exists() else path
+    if text not in team_names() or path.exists():
+        return path
+    if text not in ROLE_TEAMS:
+        return team_path(text)
+    packed = folder / f"{text}.zip"
+    packed.write_bytes(builtin_team(text).to_zip())
+    return packed
 
 
 def _reason_to_skip(team: FoundTeam, options: Options) -> str:
