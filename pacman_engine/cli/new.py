@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.program_name import command
-from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_files
+from pacman_engine.teams.upload.archive import TeamArchive, read_files
 
 STYLES = ("classic", "contest")
 _STARTERS = Path(__file__).parent / "starters"
@@ -29,25 +29,16 @@ To submit, drop the folder on the "My team" page of your course's site, or run:
   {command} login URL  (only the first time)
   {command} submit {team}
 """
-_ADDED = """\
-{team} already contains a team, whose code has not been changed.
-Added these files for your editor. They are not submitted.
-  {files}
-"""
+_ADDED = "Added these files for your editor. They are not submitted.\n  {files}"
 
 
 def run(options: argparse.Namespace) -> int:
     """Create a folder with the starter team. No existing file is ever changed."""
     from pacman_engine.cli.editor_files import add_editor_files  # every command imports this module
 
-    if existing := _existing_team(options.team):
-        added = add_editor_files(Path(options.team), existing)
-        if not added:
-            raise UsageError(
-                f"{options.team} already contains a team and the files for editors. To create "
-                "another team, choose a different name."
-            )
-        print(_ADDED.format(team=options.team, files="\n  ".join(added)), end="")
+    if options.editor_files:
+        added = add_editor_files(Path(options.team), _existing_team(options.team))
+        print(_ADDED.format(files="\n  ".join(added)) if added else "No file was missing.")
         return 0
     folder = _new_folder(options.team)
     text = starter(options.style)
@@ -63,16 +54,13 @@ def starter(style: str) -> str:
     return (_STARTERS / style / _FILE).read_text(encoding="utf-8")
 
 
-def _existing_team(name: str) -> TeamArchive | None:
+def _existing_team(name: str) -> TeamArchive:
     """Return the team whose own folder is `name`. A folder that merely encloses a team has none."""
     folder = Path(name)
-    if not name or not any(folder.glob("*.py")):
-        return None
-    try:
-        team = read_files(folder)
-    except ArchiveError:
-        return None
-    return team if "/" not in team.main and (folder / team.main).is_file() else None
+    team = read_files(folder) if name and any(folder.glob("*.py")) else None
+    if team is None or "/" in team.main or not (folder / team.main).is_file():
+        raise UsageError(f"{name!r} is not the folder that contains your team's main file.")
+    return team
 
 
 def _new_folder(name: str) -> Path:
@@ -83,7 +71,8 @@ def _new_folder(name: str) -> Path:
         )
     if folder.exists() or folder.is_symlink():
         raise UsageError(
-            f"{name} already exists and has not been changed. Choose a different name."
+            f"{name} already exists and has not been changed. Choose a different name, or add "
+            "--editor-files to prepare an existing team for your editor."
         )
     if not folder.absolute().parent.is_dir():
         raise UsageError(f"The parent folder of {name} does not exist. Create it first.")

@@ -128,8 +128,12 @@ def _command(
 
 def _add_new(commands: Commands) -> None:
     parser = _command(commands, "new", "Create a starter team in a new folder.", new.run)
-    text = "the folder to create; a team's existing folder only gets the files for editors"
-    parser.add_argument("team", metavar="TEAM", help=text)
+    parser.add_argument("team", metavar="TEAM", help="the folder to create")
+    parser.add_argument(
+        "--editor-files",
+        action="store_true",
+        help="only add the files that editors and tests need, to a team's existing folder",
+    )
     parser.add_argument(
         "--style",
         choices=new.STYLES,

@@ -95,19 +95,21 @@ def test_an_existing_team_gets_only_the_files_that_it_lacks(folder):
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
     before = read_files(folder).sha256
-    assert main(["new", "mine"]) == 0
+    assert main(["new", "mine"]) == 2
+    assert not (folder / ".vscode").exists()
+    assert main(["new", "mine", "--editor-files"]) == 0
     files = files_in(folder)
     assert set(files) - set(own) == {"capture.py", "captureAgents.py", "layout.py"}
     assert {name: files[name].decode() for name in own} == own
     assert read_files(folder).sha256 == before
-    assert main(["new", "mine"]) == 2
+    assert main(["new", "mine", "--editor-files"]) == 0
 
 
 def test_a_folder_that_only_encloses_a_team_is_not_changed(folder, tmp_path):
     main(["new", "mine"])
     (tmp_path / "notes.py").write_text("")
     before = files_in(tmp_path)
-    assert main(["new", "."]) == 2
+    assert main(["new", ".", "--editor-files"]) == 2
     assert files_in(tmp_path) == before
 
 
