@@ -190,6 +190,13 @@ def _broker_in_memory() -> Iterator[None]:
     celery_app.pool.force_close_all()
 
 
+@pytest.fixture
+def short_trials(monkeypatch):
+    """Play two to five trial matches against each opponent, for tests that need no exact level."""
+    monkeypatch.setattr("pacman_engine.trials.records.CLEAR_LEAD", 2)
+    monkeypatch.setattr("pacman_engine.trials.records.MAX_MATCHES", 5)
+
+
 @pytest.fixture(scope="session")
 def runtime_image() -> Any:
     """Return the WebAssembly image in which agents run. It is built on first use and cached."""

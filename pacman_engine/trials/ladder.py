@@ -1,24 +1,44 @@
-"""The ladder of built-in opponents, which the *Play* page and the trial matches share."""
+"""The built-in opponents, and the ladder that the *Play* page and the trial matches share."""
 
 from __future__ import annotations
 
-LADDER = {
+STRATEGIES = {
     "wanderer": "Walks at random.",
+    "sentinels": "Two defenders. You have to get past them.",
     "baseline": "The Berkeley team: one attacker, one defender.",
     "greedy": "Two attackers that ignore ghosts.",
-    "sentinels": "Two defenders. You have to get past them.",
     "pathfinder": "Two attackers that plan paths around ghosts.",
+    "courier": "Takes one piece of food at a time, and patrols its half.",
     "homebound": "Two cautious attackers that run home from ghosts.",
-    "tactician": "Plans raids and escapes, and guards its food.",
     "capsule_hunter": "Eats a capsule and raids while you are scared.",
+    "tactician": "Plans raids and escapes, and guards its food.",
+    "gatekeeper": "Holds the border while its raider takes large loads.",
+    "marauder": "Two raiders that keep eating for as long as it is safe.",
+    "navigator": "Two raiders that share out the food and plan short routes.",
 }
-"""Descriptions of the built-in opponents, from the easiest to beat to the hardest.
+"""Descriptions of the built-in teams that do not forfeit on purpose, weakest first."""
 
-The order follows the number of built-in layouts on which the starter wins, which "Run on all
-layouts" shows. Their results against each other break ties.
+LADDER = {
+    "wanderer": "Eat some food and carry it home.",
+    "baseline": "Catch its attacker, which rarely goes home, and avoid its defender.",
+    "courier": "It scores slowly. Plan paths around its defender, and carry larger loads.",
+    "homebound": "It flees from any ghost, so guard the border. Or outrun it with larger loads.",
+    "tactician": "It goes home early. Attack with both agents, and eat until a ghost is near.",
+    "gatekeeper": "Its defender holds one door. Try another one, or attack with both agents.",
+    "marauder": "It takes the nearest food and never defends. Split the food, and plan routes.",
+    "navigator": "It is hard to outrun. Block its way in, and catch a raider with a large load.",
+}
+"""The opponents of a level, weakest first, each with a way to beat it.
+
+`benchmarks/ladder.py` measures the order. Teams that would tie with another one are left out.
 """
 
 
 def label(name: str) -> str:
     """Return the display name of a built-in team."""
     return name.replace("_", " ").capitalize()
+
+
+def tip(opponent: str) -> str:
+    """Return a way to beat an opponent, or "" if it is not on the built-in ladder."""
+    return LADDER.get(opponent, "")

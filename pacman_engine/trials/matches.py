@@ -18,7 +18,7 @@ from pacman_engine.match.fault_text import describe_fault, own_move_number
 from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.match.log import LogDoc
 from pacman_engine.match.referee import Contestant, MatchRecord, play_match
-from pacman_engine.match.replay import End, Replay
+from pacman_engine.match.replay import Replay
 from pacman_engine.match.rerun import with_evidence
 from pacman_engine.match.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
 from pacman_engine.teams.backends import opener, resolve_image, safety_timer
@@ -27,20 +27,18 @@ from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
-from pacman_engine.trials.plan import Document, time_factor
+from pacman_engine.trials.plan import Document
 from pacman_engine.trials.standalone_match import spec_of
-from pacman_engine.trials.text import GIVEN_UP, STOPPED, idle_warnings, opponent_label
+from pacman_engine.trials.text import GIVEN_UP, idle_warnings, opponent_label
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-MAX_TEAM_SECONDS = 60.0
-"""Maximum total seconds for either team's moves in one trial match, as the backend measures.
+SAFETY_FACTOR = 5.0
+"""A match is given up after this multiple of the time that its limits allow both teams.
 
-It grows with `time_factor`.
+`safety_timer` counts real seconds, and a reference second can take several of them.
 """
-MAX_MATCH_SECONDS = 900.0
-"""Safety limit for one trial match, as counted by `safety_timer`."""
 ProgressCallback = Callable[[float], None]
 StoreCallback = Callable[[Replay, Mapping[Side, LogDoc]], Document]
 
@@ -107,30 +105,31 @@ class _TrialMatch:
         team = opener(backend, archive, image)
         self._search = TeamTimeouts(archive, resolve_image(backend, image), library=game.library)
         self._own = {side: RecordingOpener(team)}
-        self._opponent = RecordingOpener(opener(backend, opponent, image))
+        other = RecordingOpener(opener(backend, opponent, image))
         self._archives = [archive if one is side else opponent for one in Side]
         if match["opponent"] == "self":
-            self._own[side.other] = self._opponent
+            self._own[side.other] = other
             self._contestants = {
                 one: Contestant(str(one), seat, {}) for one, seat in self._own.items()
             }
         else:
             self._contestants = {
                 side: Contestant("Your team", self._own[side], {}),
-                side.other: Contestant(opponent_label(match), self._opponent, {}),
+                side.other: Contestant(opponent_label(match), other, {}),
             }
         self._moves = 0
         self._abandoned = threading.Event()
 
     def play(self, nice: int, watch: ProgressCallback) -> MatchRecord | None:
-        """Play the match and return its record, or None if it exceeds `MAX_MATCH_SECONDS`."""
+        """Play the match and return its record, or None if it exceeds the safety limit."""
 
         def show_progress() -> None:
             watch(self._moves / self._length)
 
         match = BackgroundCall(self._run, nice)
+        seconds = SAFETY_FACTOR * len(Side) * self._limits.team
         try:
-            record = match.result(MAX_MATCH_SECONDS, show_progress, safety_timer(self._backend))
+            record = match.result(seconds, show_progress, safety_timer(self._backend))
         finally:
             self._abandoned.set()
         if record is None:
@@ -152,23 +151,14 @@ class _TrialMatch:
 
     def _should_stop(self, moves: int) -> bool:
         self._moves = moves
-        teams = (*self._own.values(), self._opponent)
-        used = max(team.account.calls.get("act", 0.0) for team in teams)
-        return self._abandoned.is_set() or used > MAX_TEAM_SECONDS * time_factor(self._length)
+        return self._abandoned.is_set()
 
     def _seconds_used(self) -> float:
         return sum(sum(team.account.calls.values()) for team in self._own.values())
 
     def replay(self, record: MatchRecord) -> Replay:
-        """Return the match's replay.
-
-        If the match was played to its full length in the sandbox, the replay includes the data
-        needed to run the agents again.
-
-        A match that was stopped early cannot be re-run. Its agents saw the full match length, but a
-        re-run would give them the shorter, recorded length.
-        """
-        if self._image is None or record.fuel is None or record.replay["length"] < self._length:
+        """Return the match's replay. In the sandbox, it has the data to run the agents again."""
+        if self._image is None or record.fuel is None:
             return record.replay
         return with_evidence(record, self._archives, self._image, self._limits)
 
@@ -187,9 +177,8 @@ class _TrialMatch:
             if forfeiting
             else None
         )
-        stopped = replay["end"] == End.LENGTH and replay["length"] < self._length
         return {
-            "end": STOPPED if stopped else replay["end"],
+            "end": replay["end"],
             "moves": len(replay["moves"]),
             "score": replay["score"] if side is Side.RED else -replay["score"],
             "seconds": round(self._seconds_used(), 3),

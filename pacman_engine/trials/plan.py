@@ -1,8 +1,9 @@
 """The order of a team's trial matches, and the level that follows from their results.
 
-The team meets the opponents of a ladder, weakest first. Each result decides which match is next,
-so a trial's JSON document has at most one waiting match. A match's layout, side and seed depend
-only on its position on the ladder, which makes the levels of two submissions comparable.
+Each result decides which match is next, so a trial's JSON document has at most one waiting match.
+A match's layout, side and seed depend only on the opponent and on how many matches the team has
+played against it, and each opponent's record alone decides when it is complete. The final level
+therefore depends on the team's moves, but neither on its speed nor on where the trial started.
 
 Documents of releases before 0.5.0 have no `ladder`. They list all their matches and have no level.
 """
@@ -19,40 +20,28 @@ from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.teams.faults import Side
 from pacman_engine.trials.ladder import LADDER, label
-from pacman_engine.trials.text import GIVEN_UP, STOPPED
+from pacman_engine.trials.records import Record, Verdict, records_of
 
 FORMAT = "pacman-trial/1"
 FIRST_LAYOUTS = ("citadel", "glowworm")
 """The largest and the smallest built-in layout come first, because they reveal the most errors."""
 MAX_LAYOUTS = 12
-MATCHES_PER_OPPONENT = 5
-CLEAR_LEAD = 2
-"""The difference between wins and losses that ends the matches against an opponent early."""
-MAX_MISSES = 3
-"""The number of consecutive opponents that a team must fail to beat before its trial ends.
-
-Fewer would understate many levels, because teams often lose to one style and beat a stronger team.
-"""
-MAX_TRIAL_SECONDS = 600.0
-"""The team's total time after which it meets no further opponent."""
+CONDITIONS = ("ladder", "layouts", "game")
+"""The keys of a trial's document that say what its level measures."""
 Document = dict[str, Any]
 
 
-class Verdict(StrEnum):
-    """The outcome against one opponent. `UNCLEAR` means that a time limit stopped a match."""
-
-    OPEN = "open"
-    BEATEN = "beaten"
-    NOT_BEATEN = "not-beaten"
-    UNCLEAR = "unclear"
+class Change(StrEnum):
+    LADDER = "ladder"
+    GAME = "game"
 
 
 @dataclass(frozen=True)
 class Level:
     """The number of opponents that a team beats. The field names are stored keys.
 
-    `next_opponent` is the weakest one that it has not beaten. `is_minimum` is true if the trial
-    ended before the answer was clear.
+    Two even records count as one. `next_opponent` is the weakest one that it has not beaten.
+    `is_minimum` is true if the trial ended before the answer was clear.
     """
 
     beats: int
@@ -70,33 +59,44 @@ class Level:
 
 
 def new_trial(
-    layouts: Sequence[Layout] = (), ladder: Sequence[Document] = (), game: Document | None = None
+    layouts: Sequence[Layout] = (),
+    ladder: Sequence[Document] = (),
+    game: Document | None = None,
+    *,
+    expected_level: int = 0,
+    seed: str = "",
 ) -> Document:
     """Return a trial's document, with its first match planned.
 
     Each item of `ladder` has a unique `opponent` and a `label`, and is copied into its matches.
     The default is the built-in ladder. `game` is a `Game`'s document, kept for all matches.
+    `seed` precedes the seeds of all matches.
+
+    The trial starts two opponents below the next one to beat at `expected_level`, because its
+    first level needs a win.
     """
     fields = [_layout_fields(layout) for layout in layouts[:MAX_LAYOUTS]]
     builtin = dict.fromkeys((*FIRST_LAYOUTS, *layout_names()))
-    trial = {
+    trial: Document = {
         "format": FORMAT,
-        "ladder": list(ladder) or [{"opponent": name, "label": label(name)} for name in LADDER],
+        "ladder": list(ladder) or builtin_ladder(),
         "layouts": fields or [{"board": name} for name in builtin],
+        "start": max(0, expected_level - 2),
+        "seed": seed,
         "level": None,
+        "matches": [],
         **({"game": game} if game and game != DEFAULT_GAME.document() else {}),
     }
-    return {**trial, "matches": [_planned(trial, 0, 0)]}
+    return {**trial, "matches": _upcoming(trial, records_of(trial))}
+
+
+def builtin_ladder() -> list[Document]:
+    return [{"opponent": name, "label": label(name)} for name in LADDER]
 
 
 def game_document(trial: Mapping[str, Any]) -> Document:
     """Return the document of the trial's `Game`. Trials of the default game do not store it."""
     return trial.get("game") or DEFAULT_GAME.document()
-
-
-def time_factor(length: int) -> float:
-    """Return the factor for a trial's time budgets, which keeps the time per move in long games."""
-    return max(1.0, length / DEFAULT_GAME.length)
 
 
 def next_match(trial: Mapping[str, Any]) -> Document | None:
@@ -110,27 +110,10 @@ def with_result(trial: Mapping[str, Any], played: Document) -> Document:
     updated = {**trial, "matches": matches}
     if "ladder" not in trial:
         return updated
-    groups = [
-        [match for match in matches if match["opponent"] == one["opponent"]]
-        for one in trial["ladder"]
-    ]
-    verdicts = [verdict for verdict in map(verdict_of, groups) if verdict != Verdict.OPEN]
-    step, is_unclear = len(verdicts), Verdict.UNCLEAR in verdicts
-    is_complete = step == len(groups) or verdicts[-MAX_MISSES:] == [Verdict.NOT_BEATEN] * MAX_MISSES
-    budget = MAX_TRIAL_SECONDS * time_factor(game_document(trial)["length"])
-    is_out_of_time = sum(match["seconds"] for match in matches) > budget
-    is_minimum = is_unclear or (is_out_of_time and not is_complete and not groups[step])
-    is_final = is_complete or is_minimum
-    if not is_final:
-        matches.append(_planned(trial, step, len(groups[step])))
-    unbeaten = [
-        one["label"]
-        for one, group in zip(trial["ladder"], groups, strict=True)
-        if verdict_of(group) != Verdict.BEATEN
-    ]
-    beats = verdicts.count(Verdict.BEATEN)
-    level = Level(beats, len(groups), next(iter(unbeaten), None), is_final, is_minimum)
-    return {**updated, "level": asdict(level) if verdicts else None}
+    records = records_of(updated)
+    upcoming = _upcoming(updated, records)
+    level = _level(records, is_final=not upcoming)
+    return {**updated, "matches": matches + upcoming, "level": level and asdict(level)}
 
 
 def most_warned_match(trial: Mapping[str, Any]) -> Document | None:
@@ -139,23 +122,58 @@ def most_warned_match(trial: Mapping[str, Any]) -> Document | None:
     return max(warned, key=lambda one: (len(one["warnings"]), one["seconds"]), default=None)
 
 
-def result_of(match: Mapping[str, Any]) -> int:
-    """Return 1 for a win, 0 for a draw, and -1 for a loss or a forfeit."""
-    score = -1 if match["fault"] else match["score"] or 0
-    return (score > 0) - (score < 0)
+def changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[Change]:
+    """Return the reasons why the levels of two trials cannot be compared.
+
+    Only the `CONDITIONS` of each are needed. The order of a ladder does not affect a level.
+    """
+
+    def conditions(trial: Mapping[str, Any]) -> dict[Change, object]:
+        return {
+            Change.LADDER: {one["opponent"] for one in trial.get("ladder") or []},
+            Change.GAME: (game_document(trial), trial.get("layouts")),
+        }
+
+    old, new = conditions(before), conditions(after)
+    return [change for change in Change if old[change] != new[change]]
 
 
-def verdict_of(matches: Sequence[Mapping[str, Any]]) -> Verdict:
-    """Decide whether the team wins more matches against an opponent than it loses."""
-    lead, left = sum(map(result_of, matches)), MATCHES_PER_OPPONENT - len(matches)
-    if lead >= CLEAR_LEAD or lead > left:
-        return Verdict.BEATEN
-    ends = [match["end"] for match in matches if result_of(match) < 1]
-    if GIVEN_UP in ends or ends.count(STOPPED) > 1:
-        return Verdict.UNCLEAR
-    if lead > -CLEAR_LEAD and lead + left > 0:
-        return Verdict.OPEN
-    return Verdict.UNCLEAR if STOPPED in ends else Verdict.NOT_BEATEN
+def _level(records: Sequence[Record], is_final: bool) -> Level | None:
+    """Count the beaten opponents. Until its turn, an opponent is beaten if a stronger one is."""
+    if not (is_final or any(record.has_both_sides for record in records)):
+        return None
+    unbeaten: list[Record] = []
+    beats_stronger = False
+    for record in reversed(records):
+        is_known = is_final or record.has_both_sides
+        if record.is_beaten if is_known else beats_stronger:
+            beats_stronger = True
+        else:
+            unbeaten.insert(0, record)
+    even = sum(record.verdict == Verdict.EVEN for record in unbeaten)
+    beats = len(records) - len(unbeaten) + even // 2
+    is_minimum = is_final and any(record.was_cut_short for record in unbeaten)
+    next_opponent = unbeaten[0].label if unbeaten else None
+    return Level(beats, len(records), next_opponent, is_final, is_minimum)
+
+
+def _upcoming(trial: Mapping[str, Any], records: Sequence[Record]) -> list[Document]:
+    """Return a list with the next match, or [] if all records are complete.
+
+    Every opponent first gets a match on each side, so that the level is roughly right early. That
+    pass goes down from the `start` until an opponent is beaten, and then up. After it, the closest
+    record is always next.
+    """
+    start = trial.get("start", 0)
+    down, up = range(start, -1, -1), range(start + 1, len(records))
+    has_win = any(record.has_both_sides and record.is_beaten for record in records)
+    order = (*up, *down) if has_win else (*down, *up)
+    step = min(
+        (step for step in order if not records[step].is_complete),
+        key=lambda step: abs(records[step].lead) if records[step].has_both_sides else -1,
+        default=None,
+    )
+    return [] if step is None else [_planned(trial, step, len(records[step].matches))]
 
 
 def _layout_fields(layout: Layout) -> Document:
@@ -167,13 +185,17 @@ def _layout_fields(layout: Layout) -> Document:
 
 
 def _planned(trial: Mapping[str, Any], step: int, index: int) -> Document:
-    """Plan a match. Each opponent starts on another layout, so that none decides the level."""
+    """Plan a match. Each opponent starts on another layout, so that none decides the level.
+
+    The sides alternate, and swap after each pass through the layouts.
+    """
     layouts = trial["layouts"]
+    swaps = 0 if len(layouts) % 2 else index // len(layouts)
     return {
         **layouts[(step + index) % len(layouts)],
         **trial["ladder"][step],
-        "side": str(Side.BLUE if index % 2 else Side.RED),
-        "seed": str(step * MATCHES_PER_OPPONENT + index + 1),
+        "side": str(Side.BLUE if (index + swaps) % 2 else Side.RED),
+        "seed": f"{trial.get('seed', '')}{100 * step + index + 1}",
         "state": "waiting",
         "end": "",
         "moves": 0,

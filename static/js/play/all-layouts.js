@@ -3,7 +3,7 @@
 import { element } from "../viewer/elements.js";
 import * as game from "./game.js";
 import { nameOf } from "./labels.js";
-import { recordWin } from "./ladder.js";
+import { nextOpponentStep } from "./ladder.js";
 import { viewer } from "./live-viewer.js";
 import { matchSettings } from "./match-settings.js";
 import { against, outcomeOf } from "./outcome.js";
@@ -108,7 +108,7 @@ export async function playAllLayouts(options, runAgain) {
     table.markUnplayed("Not played");
   }
   const lead = table.count("good") - table.count("bad"), summary = `${table.totals} ${against(settings.opponent)}`;
-  const next = lead > 0 && recordWin(settings.opponent, runAgain);
+  const next = lead > 0 && nextOpponentStep(settings.opponent, runAgain);
   showStatus(`${summary}.`, lead > 0 ? "good" : lead < 0 ? "bad" : "warn", next && button(next.label, next.action));
   workspace.versions.note(team, summary);
 }

@@ -28,7 +28,7 @@ function chooseOption(select, value) {
 
 function chooseOpponent(name) {
   if (!opponentChoices().some(({ value }) => value === name)) return false;
-  for (const radio of byId("setup").elements.opponent) radio.checked = radio.value === name;
+  for (const radio of byId("ladder").querySelectorAll("input")) radio.checked = radio.value === name;
   if (!chooseOption(byId("other-opponent"), name)) byId("other-opponent").value = "";
   return true;
 }

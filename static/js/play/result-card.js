@@ -30,7 +30,7 @@ export class ResultCard {
     if (!isSideBySide() && !byId("code").contains(document.activeElement)) this.summary.scrollIntoView({ block: "nearest" });
   }
 
-  // Call `reveal` if that has not happened yet. A win counts even if the user does not watch it to the end.
+  // Call `reveal` if that has not happened yet. A draft gets its result even if nobody watches to the end.
   settle() {
     if (this.reveal) this.result ??= this.reveal();
   }

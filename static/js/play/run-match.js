@@ -1,7 +1,7 @@
 // Plays a match with the open draft and the selected settings.
 import * as game from "./game.js";
 import { nameOf } from "./labels.js";
-import { ladderProgress, recordWin, setUpLadder } from "./ladder.js";
+import { ladderProgress, nextOpponentStep } from "./ladder.js";
 import { loadModule } from "./lazy-modules.js";
 import { viewer } from "./live-viewer.js";
 import { matchSettings, setUpSettings } from "./match-settings.js";
@@ -68,7 +68,7 @@ export const runMatch = () => runTask("Playing…", async (options) => {
     noteResult(text);
     const title = resultTitle(played, side, isMirror);
     if (score <= 0 || isMirror) return { title, tone: isMirror ? "live" : tone, step: improvementStep(score) };
-    const step = recordWin(opponent, runMatch) ?? SUBMIT;
+    const step = nextOpponentStep(opponent, runMatch) ?? SUBMIT;
     return { title, tone, text: ladderProgress(), step };
   });
 });
@@ -81,6 +81,5 @@ const runAllLayouts = () => runTask("Playing on all layouts…", async (options)
 // Connect the match settings, and show the selected layout. Not called while a recorded match is debugged.
 export function setUpMatchSettings() {
   setUpSettings();
-  setUpLadder();
   for (const button of document.querySelectorAll("[data-all-layouts]")) button.addEventListener("click", runAllLayouts);
 }

@@ -18,15 +18,19 @@ def _somewhere(monkeypatch, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES)
-def test_the_starter_passes_the_check_and_trial_matches_without_warnings(capsys, style):
+def test_the_starter_passes_the_check_and_beats_two_opponents(capsys, request, style):
+    if style != STYLES[0]:  # Both styles make the same moves.
+        request.getfixturevalue("short_trials")
     assert main(["new", "mine", "--style", style]) == 0
     assert main(["check", "mine", "--json", "report.json"]) == 0
     with open("report.json", encoding="utf-8") as file:
         report = json.load(file)
     assert report["verdict"] == "ready"
     assert report["warnings"] == []
-    assert [text for match in report["trial"]["matches"] for text in match["warnings"]] == []
-    assert 0 < report["trial"]["level"]["beats"] < 8
+    # The starter's attacker really does get stuck in front of a ghost, and is told so.
+    warnings = [text for match in report["trial"]["matches"] for text in match["warnings"]]
+    assert [text for text in warnings if "moves in a row" not in text] == []
+    assert report["trial"]["level"]["beats"] == 2 or style != STYLES[0]
     assert report["stdout"] == report["stderr"] == ""
 
 

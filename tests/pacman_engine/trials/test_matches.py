@@ -24,7 +24,7 @@ from pacman_engine.trials.matches import distinct_forfeits, play
 from pacman_engine.trials.plan import next_match
 from pacman_engine.trials.text import describe_outcome, match_title, rerun_arguments
 from tests.pacman_engine.teams.conftest import archive_of, attacker
-from tests.pacman_engine.trials.trial_results import released_trial
+from tests.pacman_engine.trials.trial_results import ended, released_trial
 from tests.timeouts import GENEROUS_LIMITS
 
 # Agent code that raises KeyError on the agent's 60th move.
@@ -83,15 +83,20 @@ def test_a_trial_in_the_sandbox_is_reproducible(runtime_image):
     assert found[0]["seconds"] > 0
 
 
-def test_a_slow_team_is_stopped_when_the_time_budget_is_used_up(monkeypatch):
-    monkeypatch.setattr(trial_matches, "MAX_TEAM_SECONDS", 0.0)
-    found = play_trial(RANDOM_MOVES)
-    assert (found["end"], found["moves"], found["fault"]) == ("stopped", 1, None)
-    assert describe_outcome(found).startswith("stopped after 1 move ")
+def test_a_team_that_uses_its_time_plays_the_whole_match(runtime_image):
+    def result(wait):
+        team = attacker(f"import time; time.sleep({wait}); {RANDOM_MOVES}")
+        return play(match(), team, backend="wasm", image=runtime_image, game=Game(length=400))
+
+    fast, slow = result(0), result(0.8)
+    assert slow["seconds"] > 60
+    assert [slow[key] for key in ("end", "moves", "score")] == [
+        fast[key] for key in ("end", "moves", "score")
+    ]
 
 
 def test_a_match_that_reaches_the_safety_limit_is_not_blamed_on_the_team(monkeypatch):
-    monkeypatch.setattr(trial_matches, "MAX_MATCH_SECONDS", 0.0)
+    monkeypatch.setattr(trial_matches, "SAFETY_FACTOR", 0.0)
     monkeypatch.setattr(background_call, "POLL_INTERVAL", 0.0)
     found = play_trial(RANDOM_MOVES)
     assert background_call.THREAD_NAME not in [thread.name for thread in threading.enumerate()]
@@ -173,7 +178,7 @@ def test_scores_are_reported_from_the_checked_teams_side():
 
 
 @pytest.fixture
-def late(tmp_path, monkeypatch):
+def late(tmp_path, monkeypatch, short_trials):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "late.py").write_bytes(attacker(LATE_CRASH).files["myTeam.py"])
 
@@ -190,6 +195,19 @@ def test_check_reports_trial_faults_as_warnings_only(late, capsys):
     assert report["trial"]["format"] == "pacman-trial/1"
     assert next_match(report["trial"]) is None
     assert report["trial"]["level"]["beats"] == 0
+
+
+def test_ctrl_c_prints_the_level_so_far(late, capsys, monkeypatch):
+    results = iter("WWWW")
+
+    def play(match, *args, **options):
+        if letter := next(results, None):
+            return ended(match, letter)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr("pacman_engine.cli.trial.play", play)
+    assert main(["check", "late.py", "--sandbox", "none"]) == 130
+    assert "beats 2 of 8 so far" in capsys.readouterr().out
 
 
 def test_the_command_names_the_file_that_was_chosen(late, capsys):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import cycle
+
 from pacman_engine.trials.plan import new_trial, next_match, with_result
 
 RESULTS = {
@@ -9,7 +11,6 @@ RESULTS = {
     "D": {"score": 0},
     "L": {"score": -5},
     "s": {"score": 0, "end": "stopped", "seconds": 60.0},
-    "w": {"score": 1, "end": "stopped", "seconds": 60.0},
     "?": {"score": None, "end": "given up"},
 }
 
@@ -23,6 +24,18 @@ def trial_after(results, trial=None):
     trial = trial or new_trial()
     for letter in results.replace(" ", ""):
         trial = with_result(trial, ended(next_match(trial), letter))
+    return trial
+
+
+def finished_trial(scripts, trial=None):
+    """Return a finished trial. Each word of `scripts` is repeated for the matches against one
+    opponent, weakest first. The team loses to all further opponents.
+    """
+    trial = trial or new_trial()
+    words = dict(zip((one["opponent"] for one in trial["ladder"]), scripts.split(), strict=False))
+    letters = {opponent: cycle(word) for opponent, word in words.items()}
+    while match := next_match(trial):
+        trial = with_result(trial, ended(match, next(letters.get(match["opponent"], iter("L")))))
     return trial
 
 

@@ -54,12 +54,25 @@ def test_a_crash_needs_no_scrolling_and_the_fix_gets_a_level(open_page, site, tm
 
     page.set_viewport_size({"width": 360, "height": 800})
     page.emulate_media(color_scheme="dark")
-    submit_and_wait(page, site, archive(tmp_path, "good.zip", find_team("greedy").files))
+    submit_and_wait(page, site, archive(tmp_path, "good.zip", find_team("baseline").files))
     beaten = page.locator(".ladder .is-beaten").count()
     assert beaten > 0
+    beaten += page.locator(".ladder .is-even").count() // 2
     for url in (page.url, "/my-team/", "/my-team/submissions/"):
         page.goto(url)
         expect(page.get_by_text(f"v2 beats {beaten} of 8")).to_be_in_viewport()
         expect(debug).to_have_count(0)
         assert page.evaluate("document.documentElement.scrollWidth") <= 360
         assert axe_violations(page) == []
+    page.goto("/my-team/")
+    screenshot(page, "level-phone")
+    page.set_viewport_size({"width": 1280, "height": 800})
+    page.emulate_media(color_scheme="light")
+    page.reload()
+    assert axe_violations(page) == []
+    screenshot(page, "level")
+    ticked = page.locator(".ladder .is-beaten").count()
+    page.locator(".ladder .is-next a.result-lost").first.click()
+    expect(page.locator(".viewer-figures")).to_be_visible()
+    page.goto("/play/")
+    expect(page.get_by_role("radio", name="Beaten")).to_have_count(ticked)

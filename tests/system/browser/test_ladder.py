@@ -10,10 +10,11 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from pacman_engine.layout import layout_names
+from pacman_engine.trials.ladder import LADDER
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import OpenPage, screenshot
 from tests.system.browser.test_play import AGENT, expect_status, press, visit, write
-from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT, LADDER
+from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 CRASHES_ON_SMALL_LAYOUTS = AGENT.format(
@@ -48,7 +49,7 @@ def expect_accessible(page: Page) -> None:
     page.emulate_media(reduced_motion="no-preference")
 
 
-def test_a_win_is_remembered_and_leads_to_the_next_opponent(page: Page):
+def test_a_win_leads_to_the_next_opponent_but_is_no_level(page: Page):
     following = list(LADDER)[list(LADDER).index(FIRST_OPPONENT) + 1]
     press(page, "Run")
     press(page, "Skip to result")
@@ -58,30 +59,24 @@ def test_a_win_is_remembered_and_leads_to_the_next_opponent(page: Page):
     expect_status(page, f"forfeited against {following.capitalize()}")
     expect(offer).to_have_count(0)
     load(page, "/play/")
-    beaten = page.get_by_role("radio", name="Beaten")
-    expect(beaten).to_have_attribute("value", FIRST_OPPONENT)
+    expect(page.get_by_role("radio", name="Beaten")).to_have_count(0)
     expect(page.get_by_role("radio", checked=True)).to_have_attribute("value", following)
     expect_accessible(page)
     screenshot(page, "play-ladder")
-    page.once("dialog", lambda question: question.accept())
-    page.locator("#layout-menu summary").click()
-    press(page, "Reset progress")
-    expect(beaten).to_have_count(0)
 
 
 def test_nothing_shows_the_result_before_the_playback_ends(page: Page):
-    card, beaten = page.locator(".play-result"), page.get_by_role("radio", name="Beaten")
+    card = page.locator(".play-result")
     board = page.locator("#screen canvas").bounding_box()
     press(page, "Run")
     press(page, "Pause")
     expect(page.get_by_role("button", name="Skip to result")).to_be_visible()
     assert page.locator("#screen canvas").bounding_box() == board
-    for spoiler in (card, beaten, page.locator(".viewer-mark").last):
+    for spoiler in (card, page.locator(".viewer-mark").last):
         expect(spoiler).to_be_hidden()
     page.get_by_label("Speed").select_option("16")
     press(page, "Play")
     expect(card).to_be_in_viewport(ratio=1)
-    expect(beaten).to_be_visible()
     outcomes = page.locator("#match, #panel-results").get_by_text(re.compile(r"\b(won|wins)\b"))
     expect(outcomes).to_have_count(1)
     expect_accessible(page)
@@ -101,17 +96,18 @@ def test_the_result_of_each_match_in_a_row_opens_by_itself(page: Page):
     page.emulate_media(reduced_motion="no-preference")
 
 
-def test_a_win_counts_even_if_it_is_not_watched(page: Page):
+def test_a_draft_gets_its_result_even_if_it_is_not_watched(page: Page):
+    write(page, AGENT.format("pass  # not watched"))
     press(page, "Run")
     press(page, "Pause")
     expect(page.get_by_role("button", name="Skip to result")).to_be_visible()
     load(page, "/play/")
-    expect(page.get_by_role("radio", name="Beaten")).to_be_visible()
+    expect(page.locator("#version")).to_have_attribute("title", re.compile("(won|lost|drew).*against"))
 
 
 def test_a_loss_is_explained_and_leads_to_its_reason(page: Page):
     write(page, AGENT.format("pass"))
-    page.get_by_role("radio", name="Greedy").check()
+    page.get_by_label("Other opponents").select_option("greedy")
     press(page, "Run")
     press(page, "Skip to result")
     expect(page.locator(".play-result")).to_contain_text(re.compile(r"lost 0\u2013[1-9]"))
@@ -131,7 +127,7 @@ def test_settings_are_in_the_url_and_survive_a_new_visit(page: Page):
     expect(page.get_by_role("radio", checked=True)).to_have_count(0)
     others.press("Shift+Tab")
     expect(page.locator(".play-ladder :focus")).to_have_count(1)
-    page.get_by_text("Capsule hunter").first.click()
+    page.get_by_text("Gatekeeper").first.click()
     expect(others).to_have_value("")
     page.locator("#layout-menu summary").click()
     page.get_by_role("combobox", name="Layout").select_option("harbour")
@@ -139,7 +135,7 @@ def test_settings_are_in_the_url_and_survive_a_new_visit(page: Page):
     page.get_by_role("textbox", name="Seed").fill("a&ü")
     page.keyboard.press("Tab")
     expect_accessible(page)
-    chosen = {"opponent": "capsule_hunter", "layout": "harbour", "side": "blue", "seed": "a&ü"}
+    chosen = {"opponent": "gatekeeper", "layout": "harbour", "side": "blue", "seed": "a&ü"}
     assert query(page).items() >= chosen.items()
     load(page, "/play/")
     assert query(page).items() >= chosen.items()

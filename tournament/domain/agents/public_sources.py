@@ -14,7 +14,7 @@ from django.urls import reverse
 from pacman_engine.agents import team_names
 from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
-from pacman_engine.trials.ladder import LADDER
+from pacman_engine.trials.ladder import STRATEGIES
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import current_image_or_none
 from tournament.domain.agents.models import Agent
@@ -42,12 +42,18 @@ def baseline_of(sha256: str) -> TeamArchive | None:
     return next((team for team in teams if team.sha256 == sha256), None)
 
 
-def ladder_position(sha256: str) -> int | None:
-    """Return the index in `LADDER` of the built-in team with this SHA-256, from any release."""
-    for position, name in enumerate(LADDER):
+def sample_name(sha256: str) -> str:
+    """Return the name of the built-in opponent with this SHA-256, from any release, or ""."""
+    for name in STRATEGIES:
         if any(team.sha256 == sha256 for team in (baselines()[name], *earlier_teams(name))):
-            return position
-    return None
+            return name
+    return ""
+
+
+def ladder_position(sha256: str) -> int | None:
+    """Return the rank by strength of the built-in opponent with this SHA-256, weakest first."""
+    name = sample_name(sha256)
+    return list(STRATEGIES).index(name) if name else None
 
 
 def is_public(sha256: str, hidden_courses: Collection[int]) -> bool:

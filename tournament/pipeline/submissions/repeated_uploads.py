@@ -18,6 +18,7 @@ from tournament.domain.agents.models import Agent, Team, UploadKey
 from tournament.domain.agents.selectors import latest_agent
 from tournament.domain.agents.states import AgentState
 from tournament.domain.games.selectors import check_layouts, game_of
+from tournament.pipeline.submissions.trial_ladder import changes_since
 
 from .checks import CONDITIONS, GAME, conditions_digest
 
@@ -80,7 +81,9 @@ def _needs_new_check(agent: Agent) -> bool:
     game = game_of(agent.team.course_id)
     if agent.state != AgentState.REJECTED:
         played = check.report.get(GAME) or DEFAULT_GAME.document()
-        return agent.state == AgentState.READY and played != game.document()
+        trial = getattr(agent, "trial", None)
+        is_outdated = played != game.document() or bool(trial and changes_since(trial))
+        return agent.state == AgentState.READY and is_outdated
     # Outside the WebAssembly sandbox, a timeout can also depend on the server's load.
     if check.report.get("backend") != "wasm":
         return True

@@ -24,7 +24,7 @@ from pacman_engine.match.replay import Replay
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
-from pacman_engine.trials.plan import Document, game_document, new_trial, next_match, with_result
+from pacman_engine.trials.plan import Document, game_document, next_match, with_result
 from pymw_bridge.interpreter.timers import wall_timer
 from tournament.core.background import work
 from tournament.core.files import store
@@ -32,11 +32,11 @@ from tournament.core.sandbox_backends import current_image_or_none, disallowed_r
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent, Check, Trial
 from tournament.domain.agents.states import AgentState
-from tournament.domain.games.selectors import check_layouts, game_of, load_game
+from tournament.domain.games.selectors import load_game
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
-from .trial_ladder import course_ladder
+from .trial_ladder import next_trial
 
 KIND = "trials"
 NICE = 10
@@ -45,8 +45,8 @@ MAX_CHECK_WAIT = timedelta(seconds=2)
 MAX_FIRST_MATCH_WAIT = timedelta(seconds=45)
 """The time for which a new trial waits for another trial's match, before it interrupts the match.
 
-Each trial interrupts at most once. It never interrupts a trial without a level, because a steady
-stream of submissions would then keep a slow team from finishing any match.
+Each trial interrupts at most once, and never during another trial's `HEAD_START`. A team whose
+matches take longer than that finishes them when no submission arrives.
 """
 HEAD_START = 120.0
 """The seconds that do not count against a trial while it has no level yet.
@@ -61,9 +61,7 @@ class Preempted(Exception):
 
 def queue(*, agent: Agent) -> None:
     """Queue the trial matches. Call `wake_next` after the transaction has committed."""
-    game = game_of(agent.team.course_id)
-    report = new_trial(check_layouts(game), course_ladder(agent.team), game.document())
-    Trial.objects.create(agent=agent, report=report)
+    Trial.objects.create(agent=agent, report=next_trial(agent.team))
 
 
 def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
@@ -171,9 +169,11 @@ def _play(
     backend, started = _backend(trial), timezone.now()
 
     def watch(share: float) -> None:
-        is_long = timezone.now() - started >= MAX_FIRST_MATCH_WAIT
+        elapsed = timezone.now() - started
+        is_ahead = not trial.level and trial.worker_seconds + elapsed.total_seconds() < HEAD_START
+        is_long = elapsed >= MAX_FIRST_MATCH_WAIT and not is_ahead
         if is_check_waiting(MAX_CHECK_WAIT) or (
-            trial.level and is_long and _is_new_trial_waiting(MAX_FIRST_MATCH_WAIT)
+            is_long and _is_new_trial_waiting(MAX_FIRST_MATCH_WAIT)
         ):
             raise Preempted
 

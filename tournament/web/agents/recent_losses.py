@@ -86,9 +86,12 @@ def _practice_losses(submission: Agent) -> Iterator[Loss]:
 
 
 def _trial_losses(submission: Agent) -> Iterator[Loss]:
+    """Yield the losses against the weakest opponents first, because those can be won soonest."""
     trial = getattr(submission, "trial", None)
-    matches = trial.report.get("matches", []) if trial else []
-    for number, match in reversed(list(enumerate(matches, 1))):
+    report = trial.report if trial else {}
+    steps = {one["opponent"]: step for step, one in enumerate(report.get("ladder", []))}
+    numbered = enumerate(report.get("matches", []), 1)
+    for number, match in sorted(numbered, key=lambda pair: steps.get(pair[1]["opponent"], 0)):
         is_watchable = "replay" in match and match["opponent"] != "self"
         if is_watchable and match["score"] < 0 and not match["fault"]:
             url = reverse("agents:match", args=[submission.pk, number])

@@ -68,7 +68,8 @@ class ReportCard:
 
     @property
     def trial_matches(self) -> list[TrialRow]:
-        return self.trial.played if self.trial else []
+        """The matches of a trial from before the ladder, which has no grid."""
+        return self.trial.played if self.trial and not self.trial.ladder else []
 
     @property
     def warnings(self) -> list[str]:

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pacman_engine.trials.plan import Level, game_document
+from pacman_engine.trials.plan import Level
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
-from tournament.domain.games.selectors import game_of
+from tournament.pipeline.submissions.trial_ladder import changes_since
 
-from .trial_progress import TrialProgress
+from .trial_progress import TrialProgress, describe_changes
 
 if TYPE_CHECKING:
     from tournament.domain.agents.active_version import AgentWithPriority
@@ -71,23 +72,10 @@ class ActiveCard:
             return f"Measuring the level of v{self.agent.version}"
         return f"Submission v{self.agent.version}"
 
-    @property
-    def has_outdated_level(self) -> bool:
-        if not (self.trial and self.trial.level):
-            return False
-        game = game_of(self.agent.team.course_id)
-        return game_document(self.trial.trial.report) != game.document()
-
-    @property
-    def match_to_watch(self) -> str:
-        """The URL of a match against the next opponent to beat, or "".
-
-        A forfeited match is left out, because the card of its error links to it.
-        """
-        if not (self.trial and self.trial.level and self.trial.level.is_final):
-            return ""
-        loss = self.trial.first_loss
-        return loss.url if loss and not loss.match.get("fault") else ""
+    @cached_property
+    def changes(self) -> str:
+        """A phrase that says why the level is out of date, or ""."""
+        return describe_changes(changes_since(self.trial.trial)) if self.trial else ""
 
     @property
     def _exact_level(self) -> Level | None:

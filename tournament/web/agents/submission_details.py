@@ -10,6 +10,8 @@ from django.http import HttpRequest
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
 from tournament.domain.permissions import Resource
+from tournament.pipeline.submissions.trial_ladder import level_changes
+from tournament.web.agents.trial_progress import describe_changes
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
 
@@ -49,12 +51,16 @@ class SubmissionDetails:
 
 @dataclass(frozen=True)
 class SubmissionRow:
-    """`may_choose` is true if the visitor may change the team's active submission."""
+    """`may_choose` is true if the visitor may change the team's active submission.
+
+    `changes` says why the level cannot be compared with the previous one, or is "".
+    """
 
     agent: Agent
     is_active: bool
     is_for_staff: bool
     may_choose: bool
+    changes: str = ""
 
     @property
     def opponents_beaten(self) -> int:
@@ -77,7 +83,18 @@ def submission_rows(
 ) -> list[SubmissionRow]:
     is_staff = may(request, Resource.STAFF)
     may_choose = may_choose and not course_of(request).archived_at
-    return [SubmissionRow(agent, agent == active, is_staff, may_choose) for agent in agents]
+    agents = list(agents)
+    changed = level_changes(agents[0].team) if agents else {}
+    return [
+        SubmissionRow(
+            agent,
+            agent == active,
+            is_staff,
+            may_choose,
+            describe_changes(changed.get(agent.pk, [])),
+        )
+        for agent in agents
+    ]
 
 
 def _uploader_name(agent: Agent, is_for_staff: bool) -> str:

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 
-from pacman_engine.trials.plan import (
-    Document,
-    Level,
-    Verdict,
-    most_warned_match,
-    next_match,
-    result_of,
-    verdict_of,
-)
+from pacman_engine.trials.ladder import tip
+from pacman_engine.trials.plan import Change, Document, Level, most_warned_match, next_match
+from pacman_engine.trials.records import Record, Verdict, letter_of, records_of, result_of
 from pacman_engine.trials.text import describe_outcome, match_title
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent, Trial
@@ -20,8 +16,7 @@ from tournament.pipeline.submissions.trials import is_superseded
 from tournament.results.forfeits import trial_debug_url, trial_match_url
 
 _RESULTS = {1: "won", 0: "drawn", -1: "lost"}
-_VERDICT_ICONS = {Verdict.BEATEN: "check", Verdict.NOT_BEATEN: "cross", Verdict.UNCLEAR: "clock"}
-_VERDICT_WORDS = {Verdict.BEATEN: "beaten", Verdict.NOT_BEATEN: "not beaten"}
+_CHANGES = {Change.LADDER: "the opponents", Change.GAME: "the game"}
 
 
 @dataclass(frozen=True)
@@ -50,6 +45,10 @@ class TrialRow:
         return _RESULTS[result_of(self.match)]
 
     @property
+    def letter(self) -> str:
+        return letter_of(self.match)
+
+    @property
     def warnings(self) -> list[str]:
         """The warnings, without the one that repeats the error of a forfeited match."""
         return [] if self.match["fault"] else list(self.match["warnings"])
@@ -59,19 +58,14 @@ class TrialRow:
 class LadderStep:
     """One opponent, with the matches that have been played against it."""
 
-    label: str
-    verdict: Verdict
+    record: Record
     is_next: bool
     is_being_played: bool
     rows: list[TrialRow]
 
     @property
-    def icon(self) -> str:
-        return _VERDICT_ICONS.get(self.verdict, "")
-
-    @property
-    def verdict_text(self) -> str:
-        return _VERDICT_WORDS.get(self.verdict, "not decided")
+    def tip(self) -> str:
+        return tip(self.record.opponent)
 
 
 @dataclass(frozen=True)
@@ -92,10 +86,14 @@ class TrialProgress:
     def played(self) -> list[TrialRow]:
         return [row for row in self.rows if row.is_played]
 
-    @property
+    @cached_property
     def ladder(self) -> list[LadderStep]:
         """The opponents, weakest first. A trial of an earlier release has none."""
-        return [self._step(one) for one in self.trial.report.get("ladder", [])]
+        return [self._step(record) for record in records_of(self.trial.report)]
+
+    @property
+    def has_even_record(self) -> bool:
+        return any(step.record.verdict == Verdict.EVEN for step in self.ladder)
 
     @property
     def has_failed(self) -> bool:
@@ -113,20 +111,20 @@ class TrialProgress:
         return [f"{row.title}: {warning}" for warning in row.warnings] if row else []
 
     @property
-    def first_loss(self) -> TrialRow | None:
-        """A match that the team did not win against the next opponent to beat."""
-        rows = next((one.rows for one in self.ladder if one.verdict != Verdict.BEATEN), [])
-        return min(rows, key=lambda row: result_of(row.match), default=None)
+    def next_step(self) -> LadderStep | None:
+        return next((step for step in self.ladder if step.is_next), None)
 
-    def _step(self, opponent: Document) -> LadderStep:
-        own = [row for row in self.rows if row.match["opponent"] == opponent["opponent"]]
+    def _step(self, record: Record) -> LadderStep:
+        own = [row for row in self.rows if row.match["opponent"] == record.opponent]
         played = [row for row in own if row.is_played]
-        verdict = verdict_of([row.match for row in played])
-        if self.level and self.level.is_final:
-            is_next = opponent["label"] == self.level.next_opponent
-        else:
-            is_next = len(own) > len(played)
-        return LadderStep(opponent["label"], verdict, is_next, is_next and self.live, played)
+        level = self.level
+        is_next = bool(level and level.is_final and record.label == level.next_opponent)
+        return LadderStep(record, is_next, self.live and len(own) > len(played), played)
+
+
+def describe_changes(found: Sequence[Change]) -> str:
+    """Return a phrase such as "the game changed", or "" if nothing did."""
+    return f"{' and '.join(_CHANGES[one] for one in found)} changed" if found else ""
 
 
 def trial_progress(agent: Agent) -> TrialProgress | None:

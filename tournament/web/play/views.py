@@ -14,16 +14,13 @@ from django.views.decorators.http import require_safe
 from pacman_engine.agents import BASELINE
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.layout import DEFAULT_LAYOUT
-from pacman_engine.match.digests import canonical_json
-from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.match.replay import ReplayError
 from pacman_engine.teams.faults import Side
 from tournament.core.files import store
 from tournament.core.http.csp import with_editor
 from tournament.core.sandbox_backends import missing_numpy
 from tournament.domain.agents import public_sources
-from tournament.domain.agents.models import Agent
-from tournament.domain.games.models import CourseGame
+from tournament.domain.agents.models import Agent, Team
 from tournament.domain.games.selectors import game_layouts, game_of
 from tournament.domain.permissions import Resource, hidden_courses, require
 from tournament.web.agents.check_progress import STEP_TITLES
@@ -110,16 +107,6 @@ def _private_json(document: dict[str, Any]) -> HttpResponse:
     return response
 
 
-def _ladder_key(game: CourseGame) -> str:
-    """Return the browser's storage key for the ladder's progress, which is separate for each game.
-
-    A new library keeps the progress, because it changes neither the opponents nor the rules.
-    """
-    played = {key: value for key, value in game.document().items() if key != "library"}
-    suffix = "" if played == DEFAULT_GAME.document() else f" {canonical_json(played).decode()}"
-    return f"play-beaten{suffix}"
-
-
 def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> HttpResponse:
     baselines = public_sources.baselines()
     team = agent.team_id if agent else current_access(request).team
@@ -127,7 +114,9 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
     boards = {layout.name: layout.text for layout in game_layouts(game)}
     context = {
         "debug_side": debug_side,
-        **opponents.page_context(course_of(request), boards),
+        **opponents.page_context(
+            course_of(request), boards, Team.objects.get(pk=team) if team else None
+        ),
         "game": GameDescription(game),
         "upload": UploadForm(),
         "given": {
@@ -139,7 +128,6 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
             "boards": boards,
             "game": game.document(),
             "library": library_details(game.library),
-            "ladderKey": _ladder_key(game),
             "team": team_submissions(team),
             "teamUrl": f"{reverse('play:page')}?data",
             "submission": agent.pk if agent else None,

@@ -9,9 +9,8 @@ import pytest
 import pacman_engine.check
 from pacman_engine.layout import load_layout
 from pacman_engine.match.evidence import library_of
-from pacman_engine.match.game import Game
 from pacman_engine.teams.library import Library
-from pacman_engine.trials.plan import game_document, new_trial, next_match, with_result
+from pacman_engine.trials.plan import game_document
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.real_tournament import run_master
 from tests.tournament.pipeline.submissions.upload_factories import (
@@ -188,15 +187,6 @@ def test_a_team_that_needs_the_library_is_accepted_and_its_trial_keeps_the_game(
     assert library_of(replay) == LIBRARY.sha256
     run_rechecks()
     assert "plans" in Recheck.objects.get().fault["message"]
-
-
-@pytest.mark.parametrize(("length", "is_over"), [(600, True), (3000, False)])
-def test_a_trial_s_time_budget_grows_with_the_length(length, is_over):
-    trial = new_trial(game=Game(length=length).document())
-    for _ in range(2):
-        won = {**next_match(trial), "state": "played", "score": 1, "seconds": 400}
-        trial = with_result(trial, won)
-    assert trial["level"]["is_final"] == is_over
 
 
 @pytest.mark.slow

@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.teams.upload.archive import TeamArchive
-from tests.pacman_engine.trials.trial_results import trial_after
+from pacman_engine.trials.records import CLEAR_LEAD
+from tests.pacman_engine.trials.trial_results import finished_trial
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     SOURCE,
@@ -45,8 +46,8 @@ def test_sample_baselines_alone_do_not_shorten_the_ladder(bobs_team, add):
 
 
 def test_baselines_are_ordered_by_their_own_levels(bobs_team, add):
-    strong = store_trial(add("Strong"), trial_after("WW WW LL LL LL"))
-    store_trial(add("Weak"), trial_after("LL LL LL"))
+    strong = store_trial(add("Strong"), finished_trial("W W"))
+    store_trial(add("Weak"), finished_trial(""))
     baselines.retire(team=add("Retired").team)
     assert labels(bobs_team) == ["Weak", "Strong"]
     assert labels(strong.team) == []
@@ -62,7 +63,7 @@ def test_a_baselines_code_plays_and_stays_private(bobs_team, bob, add, client_of
     add("Staff", SOURCE.replace(b"return random", b"print('secret'); return secret"))
     agent = ready_agent(bobs_team, bob)
     trials.queue(agent=agent)
-    for _ in range(2):
+    for _ in range(CLEAR_LEAD):
         work.run(trials.KIND, agent.trial.pk)
     client, url = client_of(bob), f"/agents/{agent.pk}/matches/1/"
     assert "v1 beats 1 of 1" in client.get("/my-team/").text

@@ -11,7 +11,12 @@ from django.utils import timezone
 
 import pacman_engine.trials.matches
 from pacman_engine.trials.text import match_title
-from tests.pacman_engine.trials.trial_results import ended, released_trial, trial_after
+from tests.pacman_engine.trials.trial_results import (
+    ended,
+    finished_trial,
+    released_trial,
+    trial_after,
+)
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import (
     complete_check,
@@ -26,7 +31,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.submissions import checks, trials
 from tournament.pipeline.submissions.trials import KIND, queue, startable_trials
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("short_trials")]
 CRASHES_LATE = b"""\
 from captureAgents import CaptureAgent
 
@@ -205,19 +210,20 @@ def test_a_first_level_has_priority_unless_the_team_is_very_slow(
 
 
 @pytest.mark.parametrize(
-    ("results", "newcomer", "is_interrupted"),
+    ("results", "used", "newcomer", "is_interrupted"),
     [
-        ("WW", "new", True),
-        ("W", "new", False),
-        ("WW", "has played", False),
-        ("WW", "replaced", False),
+        ("WW", 0, "new", True),
+        ("W", 0, "new", False),
+        ("W", 480, "new", True),
+        ("WW", 0, "has played", False),
+        ("WW", 0, "replaced", False),
     ],
 )
-def test_only_a_new_trial_interrupts_a_long_match_and_never_before_a_first_level(
-    results, newcomer, is_interrupted, trial, eves_team, eve, monkeypatch
+def test_only_a_new_trial_interrupts_a_long_match_and_never_during_the_head_start(
+    results, used, newcomer, is_interrupted, trial, eves_team, eve, monkeypatch
 ):
     report = trial_after(results)
-    Trial.objects.update(report=report, level=report["level"])
+    Trial.objects.update(report=report, level=report["level"], worker_seconds=used)
     reached, clock = [], [timezone.now()]
     monkeypatch.setattr(timezone, "now", lambda: clock[0])
 
@@ -310,13 +316,13 @@ def test_a_server_error_in_a_trial_is_not_blamed_on_the_agent(
 def test_the_team_page_shows_a_trial_warning_once(trial: Trial, client_of: Any, bob: User) -> None:
     still = "Both agents stood still for 300 moves in a row."
     matches = [
-        {**match, "state": "played", "warnings": [still]}
-        for match in trial_after("LL" * 3)["matches"]
+        {**match, "state": "played", "warnings": [still]} for match in finished_trial("")["matches"]
     ]
     Trial.objects.update(state="done", report={**trial.report, "matches": matches})
     page = client_of(bob).get("/my-team/").text
     assert page.count(still) == 1
-    assert "Ready" in page
+    assert "data-active" in page
+    assert "Crashing" not in page
 
 
 def test_a_version_without_a_trial_shows_no_trial_section(

@@ -75,21 +75,12 @@ def test_the_headline_without_an_opponent_to_beat(found, live, headline):
     assert (card.next_to_beat, card.headline) == ("", headline)
 
 
-@pytest.mark.parametrize(
-    ("is_final", "fault", "url"), [(True, None, "/m/"), (True, "crash", ""), (False, None, "")]
-)
-def test_a_lost_match_is_offered_once_the_level_is_final(is_final, fault, url):
-    loss = Stub(url="/m/", match={"fault": fault})
-    trial = Stub(level=level(is_final=is_final), first_loss=loss)
-    assert ActiveCard(submission(), trial).match_to_watch == url
-
-
 @pytest.mark.parametrize(("is_deferred", "pulses"), [(False, True), (True, False)])
 def test_the_next_opponent_pulses_while_the_trial_runs(is_deferred, pulses):
     trial = Stub(is_over=False, report={"ladder": [{"opponent": "hunter", "label": "Hunter"}]})
     row = Stub(match={"opponent": "hunter"}, is_played=False)
     [step] = TrialProgress(trial, None, [row], is_deferred).ladder
-    assert (step.icon, step.verdict_text, step.is_being_played) == ("", "not decided", pulses)
+    assert (step.record.verdict, step.is_being_played) == ("not played", pulses)
 
 
 @pytest.mark.parametrize(

@@ -110,7 +110,8 @@ def test_a_submission_that_forfeits_is_shown_as_crashing_not_ready(
 ):
     pages = ["/my-team/", f"/agents/{agent.pk}/", agent.team.get_absolute_url()]
     for path in pages:
-        assert READY.search(client_of(bob).get(path).text), path
+        page = client_of(bob).get(path).text
+        assert ("data-active" in page, "Crashing" in page) == (True, False), path
     play([at_line(38)], state=state)
     for client, paths in ((client_of(bob), pages), (client_of(ada), [pages[-1]])):
         for path in paths:

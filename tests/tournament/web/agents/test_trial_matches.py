@@ -108,8 +108,9 @@ def test_a_match_can_be_shown_next_to_that_of_another_submission(
 
 
 def test_the_same_match_is_found_under_another_number(versions: list[Agent], member: Client):
-    for agent, results in zip(versions, ("WLWW L", "WW L"), strict=True):
-        report, stored = trial_after(results), agent.trial.report["matches"][0]
+    for agent, (level, results) in zip(versions, ((0, "WW WW L"), (3, "WW L")), strict=True):
+        report = trial_after(results, new_trial(expected_level=level))
+        stored = agent.trial.report["matches"][0]
         report["matches"][-2] |= {name: stored[name] for name in ("replay", "logs")}
         Trial.objects.filter(agent=agent).update(report=report)
     page = member.get(f"/agents/{versions[1].pk}/matches/3/", {"beside": 1}).text

@@ -5,7 +5,7 @@ import pytest
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.library import Library
 from pacman_engine.trials.plan import new_trial
-from tests.pacman_engine.trials.trial_results import released_trial, trial_after
+from tests.pacman_engine.trials.trial_results import finished_trial, released_trial
 from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE, store_trial
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.uploading import checked, submit
@@ -103,9 +103,12 @@ def test_an_accepted_submission_shows_its_warnings_and_trial_matches(api):
 
 
 def test_the_level_is_part_of_every_private_description(api, bobs_team, eve, eves_team):
-    agent = store_trial(checked(submit(api), READY), trial_after("WW LL LL LL"))
+    agent = store_trial(checked(submit(api), READY), finished_trial("W"))
     level, team = report_of(api, agent.pk)["trial"]["level"], f"{API}/teams/{bobs_team.slug}"
     assert (level["beats"], level["opponents"], level["is_final"]) == (1, 8, True)
+    first, second = report_of(api, agent.pk)["trial"]["records"][:2]
+    assert (first["verdict"], first["lost"], second["verdict"]) == ("beaten", 0, "not beaten")
+    assert first["won"] == second["lost"] > 0
     assert api.get(f"{API}/submissions/{agent.pk}").json()["level"] == level
     assert api.get(team).json()["latest_submission"]["level"] == level
     assert b"beats" not in api_client(eve).get(team).content

@@ -12,18 +12,14 @@ pytestmark = pytest.mark.django_db
 GAME = {"rules": "points-for-kills", "length": 3000, "layouts": ["citadel", "glowworm"]}
 
 
-def test_play_gets_the_courses_game_and_keeps_its_ladder_apart(course, anonymous):
-    assert anonymous.get("/play/").context["given"]["ladderKey"] == "play-beaten"
+def test_play_gets_the_courses_game(course, anonymous):
     game = set_game(course, LIBRARY, **GAME)
     page = anonymous.get("/play/").context
     given = page["given"]
     assert given["game"] == game.document()
     assert list(given["boards"]) == GAME["layouts"]
     assert page["first_layout"] == given["board"] == "citadel"
-    assert given["ladderKey"] != "play-beaten"
     assert anonymous.get(given["library"]["url"]).getvalue() == LIBRARY.to_zip()
-    set_game(course, **GAME)
-    assert anonymous.get("/play/").context["given"]["ladderKey"] == given["ladderKey"]
 
 
 def test_only_library_modules_that_need_numpy_ask_for_its_image(course, anonymous):

@@ -11,14 +11,26 @@ from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.layout import load_layout
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
+from pacman_engine.trials.ladder import LADDER, STRATEGIES
 from pacman_engine.trials.practice import practise
+from tests.pacman_engine.trials.trial_results import finished_trial
 from tests.tournament.factories import add_agent
+from tests.tournament.pipeline.submissions.upload_factories import (
+    READY,
+    SOURCE,
+    complete_check,
+    ready_agent,
+    store_trial,
+)
+from tests.tournament.web.library.games import set_game
+from tournament.classroom.teams import baselines
 from tournament.domain.agents.models import Agent
-from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT, LADDER
+from tournament.pipeline.submissions.trial_ladder import course_trial
+from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT
 
 
-def test_the_ladder_has_every_built_in_team_that_does_not_forfeit():
-    assert sorted(LADDER) == good_team_names()
+def test_every_built_in_team_that_does_not_forfeit_is_an_opponent():
+    assert sorted(STRATEGIES) == good_team_names()
 
 
 @pytest.mark.django_db
@@ -26,7 +38,42 @@ def test_opponents_have_readable_names_and_the_ladder_comes_first(anonymous, bob
     add_agent(bobs_team)
     Agent.objects.update(published=True)
     names = re.findall(r'value="([^"]*)" data-label=', anonymous.get("/play/").text)
-    assert names == [*LADDER, "night-owls-v1", "self"]
+    assert names == [
+        *LADDER,
+        *(name for name in STRATEGIES if name not in LADDER),
+        "night-owls-v1",
+        "self",
+    ]
+
+
+def beaten(page):
+    return [one.label for one in page.context["ladder"] if one.is_beaten]
+
+
+@pytest.mark.django_db
+def test_play_shows_the_teams_level_until_the_game_changes(bobs_team, bob, eve, client_of):
+    store_trial(ready_agent(bobs_team, bob), finished_trial("W W L W"))
+    page = client_of(bob).get("/play/")
+    assert beaten(page) == ["Wanderer", "Baseline", "Homebound"]
+    assert page.context["first_opponent"] == "pathfinder"
+    assert "v1 beats 3 of 8" in page.text
+    assert "3 of 8" not in client_of(eve).get("/play/").text
+    set_game(bobs_team.course, length=2000)
+    assert beaten(client_of(bob).get("/play/")) == []
+
+
+@pytest.mark.django_db
+def test_play_shows_a_courses_own_ladder_without_its_private_code(bobs_team, bob, client_of):
+    course, code = bobs_team.course, TeamArchive({"myTeam.py": SOURCE}, "myTeam.py")
+    for name, archive in (("Easy", builtin_team("wanderer")), ("Staff", code)):
+        added = baselines.add(course=course, name=name, archive=archive, filename="a.zip")
+        complete_check(added, READY)
+    store_trial(ready_agent(bobs_team, bob), finished_trial("W", course_trial(bobs_team)))
+    page = client_of(bob).get("/play/")
+    ladder = [(one.label, bool(one.url), one.is_beaten) for one in page.context["ladder"]]
+    assert ladder == [("Easy", True, True), ("Staff", False, False)]
+    assert code.sha256 not in page.text
+    assert page.context["first_opponent"] in [one.name for one in page.context["playable"]]
 
 
 @pytest.mark.django_db

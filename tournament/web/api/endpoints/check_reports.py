@@ -11,6 +11,7 @@ from ninja import Field, Schema
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trials.plan import game_document
+from pacman_engine.trials.records import records_of
 from pacman_engine.trials.text import rerun_arguments
 from tournament.domain.agents.models import Agent
 from tournament.domain.games.selectors import game_of
@@ -97,11 +98,24 @@ class SubmissionError(CheckError):
     match_url: str | None = Field(description="A match with the error, which `debug` accepts.")
 
 
+class TrialRecord(Schema):
+    """The results against one opponent."""
+
+    opponent: str
+    verdict: str = Field(
+        description="`beaten`, `even`, `not beaten` or `not played`. Two even ones count as beaten."
+    )
+    won: int
+    drawn: int
+    lost: int
+
+
 class TrialMatches(Schema):
     """The full-length matches that follow a successful check. They never reject a submission."""
 
     is_finished: bool
     level: SubmissionLevel | None
+    records: list[TrialRecord] = Field(description="One for each opponent, weakest first.")
     matches: list[TrialMatch] = Field(description="Each result decides whether another follows.")
     errors: list[TrialError]
     warnings: list[CheckWarning]
@@ -196,6 +210,16 @@ def _trial(progress: TrialProgress) -> TrialMatches:
     return TrialMatches(
         is_finished=progress.trial.is_over,
         level=describe_level(progress.level),
+        records=[
+            TrialRecord(
+                opponent=one.label,
+                verdict=one.verdict,
+                won=one.count(1),
+                drawn=one.count(0),
+                lost=one.count(-1),
+            )
+            for one in records_of(progress.trial.report)
+        ],
         matches=[
             TrialMatch(
                 title=row.title,
