@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "802fbccf8bba4b017fdf68a77ad3ae37a9fd70e41941f3479371161ca1a19d25"
+IMAGE = "e1f260e0daa56f2a46f9c501884d69068a7198522382f26dd91e945344219aad"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "90c4940293e3bbb3d589d1750a46ee68100b3fc6b9c043e12d2e3125a0164be0"
+DEMO_FINGERPRINT = "dbc69cbd7b687c351c533177d082bd3994f99d80ebe85a170f605f97fd730e4b"
 """The fingerprint that `make demo` prints."""
