@@ -13,7 +13,7 @@ _HOME = Path(__file__).parent
 BASELINE = "baseline"
 BAD_TEAMS = frozenset({"crasher", "rulebreaker", "sleeper"})
 """Teams that forfeit on purpose."""
-ROLE_TEAMS = frozenset({"courier", "gatekeeper", "marauder", "navigator"})
+ROLE_TEAMS = frozenset({"courier", "forager", "gatekeeper", "marauder", "navigator"})
 ROLES_FILE = _HOME / "shared" / "roles.py"
 
 

@@ -10,6 +10,7 @@ STRATEGIES = {
     "pathfinder": "Two attackers that plan paths around ghosts.",
     "courier": "Takes one piece of food at a time, and patrols its half.",
     "homebound": "Two cautious attackers that run home from ghosts.",
+    "forager": "Brings home loads of three, and patrols its half.",
     "capsule_hunter": "Eats a capsule and raids while you are scared.",
     "tactician": "Plans raids and escapes, and guards its food.",
     "gatekeeper": "Holds the border while its raider takes large loads.",
@@ -21,8 +22,8 @@ STRATEGIES = {
 LADDER = {
     "wanderer": "Eat some food and carry it home.",
     "baseline": "Catch its attacker, which rarely goes home, and avoid its defender.",
-    "courier": "It scores slowly. Plan paths around its defender, and carry larger loads.",
-    "homebound": "It flees from any ghost, so guard the border. Or outrun it with larger loads.",
+    "courier": "It scores slowly. Plan paths around its defender, and keep moving.",
+    "forager": "It carries three pieces and ignores capsules. Carry more, and leave stand-offs.",
     "tactician": "It goes home early. Attack with both agents, and eat until a ghost is near.",
     "gatekeeper": "Its defender holds one door. Try another one, or attack with both agents.",
     "marauder": "It takes the nearest food and never defends. Split the food, and plan routes.",

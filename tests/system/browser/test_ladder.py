@@ -102,7 +102,9 @@ def test_a_draft_gets_its_result_even_if_it_is_not_watched(page: Page):
     press(page, "Pause")
     expect(page.get_by_role("button", name="Skip to result")).to_be_visible()
     load(page, "/play/")
-    expect(page.locator("#version")).to_have_attribute("title", re.compile("(won|lost|drew).*against"))
+    expect(page.locator("#version")).to_have_attribute(
+        "title", re.compile("(won|lost|drew).*against")
+    )
 
 
 def test_a_loss_is_explained_and_leads_to_its_reason(page: Page):

@@ -10,7 +10,8 @@ import pacman_engine.check
 from pacman_engine.layout import load_layout
 from pacman_engine.match.evidence import library_of
 from pacman_engine.teams.library import Library
-from pacman_engine.trials.plan import game_document
+from pacman_engine.trials.plan import builtin_ladder, game_document, new_trial
+from tests.pacman_engine.trials.trial_results import finished_trial
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.real_tournament import run_master
 from tests.tournament.pipeline.submissions.upload_factories import (
@@ -18,6 +19,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     SOURCE,
     complete_check,
     ready_agent,
+    store_trial,
     upload_agent,
 )
 from tournament.classroom.practice import opponents
@@ -162,6 +164,15 @@ def test_accepted_code_can_be_submitted_again_for_a_level_in_the_new_game(course
     assert not upload_once(**again)[1]
     change_game(course, None, length=600)
     assert upload_once(**again)[1]
+
+
+@pytest.mark.parametrize(("steps", "is_new"), [(8, False), (7, True)])
+def test_accepted_code_can_be_submitted_again_for_a_level_on_a_new_ladder(
+    steps, is_new, bob, bobs_team
+):
+    trial = finished_trial("W", new_trial(ladder=builtin_ladder()[:steps]))
+    store_trial(ready_agent(bobs_team, bob), trial)
+    assert upload_once(team=bobs_team, user=bob, filename="myTeam.py", data=SOURCE)[1] == is_new
 
 
 @pytest.mark.slow

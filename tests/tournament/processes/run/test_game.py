@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from pacman_engine.teams.upload.archive import builtin_team
 from tests.pacman_engine.cli.cli_runner import run
 from tests.pacman_engine.teams.engine_samples import CAPTURE, FULL_SIGHT_AGENTS
 from tests.tournament.processes.run.command import Workspace
@@ -38,6 +39,13 @@ def test_engines_count_even_if_their_submission_is_trimmed_or_rejected(files):
         "these rules."
     ]
     assert game.engine_notes(download, options("--rules", "Full_Sight")) == []
+
+
+def test_a_built_in_baseline_with_shared_code_is_read_completely(files):
+    files.add("Owls")
+    download = read_submissions(options("--baselines", "marauder"))
+    (baseline,) = (team for team in download.teams if team.baseline)
+    assert (baseline.name, baseline.sha256) == ("marauder", builtin_team("marauder").sha256)
 
 
 def test_a_library_among_the_submissions_is_no_team(files):

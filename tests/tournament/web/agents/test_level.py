@@ -79,7 +79,7 @@ def test_a_change_of_ladder_or_game_is_marked_and_keeps_stored_levels(bobs_team,
     assert marks[5] in client_of(bob).get("/my-team/").text
 
 
-@pytest.mark.parametrize(("steps", "first"), [(8, "homebound"), (7, "wanderer")])
+@pytest.mark.parametrize(("steps", "first"), [(8, "forager"), (7, "wanderer")])
 def test_a_trial_starts_near_the_latest_comparable_level(steps, first, bobs_team, bob):
     trial = finished_trial("W " * 5, new_trial(ladder=builtin_ladder()[:steps]))
     store_trial(ready_agent(bobs_team, bob), trial)

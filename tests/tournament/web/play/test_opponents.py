@@ -46,6 +46,13 @@ def test_opponents_have_readable_names_and_the_ladder_comes_first(anonymous, bob
     ]
 
 
+@pytest.mark.django_db
+def test_the_guide_has_the_ladder_in_order_with_the_same_tips(anonymous):
+    text = anonymous.get("/guide/getting-started/").text
+    positions = [text.index(tip) for tip in LADDER.values()]
+    assert positions == sorted(positions)
+
+
 def beaten(page):
     return [one.label for one in page.context["ladder"] if one.is_beaten]
 
@@ -54,8 +61,8 @@ def beaten(page):
 def test_play_shows_the_teams_level_until_the_game_changes(bobs_team, bob, eve, client_of):
     store_trial(ready_agent(bobs_team, bob), finished_trial("W W L W"))
     page = client_of(bob).get("/play/")
-    assert beaten(page) == ["Wanderer", "Baseline", "Homebound"]
-    assert page.context["first_opponent"] == "pathfinder"
+    assert beaten(page) == ["Wanderer", "Baseline", "Forager"]
+    assert page.context["first_opponent"] == "courier"
     assert "v1 beats 3 of 8" in page.text
     assert "3 of 8" not in client_of(eve).get("/play/").text
     set_game(bobs_team.course, length=2000)
