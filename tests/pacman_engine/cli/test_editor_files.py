@@ -96,7 +96,7 @@ def test_an_existing_team_gets_only_the_files_that_it_lacks(folder):
         (folder / name).write_text(text)
     before = read_files(folder).sha256
     assert main(["new", "mine"]) == 2
-    assert not (folder / ".vscode").exists()
+    assert not (folder / "capture.py").exists()
     assert main(["new", "mine", "--editor-files"]) == 0
     files = files_in(folder)
     assert set(files) - set(own) == {"capture.py", "captureAgents.py", "layout.py"}

@@ -162,6 +162,11 @@ RELEASED = {
     "sleeper": "b87c3770 420c7527",
     "tactician": "bc3aa40b d6747c7e c21947ce",
     "wanderer": "a305818e 16822b4e",
+    "courier": "7473604e",
+    "forager": "6c98fe71",
+    "gatekeeper": "3a694f5d",
+    "marauder": "b5439528",
+    "navigator": "81bbce59",
 }
 
 
