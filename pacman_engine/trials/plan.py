@@ -113,7 +113,7 @@ def with_result(trial: Mapping[str, Any], played: Document) -> Document:
     records = records_of(updated)
     upcoming = _upcoming(updated, records)
     level = _level(records, is_final=not upcoming)
-    return {**updated, "matches": matches + upcoming, "level": level and asdict(level)}
+    return {**updated, "matches": matches + upcoming, "level": asdict(level)}
 
 
 def most_warned_match(trial: Mapping[str, Any]) -> Document | None:
@@ -138,15 +138,12 @@ def changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[Change]
     return [change for change in Change if old[change] != new[change]]
 
 
-def _level(records: Sequence[Record], is_final: bool) -> Level | None:
+def _level(records: Sequence[Record], is_final: bool) -> Level:
     """Count the beaten opponents. Until its turn, an opponent is beaten if a stronger one is."""
-    if not (is_final or any(record.has_both_sides for record in records)):
-        return None
     unbeaten: list[Record] = []
     beats_stronger = False
     for record in reversed(records):
-        is_known = is_final or record.has_both_sides
-        if record.is_beaten if is_known else beats_stronger:
+        if record.is_beaten if record.matches else beats_stronger:
             beats_stronger = True
         else:
             unbeaten.insert(0, record)
@@ -160,17 +157,17 @@ def _level(records: Sequence[Record], is_final: bool) -> Level | None:
 def _upcoming(trial: Mapping[str, Any], records: Sequence[Record]) -> list[Document]:
     """Return a list with the next match, or [] if all records are complete.
 
-    Every opponent first gets a match on each side, so that the level is roughly right early. That
-    pass goes down from the `start` until an opponent is beaten, and then up. After it, the closest
-    record is always next.
+    Every opponent first gets one match, so that the level is roughly right early. That pass goes
+    down from the `start` until an opponent is beaten, and then up. After it, the closest record is
+    always next.
     """
     start = trial.get("start", 0)
     down, up = range(start, -1, -1), range(start + 1, len(records))
-    has_win = any(record.has_both_sides and record.is_beaten for record in records)
+    has_win = any(record.is_beaten for record in records)
     order = (*up, *down) if has_win else (*down, *up)
     step = min(
         (step for step in order if not records[step].is_complete),
-        key=lambda step: abs(records[step].lead) if records[step].has_both_sides else -1,
+        key=lambda step: abs(records[step].lead) if records[step].matches else -1,
         default=None,
     )
     return [] if step is None else [_planned(trial, step, len(records[step].matches))]

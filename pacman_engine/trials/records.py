@@ -75,10 +75,6 @@ class Record:
         return self.verdict == Verdict.BEATEN
 
     @property
-    def has_both_sides(self) -> bool:
-        return len(self.matches) >= 2
-
-    @property
     def was_cut_short(self) -> bool:
         """True if a match did not finish. Only earlier releases `STOPPED` matches to save time."""
         return any(match["end"] in (GIVEN_UP, STOPPED) for match in self.matches)

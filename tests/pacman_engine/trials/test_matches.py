@@ -198,7 +198,7 @@ def test_check_reports_trial_faults_as_warnings_only(late, capsys):
 
 
 def test_ctrl_c_prints_the_level_so_far(late, capsys, monkeypatch):
-    results = iter("WWWW")
+    results = iter("WW")
 
     def play(match, *args, **options):
         if letter := next(results, None):

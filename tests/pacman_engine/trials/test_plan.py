@@ -52,18 +52,18 @@ def test_matches_are_spent_where_the_record_is_close():
     assert CLEAR_LEAD == counts[0] == counts[-1] < counts[1] < counts[2] <= MAX_MATCHES
 
 
-def test_there_is_a_level_after_two_matches():
-    assert trial_after("W")["level"] is None
-    assert trial_after("WL")["level"]["beats"] == 0
-    level = Level(**trial_after("WW")["level"])
+def test_there_is_a_level_after_one_match():
+    assert new_trial()["level"] is None
+    assert trial_after("L")["level"]["beats"] == 0
+    level = Level(**trial_after("W")["level"])
     assert (level.beats, level.is_final) == (1, False)
 
 
 def test_a_trial_starts_near_the_previous_level():
     trial = new_trial(expected_level=6)
-    assert [trial_after(results, trial)["level"]["beats"] for results in ("WW", "WWWW")] == [5, 6]
-    assert trial_after("LL", trial)["level"]["beats"] == 0
-    assert trial_after("LL WW", trial)["level"]["beats"] == 4
+    assert [trial_after(results, trial)["level"]["beats"] for results in ("W", "WW")] == [5, 6]
+    assert trial_after("L", trial)["level"]["beats"] == 0
+    assert trial_after("LW", trial)["level"]["beats"] == 4
 
 
 def test_a_forfeit_is_a_loss_whatever_the_score():
@@ -114,7 +114,7 @@ def test_the_short_records_of_earlier_releases_keep_their_verdicts(results, verd
 
 def test_a_trial_that_an_earlier_release_began_on_its_ladder_is_finished():
     old = [{"opponent": name, "label": label(name)} for name in ("wanderer", "greedy")]
-    begun = trial_after("Ws", new_trial(ladder=old))
+    begun = trial_after("W W s", new_trial(ladder=old))
     trial = finished_trial("W W", {k: v for k, v in begun.items() if k not in ("start", "seed")})
     assert Level(**trial["level"]) == Level(2, 2, None, True, False)
 

@@ -168,7 +168,7 @@ def test_checks_use_the_layouts_of_the_game_and_not_of_tournaments(
     work.run(KIND, agent.check_row.pk)
     assert given == ["Course board", "harbour"]
     matches = trial_after("WLW", Agent.objects.get().trial.report)["matches"]
-    assert [match["board"] for match in matches] == given + given[::-1]
+    assert [match["board"] for match in matches] == given * 2
     assert rerun_arguments(matches[0], "mine")[5:7] == ["--layout", "Course board.lay"]
 
 

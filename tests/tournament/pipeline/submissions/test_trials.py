@@ -132,7 +132,7 @@ def test_matches_are_played_in_sequence_and_once_each(
     for number in range(16):
         for path in (f"/agents/{trial.agent_id}/", "/my-team/"):
             page = client.get(path).text
-            assert (f"beats {number // 2} of 8" in page) == (number > 1)
+            assert (f"beats {min(number, 8)} of 8" in page) == (number > 0)
             assert "data-live" in page
         work.run(KIND, trial.pk)
     trial.refresh_from_db()
@@ -203,7 +203,6 @@ def test_a_first_level_has_priority_unless_the_team_is_very_slow(
     work.run(KIND, trial.pk)
     newcomer = ready_agent(eves_team, eve)
     queue(agent=newcomer)
-    work.run(KIND, newcomer.trial.pk)
     Trial.objects.update(worker_seconds=5)
     Trial.objects.filter(agent=newcomer).update(worker_seconds=seconds)
     assert next_turn() == (newcomer.trial if is_next else trial)
@@ -213,8 +212,8 @@ def test_a_first_level_has_priority_unless_the_team_is_very_slow(
     ("results", "used", "newcomer", "is_interrupted"),
     [
         ("WW", 0, "new", True),
-        ("W", 0, "new", False),
-        ("W", 480, "new", True),
+        ("", 0, "new", False),
+        ("", 480, "new", True),
         ("WW", 0, "has played", False),
         ("WW", 0, "replaced", False),
     ],

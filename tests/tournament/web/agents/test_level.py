@@ -45,7 +45,7 @@ def test_my_team_shows_the_level_of_the_submission_that_plays(agent, client_of, 
 
 
 def test_a_server_error_leaves_a_minimum_instead_of_a_level_in_progress(bobs_team, bob):
-    store_trial(ready_agent(bobs_team, bob), trial_after("WW"))
+    store_trial(ready_agent(bobs_team, bob), trial_after("W"))
     Trial.objects.update(state="failed")
     level = Agent.objects.get().level
     assert (level.beats, level.is_final, level.is_minimum) == (1, True, True)

@@ -108,7 +108,7 @@ def test_a_match_can_be_shown_next_to_that_of_another_submission(
 
 
 def test_the_same_match_is_found_under_another_number(versions: list[Agent], member: Client):
-    for agent, (level, results) in zip(versions, ((0, "WW WW L"), (3, "WW L")), strict=True):
+    for agent, (level, results) in zip(versions, ((0, "WWWWL"), (4, "WWL")), strict=True):
         report = trial_after(results, new_trial(expected_level=level))
         stored = agent.trial.report["matches"][0]
         report["matches"][-2] |= {name: stored[name] for name in ("replay", "logs")}

@@ -59,7 +59,7 @@ class SubmissionSummary(Schema):
         description="Whether it was accepted, but often forfeits or fails under a changed game."
     )
     is_native_only: bool = Field(description="Whether it needs a module that the sandbox lacks.")
-    level: SubmissionLevel | None = Field(description="Null until two trial matches have ended.")
+    level: SubmissionLevel | None = Field(description="Null until the first trial match has ended.")
     sha256: str = Field(description="The digest of the zip file that the site stores.")
     size: int = Field(description="The size of that zip file, in bytes.")
     filename: str
