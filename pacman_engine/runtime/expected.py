@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "e1f260e0daa56f2a46f9c501884d69068a7198522382f26dd91e945344219aad"
+IMAGE = "8a34159d3c6f6bec67c0ca0c3db1eaf7ac1e0b8ad7d0595398eab1cd906b5fe7"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "dbc69cbd7b687c351c533177d082bd3994f99d80ebe85a170f605f97fd730e4b"
+DEMO_FINGERPRINT = "b0b54783c020f437171e730690486ed5475ea86b5c0e1bccdb99eaf42548f116"
 """The fingerprint that `make demo` prints."""
