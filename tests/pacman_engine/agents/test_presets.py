@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import zip_longest
+
 import pytest
 
 from pacman_engine.agent_api import current_rules
@@ -50,7 +52,7 @@ def play(team, rules, length, opponent=None, layout=None):
 @pytest.mark.parametrize("preset", PRESETS)
 def test_no_team_forfeits(preset):
     teams = list(TEAMS.values())
-    for team, opponent in zip(teams[::2], teams[1::2], strict=True):
+    for team, opponent in zip_longest(teams[::2], teams[1::2], fillvalue=TEAMS["baseline"]):
         play(team, preset, 240, opponent)
 
 
@@ -58,6 +60,7 @@ def test_no_team_forfeits(preset):
 @pytest.mark.parametrize("preset", ["full-sight", "points-for-kills", "legacy"])
 def test_attackers_keep_eating(preset):
     scores = {name: play(TEAMS[name], preset, 1200)["score"] for name in ATTACKERS}
+    assert scores.pop("courier") >= 20  # It makes a trip for every piece.
     assert min(scores.values()) >= 28, scores
 
 
