@@ -15,7 +15,6 @@ class LiveViewer {
   constructor(container) {
     this.container = container;
     new ResizeObserver(() => requestAnimationFrame(() => this.start?.fit())).observe(container);
-    window.addEventListener("pagehide", () => this.result.settle());
   }
 
   get isReady() {

@@ -96,17 +96,6 @@ def test_the_result_of_each_match_in_a_row_opens_by_itself(page: Page):
     page.emulate_media(reduced_motion="no-preference")
 
 
-def test_a_draft_gets_its_result_even_if_it_is_not_watched(page: Page):
-    write(page, AGENT.format("pass  # not watched"))
-    press(page, "Run")
-    press(page, "Pause")
-    expect(page.get_by_role("button", name="Skip to result")).to_be_visible()
-    load(page, "/play/")
-    expect(page.locator("#version")).to_have_attribute(
-        "title", re.compile("(won|lost|drew).*against")
-    )
-
-
 def test_a_loss_is_explained_and_leads_to_its_reason(page: Page):
     write(page, AGENT.format("pass"))
     page.get_by_label("Other opponents").select_option("greedy")
