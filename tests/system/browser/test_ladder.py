@@ -14,8 +14,9 @@ from pacman_engine.trials.ladder import LADDER
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import OpenPage, screenshot
 from tests.system.browser.test_play import AGENT, expect_status, press, visit, write
-from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT
+from tournament.web.play.opponents import FIRST_LAYOUT
 
+FIRST_OPPONENT = next(iter(LADDER))
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 CRASHES_ON_SMALL_LAYOUTS = AGENT.format(
     "walls = state.getWalls(); print('size', walls.width, walls.height); "

@@ -16,7 +16,6 @@ from tournament.domain.agents.selectors import playing_agent
 from tournament.domain.courses.models import AnyCourse
 from tournament.pipeline.submissions.trial_ladder import changes_since, course_ladder
 
-FIRST_OPPONENT = "wanderer"
 FIRST_LAYOUT = "meadow"
 """A small, open layout, on which the starter scores and eats an invader within 100 moves."""
 _NO_LEVEL = "Submit your code to get a level."

@@ -26,7 +26,9 @@ from tests.tournament.web.library.games import set_game
 from tournament.classroom.teams import baselines
 from tournament.domain.agents.models import Agent
 from tournament.pipeline.submissions.trial_ladder import course_trial
-from tournament.web.play.opponents import FIRST_LAYOUT, FIRST_OPPONENT
+from tournament.web.play.opponents import FIRST_LAYOUT
+
+FIRST_OPPONENT = next(iter(LADDER))
 
 
 def test_every_built_in_team_that_does_not_forfeit_is_an_opponent():
