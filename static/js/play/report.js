@@ -50,7 +50,8 @@ export const placeOf = ({ file, line }) => `${file}, line ${line}`;
 export function faultCard(fault, debug, { verdict, move } = {}) {
   const frames = ownFrames(fault), [frame] = frames;
   const codeOf = ({ code }) => (code ? element("code", { title: code.trim() }, code.trim()) : "");
-  const place = [frame && placeOf(frame), AGENT_FAULTS.includes(fault.kind) && `agent\u00a0${fault.agent}`, move && `at\u00a0move\u00a0${move}`].filter(Boolean).join(", ");
+  const agent = AGENT_FAULTS.includes(fault.kind) && `agent\u00a0${fault.agent}`;
+  const place = [frame && placeOf(frame), agent, move && `at\u00a0move\u00a0${move}`].filter(Boolean).join(", ");
   const error = element(
     "div",
     { role: "alert" },
