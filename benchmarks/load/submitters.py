@@ -42,6 +42,7 @@ def createTeam(firstIndex, secondIndex, isRed):
 """
 _POLL_SECONDS = 1.0
 _GRACE_SECONDS = 180.0
+_MAX_TRIAL_SECONDS = 1800.0
 
 
 def _archive(number: int) -> TeamArchive:
@@ -65,10 +66,10 @@ def _upload(team: Team, number: int) -> Agent:
     return upload(team=team, user=team.members.get(), filename="team.zip", data=data)
 
 
-def _waits(teams: list[Team], seconds: float) -> dict[str, list[float]]:
+def _waits(teams: list[Team], seconds: float, grace: float) -> dict[str, list[float]]:
     """Let each team submit once, and return the seconds until each stage could be seen.
 
-    A stage that is not reached within `_GRACE_SECONDS` after the period is left out.
+    A stage that is not reached within `grace` seconds after the period is left out.
     """
     from tournament.domain.agents.models import Agent
     from tournament.domain.agents.selectors import with_details
@@ -77,7 +78,7 @@ def _waits(teams: list[Team], seconds: float) -> dict[str, list[float]]:
     due = {number: start + rng.uniform(0, seconds) for number in range(len(teams))}
     sent: dict[int, float] = {}
     waits: dict[str, dict[int, float]] = {"check": {}, "first level": {}, "final level": {}}
-    while (due or sent) and time.monotonic() < start + seconds + _GRACE_SECONDS:
+    while (due or sent) and time.monotonic() < start + seconds + grace:
         for number in [number for number, at in due.items() if at <= time.monotonic()]:
             sent[_upload(teams[number], number).pk] = due.pop(number)
         for agent in with_details(Agent.objects.filter(pk__in=list(sent))):
@@ -137,10 +138,10 @@ def _measure(count: int, seconds: float) -> dict[str, Any]:
         return sum(512 * path.stat().st_blocks for path in settings.VAR.glob("store/*/*"))
 
     teams = [make_team(number, _archive(number)) for number in range(count)]
-    before, idle = stored(), _waits(teams[:1], 0)
+    before, idle = stored(), _waits(teams[:1], 0, _MAX_TRIAL_SECONDS)
     size = stored() - before
     tournament = start_round_robin()
-    busy = _waits(teams, seconds)
+    busy = _waits(teams, seconds, _GRACE_SECONDS)
     matches = [len(trial.report["matches"]) for trial in Trial.objects.filter(state="done")]
     return {
         "idle": idle,
