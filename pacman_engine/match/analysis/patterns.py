@@ -112,7 +112,7 @@ def _no_attack(history: History, side: Side, own: Sequence[Sequence[Stall]]) -> 
         yield Finding(Pattern.NO_ATTACK, f"{_STAYED_HOME}.", 0, cost)
     elif eaten <= 2 and sum(one.was_pacman for one in history.deaths_of(side)) < _MIN_DEATHS:
         amount = f"only {eaten}" if eaten else "no"
-        sentence = f"{_subject({*agents_of(side)})} ate {amount} food in the whole match."
+        sentence = f"{_subject({*agents_of(side)})} ate {amount} food in this match."
         yield Finding(Pattern.NO_ATTACK, sentence, attacking[0], cost - eaten)
 
 

@@ -174,7 +174,7 @@ class FactCheck:
         rf"{_WHO} w\w+ eaten {_TIMES}(?: in the opponent's half|, (.*) in a dead end,?)?"
         r"(?: and lost (\d+) food)?(?:, including (\d+) at move (\d+))?": _deaths,
         r"Neither agent entered the opponent's half": _stayed_home,
-        rf"{_WHO} ate (?:only )?(\w+) food in the whole match": _ate_little,
+        rf"{_WHO} ate (?:only )?(\w+) food in this match": _ate_little,
         rf"{_WHO} w\w+ still carrying (\d+) food when the match ended": _carrying,
         rf"{_WHO} needed (\d+) trips to bring (\d+) food home": _trips,
         r"While its capsules were active, the opponent (?:ate (\d+) food)?(?: and )?"
