@@ -26,6 +26,12 @@ for user in (Membership.objects.get(team__name="Crasher").user, instructor()):
     client.force_login(user)
     print(client.session.session_key)
 """
+UNFINISHED_TRIALS = """
+SELECT COUNT(*) FROM agents_trial trial
+JOIN agents_agent agent ON agent.id = trial.agent_id
+JOIN agents_team team ON team.id = agent.team_id
+WHERE team.name = 'Crasher' AND trial.state != 'done'
+"""
 
 
 def main() -> None:
@@ -38,8 +44,7 @@ def main() -> None:
         chromium = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         with site, sync_playwright() as playwright:
             site.wait_for(lambda: site.value("SELECT COUNT(*) FROM ratings_teamrating"), "ratings")
-            unfinished = "SELECT COUNT(*) FROM agents_trial WHERE state != 'done'"
-            site.wait_for(lambda: not site.value(unfinished), "levels")
+            site.wait_for(lambda: not site.value(UNFINISHED_TRIALS), "the student's level")
             with playwright.chromium.launch(executable_path=chromium) as browser:
                 page = browser.new_page(base_url=site.url, viewport={"width": 1280, "height": 800})
                 page.set_default_timeout(TIMEOUT_MS)
