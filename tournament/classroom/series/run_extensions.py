@@ -73,6 +73,7 @@ def _plan(
     until: datetime | None = None,
     is_penalised: bool = False,
     counts_for_all: bool = False,
+    replaces: str | None = None,
 ) -> extensions.Outcome:
     series, zone = run.series, run.series.course.zone
     if run.day not in series.days_from(series.next_at):
@@ -84,6 +85,8 @@ def _plan(
         raise Refusal(f"Choose a time after the tournament's deadline ({deadline}).")
     if series.teams and team.pk not in series.teams:
         raise Refusal(f"{team} is not in this tournament. Add the team in its settings first.")
+    previous = series.planned_extensions.filter(day=run.day, team=team).first()
+    extensions.check_version(team, previous.until if previous else None, replaces, zone)
     fields = {"until": until, "hours": hours, "reason": reason}
     fields |= {"is_penalised": is_penalised, "counts_for_all": counts_for_all}
     planned, _ = series.planned_extensions.update_or_create(day=run.day, team=team, defaults=fields)

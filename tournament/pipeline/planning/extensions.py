@@ -7,7 +7,7 @@ the team has a different active submission when the extension ends, `late_entry`
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import UTC, datetime, tzinfo
 from functools import partial
 
 from django.db import transaction
@@ -15,7 +15,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 
 from tournament.core.database.transactions import retried
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.core.sandbox_backends import missing_numpy, request_numpy
 from tournament.core.sentences import (
     mention,
@@ -58,13 +58,14 @@ def extend(
     until: datetime | None = None,
     is_penalised: bool = False,
     counts_for_all: bool = False,
+    replaces: str | None = None,
 ) -> Outcome:
     """Extend a team's submission deadline by `hours`, or to `until`, or else to the current time.
 
     Hours follow the tournament's deadline if it moves, whereas `until` stays.
 
     With `counts_for_all`, the team's new results also count for its opponents. A baseline's results
-    always do.
+    always do. `replaces` is the `version_of` the team's extra time that the caller has seen.
 
     If the new deadline has already passed and the tournament has started, try to enter the team's
     submission immediately. Raise Refusal if the extension is not allowed.
@@ -77,6 +78,7 @@ def extend(
         _validate_extension(row, team, until)
         extension = row.extensions.filter(team=team).first() or Extension(tournament=row, team=team)
         previous = extension.one_off_until if extension.pk else None
+        check_version(team, previous, replaces, zone)
         ends = deadlines.format_moment(until, zone)
         if previous and previous > until and not extension.outcome:
             ends += f" instead of {deadlines.format_moment(previous, zone)}"
@@ -94,6 +96,21 @@ def extend(
         _announce(extension, Action.EXTEND, message, actor)
     is_over = row.started_at and extension.until <= now
     return (retried(partial(settle, extension)) if is_over else None) or Outcome(message)
+
+
+def version_of(until: datetime | None) -> str:
+    """Identify a team's one-off extra time by its end, which is None if there is none."""
+    return until.astimezone(UTC).isoformat() if until else "none"
+
+
+def check_version(team: Team, until: datetime | None, seen: str | None, zone: tzinfo) -> None:
+    """Raise EditConflict rather than replace extra time that the caller has not seen."""
+    if seen and seen != version_of(until):
+        now = f"extra time until {deadlines.format_moment(until, zone)}" if until else "none"
+        raise EditConflict(
+            f"Nothing was saved, because the extra time of {team} has changed since you opened"
+            f" this page. It now has {now}. To replace that, submit the form again."
+        )
 
 
 def granted_message(team: Team, ends: str, reason: str, penalty: str) -> str:
