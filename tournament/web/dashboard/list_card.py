@@ -31,6 +31,10 @@ class ListCard:
         return f"{_TEAM_COLUMNS}|Action:-" if self.may_manage else _TEAM_COLUMNS
 
     @property
+    def kept_by_search(self) -> list[tuple[str, str]]:
+        return [("show", self.shown.key)]
+
+    @property
     def empty_text(self) -> str:
         return "Nothing on this list matches your search." if self.search else self.shown.empty
 

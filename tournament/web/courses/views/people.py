@@ -40,6 +40,7 @@ def index(request: HttpRequest) -> HttpResponse:
     context = {
         "page": pages.get_page(request.GET.get("page")),
         "words": search,
+        "kept": [("show", show)] if show else [],
         "query": urlencode({"q": search, "show": show}),
         "filters": [
             {"url": f"?show={name}", "word": label, "current": name == show, "count": counts[name]}
