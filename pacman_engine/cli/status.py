@@ -100,6 +100,23 @@ def _deadline_rows(deadlines: Sequence[Document], course: Document) -> list[tupl
 
 
 def _describe_deadline(one: Document, course: Document) -> str:
+    extension = one["extension"] or {}
+    # Older sites do not send this key.
+    when = _late_window(one, course) if extension.get("is_late_window") else _own_time(one, course)
+    return f"{one['name']}, {when}" + (f": {one['status']}" if one["status"] else "")
+
+
+def _late_window(one: Document, course: Document) -> str:
+    late, due = (
+        f"late until {format_time(one['deadline'], course)}",
+        one["extension"]["penalty_after"],
+    )
+    if due is None:
+        return f"{late} ({time_left(one['deadline'])}, without a penalty)"
+    return f"{format_time(due, course)} ({time_left(due)}; {late}, with a penalty)"
+
+
+def _own_time(one: Document, course: Document) -> str:
     when = f"{format_time(one['deadline'], course)} ({time_left(one['deadline'])}"
     if extension := one["extension"]:
         when += ", with your extra time"
@@ -108,5 +125,4 @@ def _describe_deadline(one: Document, course: Document) -> str:
             when += " and a late penalty" + (
                 f" after {format_time(after, course)}" if after else ""
             )
-    when += ")"
-    return f"{one['name']}, {when}" + (f": {one['status']}" if one["status"] else "")
+    return f"{when})"

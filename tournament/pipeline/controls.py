@@ -27,6 +27,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.deadlines import format_moment, open_extensions
 from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.late_window import open_windows
 from tournament.domain.tournaments.models import (
     ANNULMENT_FIELDS,
     HIDDEN,
@@ -168,6 +169,11 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
 
 def reject_during_extension(tournaments: QuerySet[Tournament]) -> None:
     """Raise ExtensionActive if a team can still submit to one of these tournaments."""
+    if late := open_windows().filter(pk__in=tournaments).order_by("late_until").last():
+        raise ExtensionActive(
+            f"Nothing was published: teams can still submit late to {late} and could copy the code."
+            " Wait until its late window ends."
+        )
     running = open_extensions().filter(tournament__in=tournaments)
     if last := running.order_by("until").last():
         ends = format_moment(last.until, last.tournament.course.zone)

@@ -11,7 +11,7 @@ from tournament.core.plurals import counted
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.lateness import days_late_with
+from tournament.domain.tournaments.lateness import PENALISED, days_late_with
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -33,7 +33,7 @@ def penalties_of(agent: Agent) -> list[LatePenalty]:
     )
     may_enter = Q(outcome="", until__gte=deadlines.minute_of(agent.uploaded_at))
     extensions = (
-        Extension.objects.filter(may_enter | Exists(entered), team=agent.team_id, is_penalised=True)
+        Extension.objects.filter(PENALISED, may_enter | Exists(entered), team=agent.team_id)
         .exclude(tournament__state=TournamentState.CANCELLED)
         .select_related("tournament__course")
     )
@@ -56,4 +56,19 @@ def _message(extension: Extension, days: int) -> str:
         daily, cap = rules.pop()
         limit = f" (at most {plain(cap)}%)" if cap else ""
         rate = f" of {plain(daily)}% of the maximum per day{limit}"
-    return f"{late}, so the late penalty{rate} {applies}."
+    return f"{late}, so the late penalty{rate} {applies}.{_way_back(extension)}"
+
+
+def _way_back(extension: Extension) -> str:
+    """A team may upload in a late window without meaning to, such as for a league's next run."""
+    if extension.window_until is None or not deadlines.is_open(extension.until):
+        return ""
+    tournament = extension.tournament
+    entry = tournament.entries.filter(team=extension.team_id).select_related("agent").first()
+    if entry is None or days_late_with(extension, entry.agent):
+        return ""
+    ends = deadlines.format_moment(extension.until, tournament.course.zone)
+    return (
+        f" To keep the results of v{entry.agent.version} without a penalty, make it your active"
+        f" submission again by {ends}."
+    )

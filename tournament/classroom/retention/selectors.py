@@ -14,6 +14,7 @@ from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.practice.models import Practice, PracticeState
+from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
@@ -50,6 +51,7 @@ def expired_runs(cutoff: datetime, among: QuerySet[Tournament]) -> list[int]:
         ~Exists(published),
         ~Exists(Job.objects.filter(tournament=run, state=JobState.UNDECIDED)),
         ~Exists(Extension.objects.filter(tournament=run, outcome="")),
+        ~late_window.open_filter(),
         series__isnull=False,
         finished_at__lt=cutoff,
         # Only incremental tournaments are sources for `result_reuse`. Because they never expire, a

@@ -18,6 +18,7 @@ from django.utils import timezone
 
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.deadlines import minute_of, penalty_free_deadline, team_deadline
 from tournament.domain.tournaments.models import Extension, Tournament
@@ -126,9 +127,10 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
     changes = Count("events", filter=Q(events__action__in=CALENDAR_ACTIONS))
     now = timezone.now()
     recent = Q(submissions_close_at__gt=now - MAX_EVENT_AGE) | Q(pk__in=extensions)
+    recent |= Q(late_until__gt=now - MAX_EVENT_AGE)
     for one in course.tournaments.filter(recent).annotate(changes=changes):
         uid = _uid(one.series_id, one.night) if one.night else f"tournament-{one.pk}"
-        extension = extensions.get(one.pk)
+        extension = late_window.offered(one, team, extensions.get(one.pk)) or extensions.get(one.pk)
         at = team_deadline(one, extension.until if extension else None)
         if (
             at is None
@@ -144,8 +146,9 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
             )
     for planned in planned_deadlines(course, team):
         rule, day = planned.run
-        event = Deadline(_uid(rule.pk, day), str(planned.run), planned.closes, rule.revision)
-        yield from event.with_penalty_after(planned.penalty_after)
+        closes, penalty_after = planned.with_window()
+        event = Deadline(_uid(rule.pk, day), str(planned.run), closes, rule.revision)
+        yield from event.with_penalty_after(penalty_after)
 
 
 def _uid(series: int | None, day: date) -> str:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.extra_time import accommodated, accommodations_by_team
+from tournament.domain.tournaments.late_window import end_after
 from tournament.domain.tournaments.models import Accommodation, PlannedExtension
 
 from .models import Series
@@ -25,6 +26,11 @@ class FutureRun(NamedTuple):
     @property
     def deadline(self) -> datetime:
         return self.series.moment(self.day)
+
+    @property
+    def late_until(self) -> datetime | None:
+        hours = self.series.pattern.get("late_hours")
+        return end_after(self.deadline, hours, self.series.course.zone)
 
 
 def future_runs(course: Course) -> list[FutureRun]:
@@ -66,6 +72,19 @@ class PlannedDeadline(NamedTuple):
         free = self.accommodated_until or self.run.deadline
         is_penalised = self.extension and self.extension.is_penalised
         return free if is_penalised and free < self.closes else None
+
+    @property
+    def is_late_window(self) -> bool:
+        """True if the late window ends after the team's own deadline."""
+        end = self.run.late_until
+        return end is not None and end > self.closes
+
+    def with_window(self) -> tuple[datetime, datetime | None]:
+        """Return `closes` and `penalty_after` for a team that may use the late window."""
+        end = self.run.late_until
+        if end and self.is_late_window:
+            return end, self.penalty_after or self.closes
+        return self.closes, self.penalty_after
 
 
 def planned_deadlines(course: Course, team: int | None) -> list[PlannedDeadline]:

@@ -67,7 +67,7 @@ def team_deadline(tournament: Tournament, extended_until: datetime | None) -> da
 
 def penalty_free_deadline(extension: Extension) -> datetime | None:
     """Return the deadline after which the late penalty applies, or None if it never does."""
-    if not extension.is_penalised:
+    if not extension.has_penalty:
         return None
     free = team_deadline(extension.tournament, extension.penalty_after)
     return free if free and free < extension.until else None

@@ -8,6 +8,7 @@ from __future__ import annotations
 from django.conf import settings
 from django.db.models import Q
 
+from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.models import Backend, ComputedBy, Tournament
 from tournament.domain.tournaments.time_estimates import Estimate
 
@@ -15,8 +16,6 @@ VOLUNTEER_INTERFACES = frozenset({"boinc", "fallback"})
 """The PyMW interfaces that send jobs to volunteers' hosts."""
 PROJECT_INTERFACE = "official"
 """The PyMW interface that sends jobs to an external BOINC project."""
-STILL_PRIVATE = Q(series__next_at__isnull=False) | Q(extensions__outcome="") | ~Q(shown_until=None)
-"""Filter for tournaments whose code or results must stay private even after the deadline."""
 COMPUTED_BY_DESCRIPTIONS = {
     ComputedBy.DEADLINE: "Trusted hosts until the deadline, then all volunteers. If the"
     " tournament has no deadline, only trusted hosts are used",
@@ -37,6 +36,12 @@ COMPUTED_BY_PHRASES = {
     ComputedBy.PROJECT: "computed by hosts of a BOINC project",
     ComputedBy.SERVER: "computed by this server",
 }
+
+
+def still_private() -> Q:
+    """Return a filter for tournaments whose code or results stay private after the deadline."""
+    may_submit = Q(series__next_at__isnull=False) | Q(extensions__outcome="")
+    return may_submit | late_window.open_filter() | ~Q(shown_until=None)
 
 
 def uses_volunteers() -> bool:

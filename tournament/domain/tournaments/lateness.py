@@ -5,18 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime, tzinfo
 
-from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models import OuterRef, Q, QuerySet, Subquery
 
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
+
+PENALISED = Q(window_until=None, is_penalised=True) | Q(window_until__isnull=False, is_waived=False)
+"""Filter for the extensions whose `has_penalty` is true."""
 
 
 def days_late(tournaments: Iterable[Tournament]) -> dict[int, int]:
     """Return the days by which each entry's code was late, keyed by entry ID, if it was late."""
     entry = Entry.objects.filter(tournament=OuterRef("tournament"), team=OuterRef("team"))
     penalised = (
-        Extension.objects.filter(tournament__in=list(tournaments), is_penalised=True)
+        Extension.objects.filter(PENALISED, tournament__in=list(tournaments))
         .select_related("tournament__course")
         .annotate(entry=Subquery(entry.values("pk")[:1]))
         .annotate(code=Subquery(entry.values("agent__sha256")[:1]))

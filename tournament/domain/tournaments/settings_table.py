@@ -31,6 +31,7 @@ from tournament.domain.tournaments.formats import (
 
 MIN_LENGTH, MAX_LENGTH, DEFAULT_LENGTH = 4, 6000, 1200
 MAX_ROUNDS = 10
+MAX_EXTRA_HOURS = 30 * 24
 MAX_NAME = 60
 MAX_MAZES = 20
 MAX_SEED = 10**9
@@ -149,6 +150,16 @@ _TABLE = (
             "deadline",
             "The submission deadline, which includes its whole minute. A time without an offset is"
             " in the course's time zone. By default, teams can submit until the start.",
+        ),
+    ),
+    Setting(
+        "late_hours", Kind.INTEGER, Section.SCHEDULE, "Late window (hours)",
+        "Every team may submit this much later.",
+        range=(0, MAX_EXTRA_HOURS), optional=True,
+        api=ApiKey(
+            "late_hours",
+            "The hours after the deadline in which every team may still submit, with the grading's"
+            " `late_penalty`. By default, or with 0, there is no late window.",
         ),
     ),
     Setting(

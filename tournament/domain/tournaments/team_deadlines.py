@@ -11,7 +11,7 @@ from django.utils import timezone
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
@@ -29,6 +29,8 @@ class TeamDeadline:
 
     While the team's submission can still change, `entrant` describes the submission that would
     play. Once the submission is fixed, `played` holds its version number.
+
+    `extension` includes an open late window, even if the team has not used it.
     """
 
     tournament: Tournament
@@ -47,6 +49,11 @@ class TeamDeadline:
         return deadlines.team_deadline(self.tournament, self.extended_until)
 
     @property
+    def is_late_window(self) -> bool:
+        """True if `closes` is the end of the late window, and not of the team's own extra time."""
+        return self.extension is not None and self.extension.window_until is not None
+
+    @property
     def penalty_after(self) -> datetime | None:
         """The deadline after which the team's extra time has a late penalty, if it has one."""
         return deadlines.penalty_free_deadline(self.extension) if self.extension else None
@@ -54,6 +61,10 @@ class TeamDeadline:
     @property
     def is_penalty_ahead(self) -> bool:
         return self.penalty_after is not None and deadlines.is_open(self.penalty_after)
+
+    @property
+    def is_window_ahead(self) -> bool:
+        return self.is_late_window and self.is_penalty_ahead
 
     @property
     def next_due(self) -> datetime | None:
@@ -90,17 +101,18 @@ def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
 
     - Drafts with a deadline.
     - Tournaments that are waiting to start.
-    - Tournaments in which the team has an active deadline extension.
+    - Tournaments in which the team has an active deadline extension, or an open late window.
     - Tournaments that started without `newest`, the team's latest submission.
     """
     own = {"tournament": OuterRef("pk"), "team": team}
     now = timezone.now()
     relevant = Q(state=TournamentState.DRAFT, submissions_close_at__gt=now - STALE_DRAFT_AGE)
-    relevant |= Q(state__in=IN_PROGRESS_STATES)
+    relevant |= Q(state__in=IN_PROGRESS_STATES) | late_window.open_filter()
     if newest is not None and newest.uploaded_at > now - timedelta(days=1):
         uploaded_at = newest.uploaded_at
         relevant |= Q(submissions_close_at__range=(uploaded_at - NEAR_MISS_WINDOW, uploaded_at))
         relevant |= Q(extended_until__range=(uploaded_at - NEAR_MISS_WINDOW, uploaded_at))
+        relevant |= Q(late_until__range=(uploaded_at - NEAR_MISS_WINDOW, uploaded_at))
     chosen = Exists(Tournament.teams.through.objects.filter(**own))
     found = (
         Tournament.objects.filter(course=team.course_id, course__archived_at=None)
@@ -114,9 +126,12 @@ def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
         .order_by("pk")
     )
     team_deadlines = (
-        _extended(one, team)
-        if one.extended
-        else _team_deadline(one, team, newest, one.played, one.extended_until)
+        _in_window(one, team)
+        or (
+            _extended(one, team)
+            if one.extended
+            else _team_deadline(one, team, newest, one.played, one.extended_until)
+        )
         for one in found
     )
     return sorted(filter(None, team_deadlines), key=lambda deadline: deadline.next_due or now)
@@ -128,18 +143,19 @@ def open_deadlines(course: Course, team: int | None) -> list[TeamDeadline]:
         return []
     since = deadlines.earliest_open()
     is_open_to_team = Q(all_ready=True) | Q(teams=team or 0)
-    drafts = course.tournaments.filter(
-        is_open_to_team, state=TournamentState.DRAFT, submissions_close_at__gte=since
-    )
-    team_deadlines = {one.pk: TeamDeadline(one) for one in drafts}
+    is_draft = Q(state=TournamentState.DRAFT, submissions_close_at__gte=since)
+    found = course.tournaments.filter(is_open_to_team, is_draft | late_window.open_filter())
+    team_deadlines = {one.pk: TeamDeadline(one) for one in found}
     if team:
         extensions = deadlines.active_extensions().filter(team=team, until__gte=since)
         extensions = extensions.exclude(tournament__state=TournamentState.CANCELLED)
         for one in extensions.select_related("tournament"):
             team_deadlines[one.tournament_id] = TeamDeadline(one.tournament, extension=one)
-    return sorted(
-        team_deadlines.values(), key=lambda deadline: (deadline.next_due, deadline.tournament.pk)
-    )
+    for tournament in found:
+        if extension := _window_extension(tournament, team):
+            team_deadlines[tournament.pk] = TeamDeadline(tournament, extension=extension)
+    still_open = [deadline for deadline in team_deadlines.values() if deadline.is_open]
+    return sorted(still_open, key=lambda deadline: (deadline.next_due, deadline.tournament.pk))
 
 
 def late_submission(
@@ -169,6 +185,19 @@ def _will_play(entrant: Entrant | None, agent: Agent) -> bool:
     return expected is not None and expected.pk == agent.pk
 
 
+def _window_extension(tournament: Tournament, team: int | None) -> Extension | None:
+    if not (tournament.late_until and deadlines.is_open(tournament.late_until)):
+        return None
+    own = tournament.extensions.filter(team=team).first() if team else None
+    return late_window.offered(tournament, team, own)
+
+
+def _in_window(tournament: Tournament, team: Team) -> TeamDeadline | None:
+    if extension := _window_extension(tournament, team.pk):
+        return TeamDeadline(tournament, entrant_after_extension(extension), extension=extension)
+    return None
+
+
 def _extended(tournament: Tournament, team: Team) -> TeamDeadline | None:
     extension = tournament.extensions.filter(team=team).first()
     return (
@@ -190,6 +219,8 @@ def _team_deadline(
         return TeamDeadline(tournament, entrant) if entrant else None
     if newest is None or played == newest.version:
         return None
+    if tournament.late_until and not deadlines.is_open(tournament.late_until):
+        extended_until = max(tournament.late_until, extended_until or tournament.late_until)
     deadline = TeamDeadline(tournament, played=played, extended_until=extended_until)
     was_submitted = newest.uploaded_at <= tournament.started_at
     return deadline if played or was_submitted or deadline.was_missed_by(newest) else None

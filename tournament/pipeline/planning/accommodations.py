@@ -34,6 +34,7 @@ from tournament.domain.tournaments.models import (
     Tournament,
 )
 from tournament.domain.tournaments.states import STARTED_STATES, UPCOMING_STATES
+from tournament.pipeline.submissions import window_use
 
 
 @transaction.atomic
@@ -91,10 +92,12 @@ def apply(tournament: Tournament, *, has_moved: bool = False) -> None:
     by_team = extra_time.accommodations_by_team(tournament.course_id)
     for extension, until in list(_changes(tournament, by_team, has_moved=has_moved)):
         one_off = extension.one_off_until if extension.pk else None
-        if one_off or until:
+        if own := list(filter(None, (one_off, until))):
+            if not extension.is_personal:  # the late window may have ended
+                extension.outcome = ""
             extension.set_deadlines(one_off, until)
             extension.save()
-            ends = deadlines.format_moment(extension.until, tournament.course.zone)
+            ends = deadlines.format_moment(max(own), tournament.course.zone)
             message = mention(extension.team) + f" has extra time until {ends}."
         else:
             extension.delete()
@@ -102,6 +105,7 @@ def apply(tournament: Tournament, *, has_moved: bool = False) -> None:
             # The common deadline applies to the team again, so a reminder may be due.
             Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
         record(tournament=tournament, action=Action.EXTEND, sentence=message)
+        window_use.update(tournament, extension.team_id)
 
 
 def _changes(
@@ -119,7 +123,8 @@ def _changes(
         for one in teams
     }
     rows = {one.team_id: one for one in tournament.extensions.all()}
-    for team in sorted(wanted.keys() - rows.keys() if tournament.started_at else {*wanted, *rows}):
+    fixed = {team for team, one in rows.items() if one.is_personal}
+    for team in sorted(wanted.keys() - fixed if tournament.started_at else {*wanted, *rows}):
         extension = rows.get(team) or Extension(tournament=tournament, team_id=team)
         stored, until = extension.accommodated_until, wanted.get(team)
         if closes and stored and until and stored > until and not has_moved:

@@ -27,6 +27,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.errors import NotADraft
 from tournament.pipeline.planning import accommodations
 from tournament.pipeline.planning.extra_hours import follow_deadline
+from tournament.pipeline.submissions import window_use
 from tournament.results.notices.moved_deadlines import Move, announce, deadlines_of
 
 
@@ -70,6 +71,7 @@ def create_tournament(
         )
         _adopt_planned_extensions(tournament, teams)
         accommodations.apply(tournament)
+        window_use.reschedule(tournament)
     return tournament
 
 
@@ -130,6 +132,7 @@ def save_draft(
         follow_deadline(draft)
     else:
         accommodations.apply(draft)
+        window_use.reschedule(draft)
     return draft
 
 

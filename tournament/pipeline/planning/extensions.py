@@ -23,7 +23,7 @@ from tournament.core.sentences import (
 )
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH, record
 from tournament.domain.tournaments.entrants import agents_of, entrant_after_extension, entrants_of
@@ -35,7 +35,7 @@ from tournament.pipeline.controls import Actor
 from tournament.pipeline.planning import late_entry
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pinned_versions import pins_for
-from tournament.pipeline.submissions import uploads_during_start
+from tournament.pipeline.submissions import uploads_during_start, window_use
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 from tournament.results.notices.services import Notification, notify_teams
 
@@ -89,7 +89,10 @@ def extend(
         extension.hours, extension.is_on_time = hours, False
         extension.reason, extension.outcome, extension.is_penalised = reason, "", is_penalised
         extension.counts_for_all = counts_for_all or team.is_baseline
+        extension.is_waived = extension.is_waived and not is_penalised
         extension.save()
+        window_use.update(row, team.pk)
+        extension.refresh_from_db()
         if extension.until > until:
             ends = deadlines.format_moment(extension.until, zone)
         message = granted_message(team, ends, reason, _penalty_note(extension))
@@ -125,7 +128,7 @@ def _penalty_note(extension: Extension) -> str:
 
 @transaction.atomic
 def revoke(*, extension: Extension, actor: Actor) -> None:
-    """Revoke a team's deadline extension. Extra time from an accommodation remains.
+    """Revoke a team's deadline extension. An accommodation and the late window remain.
 
     Raise Refusal if it has already ended and been processed by `settle`.
     """
@@ -133,6 +136,8 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
     row = tournament.extensions.filter(pk=extension.pk, outcome="").first()
     if row is None:
         raise Refusal("This extra time has already ended, so it cannot be revoked.")
+    if not row.is_personal:
+        raise Refusal("The late window applies to every team, so it cannot be revoked for one.")
     if row.granted_until:
         row.set_deadlines(None, row.accommodated_until)
         row.save()
@@ -140,6 +145,7 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
         raise Refusal("This extra time applies to every deadline. Revoke that row instead.")
     else:
         row.delete()
+    window_use.update(tournament, row.team_id)
     # The common deadline may apply to the team again, so a reminder may be due.
     Tournament.objects.filter(pk=tournament.pk).update(reminded_of=None)
     _announce(
@@ -149,10 +155,13 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
 
 @transaction.atomic
 def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
-    """Apply or waive the late penalty of a one-off extension, even after it has ended."""
+    """Apply or waive the late penalty of a one-off extension or the window, even after its end."""
     tournament = _lock(extension.tournament)
-    row = tournament.extensions.filter(GRANTED, pk=extension.pk)
-    if not row.update(is_penalised=applies):
+    row = tournament.extensions.filter(pk=extension.pk)
+    in_window = row.exclude(window_until=None)
+    if not (
+        in_window.update(is_waived=not applies) or row.filter(GRANTED).update(is_penalised=applies)
+    ):
         raise Refusal("This extra time was revoked, or applies to every deadline.")
     message = f"The late penalty {'applies' if applies else 'was waived'} for "
     message += mention(extension.team)
@@ -185,7 +194,8 @@ def _may_enter() -> Q:
     plays whom. An earlier one-sided entry proves that the schedule is complete.
     """
     one_sided = Entry.objects.filter(tournament=OuterRef("tournament"), one_sided=True)
-    return Q(counts_for_all=True) | Q(tournament__unpaired=0) | Q(Exists(one_sided))
+    for_all = Q(counts_for_all=True, window_until=None)
+    return for_all | Q(tournament__unpaired=0) | Q(Exists(one_sided))
 
 
 def settle(extension: Extension) -> Outcome | None:
@@ -216,19 +226,13 @@ def settle(extension: Extension) -> Outcome | None:
             if agent is None:
                 raise Refusal(f"{entrant.explanation}.")
             image = pins_for(row.backend, [agent], row.library).image if lacks_numpy else ""
-            outcome = late_entry.enter(
-                row,
-                agent,
-                image,
-                on_time=current.is_on_time,
-                counts_for_all=current.counts_for_all,
-            )
+            outcome = _enter(row, current, agent, image)
         except Refusal as refusal:
             outcome = mention(entrant.team) + f" could not enter: {refusal}"
             refused = True
         same.update(outcome=outcome[:MAX_MESSAGE_LENGTH])
         if is_unused and not current.one_off_until:
-            # An accommodation applies to every run, so unused extra time is not worth a message.
+            # Nobody asked for this extra time, so it is not worth a message if it changes nothing.
             return Outcome(outcome, refused)
         key = _announce(extension, Action.LATE_ENTRY, outcome, None)
         if refused:
@@ -236,6 +240,20 @@ def settle(extension: Extension) -> Outcome | None:
     if row.unpaired:
         retried(partial(add_jobs, row))
     return Outcome(outcome, refused)
+
+
+def _enter(tournament: Tournament, extension: Extension, agent: Agent, image: str) -> str:
+    """Code from the late window never counts for the opponents, whatever else the row includes."""
+    if extension.window_until is None:
+        terms = {"on_time": extension.is_on_time, "counts_for_all": extension.counts_for_all}
+        return late_entry.enter(tournament, agent, image, **terms)
+    entry = tournament.entries.filter(team=agent.team_id).first()
+    if entry and entry.agent.sha256 == agent.sha256:
+        # Otherwise a student could join a team that was on time, and get its grade for nothing.
+        agent = entry.agent
+    elif not (entry or late_window.eligible_teams(tournament).filter(pk=agent.team_id).exists()):
+        raise Refusal("it has no member who is not already in this tournament.")
+    return late_entry.enter(tournament, agent, image, on_time=False, counts_for_all=False)
 
 
 def _validate_extension(tournament: Tournament, team: Team, until: datetime) -> None:

@@ -10,6 +10,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning import accommodations
+from tournament.pipeline.submissions import window_use
 
 
 def follow_deadline(tournament: Tournament) -> None:
@@ -19,6 +20,7 @@ def follow_deadline(tournament: Tournament) -> None:
     """
     recalculate_extensions(tournament)
     accommodations.apply(tournament, has_moved=True)
+    window_use.reschedule(tournament)
 
 
 def recalculate_extensions(tournament: Tournament) -> None:

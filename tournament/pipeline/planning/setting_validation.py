@@ -119,6 +119,8 @@ class _Proposal:
         if setting.range and value is not None:
             MinValueValidator(setting.range[0])(value)
             MaxValueValidator(setting.range[1])(value)
+        if setting.name == "late_hours":
+            return value or None
         if setting.kind is Kind.POINTS and round(value, 2) != value:
             raise ValidationError("Enter at most two decimals.")
         if value is not None and (offered := self.choices.offered.get(setting.name)) is not None:
@@ -225,6 +227,14 @@ class _Proposal:
                 " date, or turn off the automatic start.",
             )
 
+    def check_late_window(self) -> Errors:
+        if not self.values["late_hours"]:
+            return
+        if self.values["system"] == System.KNOCKOUT:
+            yield "late_hours", "A knockout has no late window. Late code would change the bracket."
+        elif self.values.get("submissions_close_at", True) is None:  # a series has its own dates
+            yield "late_hours", "A late window needs a deadline. Enter one, or leave this blank."
+
     def check_size(self) -> Errors:
         """Nobody reviews a tournament before an automatic start, so its size is checked now."""
         if self.values["starts_itself"]:
@@ -250,6 +260,7 @@ _RULES: tuple[_Rule, ...] = (
     (_Proposal.check_scoring, ("system", *SCORING)),
     (_Proposal.check_baselines, ("system", "teams", "baselines", "starts_itself")),
     (_Proposal.check_deadline, ("submissions_close_at", "starts_itself")),
+    (_Proposal.check_late_window, ("late_hours", "system")),
     (_Proposal.check_size, (*SCHEDULE, "teams", "baselines", "starts_itself")),
 )
 """Each rule, with the settings that it reads."""

@@ -57,7 +57,8 @@ BATCH_SIZE = 200
 # The fields that a start plan depends on. They must be unchanged when the start is committed.
 PLANNED_FIELDS = ("state", "all_ready", "rules", "limits", "backend", "layouts", "length", "rounds",
             "submissions_close_at", "start_asked_at", "secret", "system", "group_size",
-            "finalists", "baselines", "seeded_from", "top", "third_place")  # fmt: skip
+            "finalists", "baselines", "seeded_from", "top", "third_place",
+            "late_until")  # fmt: skip
 MAX_ATTEMPTS = 5
 """Maximum number of attempts to start a tournament.
 

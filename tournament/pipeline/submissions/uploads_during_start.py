@@ -31,6 +31,7 @@ from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import may_take_part
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
+from tournament.pipeline.submissions import window_use
 from tournament.results.notices.services import Notification, notify_teams, notify_users
 
 REASON = "Submitted on time; the server was still receiving it at the start."
@@ -59,6 +60,7 @@ def submitting(team: Team) -> Iterator[datetime]:
         tournaments = _lock_affected(team, first_byte)
         yield arrival
         for tournament in tournaments:
+            window_use.update(tournament, team.pk)
             _handle_missed_start(tournament, team, first_byte, arrival)
 
 
@@ -76,7 +78,7 @@ def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
     """Lock and return the tournaments that a submission sent at `since` could affect.
 
     These are the course's tournaments that had not started by then, and those in which the team
-    still had an extension.
+    still had an extension or a late window.
     """
     minute = deadlines.minute_of(since)
     extended = Extension.objects.filter(team=team, until__gte=minute).values("tournament")
@@ -84,6 +86,7 @@ def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
         Q(state__in=UPCOMING_STATES)
         | Q(started_at__gte=minute)
         | Q(started_at=None, finished_at__gte=minute)
+        | Q(late_until__gte=minute)
         | Q(pk__in=extended)
     )
     tournaments = Tournament.objects.filter(affected, course=team.course_id)

@@ -16,6 +16,7 @@ from tournament.domain.tournaments.deadlines import (
     penalty_note,
 )
 from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
+from tournament.domain.tournaments.late_window import window_note
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
@@ -51,7 +52,8 @@ def remind(tournament: Tournament) -> None:
     extended = active_extensions().filter(tournament=tournament).values("team")
     people = _subscribers().filter(course=course).exclude(team__in=extended)
     key = f"{DEADLINE_PREFIX}-{tournament.pk}-{closes.timestamp():.0f}"
-    when = f"Submissions close on {format_moment(closes, course.zone)}"
+    when = f"Submissions close on {format_moment(closes, course.zone)}."
+    when += window_note(tournament.late_until, course.zone)
     entrants = entrants_of(tournament) if people else []
     by_team = {entrant.team.pk: _reminder(tournament, key, when, entrant) for entrant in entrants}
     notifications = {one.user_id: by_team[one.team_id] for one in people if one.team_id in by_team}
@@ -69,6 +71,7 @@ def due_extensions() -> QuerySet[Extension]:
     soon = active_extensions().filter(
         Q(until__range=near) | Q(penalty, is_penalised=True),
         until__gt=now,
+        window_until=None,  # the team has submitted since its own deadline
         tournament__course__archived_at=None,
     )
     return soon.exclude(tournament__state=TournamentState.CANCELLED).select_related(
@@ -94,7 +97,9 @@ def remind_of_extension(extension: Extension) -> None:
         return
     zone = tournament.course.zone
     when = f"{penalty_note(free, zone)} Your extra time ends on ".lstrip()
-    when += format_moment(extension.until, zone)
+    when += f"{format_moment(extension.until, zone)}."
+    if tournament.late_until and tournament.late_until > extension.until:
+        when += window_note(tournament.late_until, zone)
     notification = _reminder(tournament, key, when, entrant_after_extension(extension))
     with transaction.atomic():
         notify_users(tournament.course_id, {one.user_id: notification for one in people})
@@ -105,5 +110,5 @@ def _subscribers() -> QuerySet[Membership]:
 
 
 def _reminder(tournament: Tournament, key: str, when: str, entrant: Entrant) -> Notification:
-    sentence = f"{when}. As things stand, {entrant.status_text}."
+    sentence = f"{when} As things stand, {entrant.status_text}."
     return Notification(key, tournament.name, sentence, "my-team/", "My team")

@@ -53,7 +53,7 @@ class Move(NamedTuple):
 
 def deadlines_of(draft: Tournament) -> Deadlines:
     common = draft.submissions_close_at
-    extensions = list(draft.extensions.filter(outcome="").select_related("team"))
+    extensions = list(draft.extensions.filter(outcome="", window_until=None).select_related("team"))
     return Deadlines(
         draft.name,
         common,

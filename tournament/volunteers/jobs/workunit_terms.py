@@ -17,7 +17,7 @@ from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.task import Task
 from tournament.domain.agents.models import Membership, MergedAccount
 from tournament.domain.tournaments.deadlines import end_of
-from tournament.domain.tournaments.labels import STILL_PRIVATE, uses_external_project
+from tournament.domain.tournaments.labels import still_private, uses_external_project
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.time_estimates import DEFAULT_SECONDS_PER_MOVE, MATCHES_PER_JOB
@@ -109,7 +109,7 @@ def _conflicted_users(
 
 
 def _jobs(keys: Sequence[str]) -> dict[str, Job]:
-    early = Tournament.objects.filter(STILL_PRIVATE, pk=OuterRef("tournament"))
+    early = Tournament.objects.filter(still_private(), pk=OuterRef("tournament"))
     jobs = Job.objects.filter(key__in=keys).defer("spec").annotate(too_early=Exists(early))
     return {
         job.key: job

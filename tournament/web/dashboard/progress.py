@@ -16,7 +16,7 @@ from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, earliest_open
-from tournament.domain.tournaments.models import Backend, Tournament
+from tournament.domain.tournaments.models import PERSONAL, Backend, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.results.agent_status import failing_for_staff
 
@@ -104,6 +104,8 @@ def _team_rows(course: int, is_native: bool) -> QuerySet[Team, Any]:
 
 def _extensions(course: Course) -> Mapping[int, datetime]:
     """Return the end of each team's next extension, including those from accommodations."""
-    found = active_extensions().filter(tournament__course=course, until__gte=earliest_open())
-    found = found.exclude(tournament__state=TournamentState.CANCELLED)
+    found = active_extensions().filter(PERSONAL, tournament__course=course)
+    found = found.filter(until__gte=earliest_open()).exclude(
+        tournament__state=TournamentState.CANCELLED
+    )
     return dict(found.order_by("-until").values_list("team", "until"))

@@ -57,19 +57,23 @@ class ExtraTimeRow:
         if self.until is None:
             return more
         until = f"Until {date(localtime(self.until), 'D j M, H:i T')}"
-        return f"{until} ({more})" if hours and not self._includes_accommodation else until
+        is_combined = self._includes_accommodation or self._includes_window
+        return f"{until} ({more})" if hours and not is_combined else until
 
     @property
     def is_penalised(self) -> bool:
-        return not isinstance(self.source, Accommodation) and self.source.is_penalised
+        if isinstance(self.source, Extension):
+            return self.source.has_penalty
+        return isinstance(self.source, PlannedExtension) and self.source.is_penalised
 
     @property
     def tags(self) -> list[Tag]:
         if isinstance(self.source, Accommodation):
             return []
         tags = {
+            Tag("Late window"): self._includes_window,
             Tag("Late penalty", "tag tone-warn"): self.is_penalised,
-            Tag("Counts for all teams"): self.source.counts_for_all,
+            Tag("Counts for all teams"): self.source.counts_for_all and not self._includes_window,
             Tag("For every deadline"): self._includes_accommodation,
         }
         return [tag for tag, applies in tags.items() if applies]
@@ -81,6 +85,10 @@ class ExtraTimeRow:
     @property
     def _includes_accommodation(self) -> bool:
         return isinstance(self.source, Extension) and self.source.accommodated_until is not None
+
+    @property
+    def _includes_window(self) -> bool:
+        return isinstance(self.source, Extension) and self.source.window_until is not None
 
 
 def rows_of_course(course: Course) -> list[ExtraTimeRow]:
@@ -106,7 +114,8 @@ def _rows(course: Course, one_off: Q, planned: Q, standing: Q) -> list[ExtraTime
 
     An ended extension that came from an accommodation alone is left out.
     """
-    extensions = Extension.objects.filter(one_off, GRANTED | Q(outcome=""))
+    is_listed = GRANTED | Q(outcome="") | Q(window_until__isnull=False)
+    extensions = Extension.objects.filter(one_off, is_listed)
     rows = [row_of(one) for one in extensions.select_related("team", "tournament")]
     future = PlannedExtension.objects.filter(planned).select_related("team", "series__course")
     scheduled = set(future_runs(course)) if future else set()
@@ -122,7 +131,9 @@ def _rows(course: Course, one_off: Q, planned: Q, standing: Q) -> list[ExtraTime
 
 def row_of(extension: Extension) -> ExtraTimeRow:
     tournament, key = extension.tournament, [extension.pk]
-    can_revoke = not extension.outcome and (extension.one_off_until or tournament.started_at)
+    is_final = extension.outcome or not extension.is_personal
+    can_revoke = not is_final and (extension.one_off_until or tournament.started_at)
+    can_have_penalty = extension.one_off_until or extension.window_until
     return ExtraTimeRow(
         extension.team,
         tournament.name,
@@ -131,7 +142,7 @@ def row_of(extension: Extension) -> ExtraTimeRow:
         extension.until,
         _status(extension),
         reverse("extensions:revoke", args=key) if can_revoke else "",
-        reverse("extensions:penalty", args=key) if extension.one_off_until else "",
+        reverse("extensions:penalty", args=key) if can_have_penalty else "",
         is_open=not extension.outcome,
     )
 

@@ -17,7 +17,7 @@ from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import TournamentForm
 
 _NUMBERS = (Kind.INTEGER, Kind.SECONDS, Kind.POINTS)
-_PLACED_BY_THE_PAGE = ("name", "submissions_close_at", *VISIBILITY)
+_PLACED_BY_THE_PAGE = ("name", "submissions_close_at", "late_hours", *VISIBILITY)
 _OTHER_ADVANCED_FIELDS = {
     Section.TEAMS: ("field",),
     Section.SCHEDULE: ("first_day", "without", "also"),

@@ -207,7 +207,7 @@ class TournamentForm(ReleaseFields):
         given |= {name: self.value(name) for name in (*SCHEDULE, *SCORING)}
         # The page hides the fields that the format does not use.
         is_knockout = given["system"] == System.KNOCKOUT
-        given |= dict.fromkeys(["rounds", *SCORING] if is_knockout else KNOCKOUT)
+        given |= dict.fromkeys(["rounds", "late_hours", *SCORING] if is_knockout else KNOCKOUT)
         if given["ranked_by"] == RankedBy.SCORE:
             given |= dict.fromkeys(SCORING[1:])
         given["results"] = data.get("results") or None

@@ -12,6 +12,7 @@ from tournament.core.plurals import counted
 from tournament.domain.games.labels import joined
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.labels import effective_computed_by, format_duration
+from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.planning.start_plan import Plan
@@ -97,10 +98,10 @@ class StartCard:
         deadline = self.tournament.submissions_close_at
         if deadline is None or not deadlines.is_open(deadline):
             return ""
-        return (
-            f"Submissions are open until {date(timezone.localtime(deadline), 'j F Y, H:i T')}."
-            " If you start the tournament now, submissions close immediately."
-        )
+        until = date(timezone.localtime(deadline), "j F Y, H:i T")
+        closes = "If you start the tournament now, submissions close immediately."
+        effect = EARLY_START if self.tournament.late_until else closes
+        return f"Submissions are open until {until}. {effect}"
 
     def _recheck_warnings(self) -> Iterator[str]:
         status = self.rechecks

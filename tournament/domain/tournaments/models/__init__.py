@@ -9,7 +9,7 @@ from __future__ import annotations
 from tournament.domain.tournaments.models.events import AuditEvent
 from tournament.domain.tournaments.models.extensions import (
     GRANTED,
-    MAX_EXTRA_HOURS,
+    PERSONAL,
     Accommodation,
     Extension,
     PlannedExtension,
@@ -33,6 +33,7 @@ from tournament.domain.tournaments.models.tournament import (
     Tournament,
 )
 from tournament.domain.tournaments.settings_table import (
+    MAX_EXTRA_HOURS,
     MAX_LENGTH,
     MAX_NAME,
     MAX_ROUNDS,
@@ -51,6 +52,7 @@ __all__ = [
     "MAX_REASON",
     "MAX_ROUNDS",
     "MIN_LENGTH",
+    "PERSONAL",
     "Accommodation",
     "AuditEvent",
     "AutomaticAnnulment",

@@ -11,16 +11,21 @@ from django.utils import timezone
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.models.tournament import MAX_REASON, Tournament
 
-MAX_EXTRA_HOURS = 30 * 24
-GRANTED = Q(accommodated_until=None) | Q(granted_until__isnull=False)
-"""Filter for the extensions that do not come from an accommodation alone."""
+GRANTED = Q(accommodated_until=None, window_until=None) | Q(granted_until__isnull=False)
+"""Filter for the rows that include a one-off extension."""
+PERSONAL = GRANTED | Q(accommodated_until__isnull=False)
+"""Filter for the rows that include a team's own extra time, and not just the late window.
+
+A team has a row for the window only after it has submitted in it. To find out whether a window is
+open, use `late_window.open_windows`.
+"""
 
 
 class Extension(models.Model):
     """An extended deadline for one team. The reason is visible only to that team and to staff.
 
-    The row combines a one-off extension with the team's accommodation. `until` is the later of the
-    two deadlines.
+    The row combines a one-off extension, the team's accommodation, and the tournament's late window
+    if the team has used it. `until` is the latest of these deadlines.
 
     Time that was given in hours is stored in `hours` or `excused_hours`, from which the matching
     moment is recalculated whenever the tournament's deadline moves. Without hours, the moment is
@@ -34,17 +39,20 @@ class Extension(models.Model):
     reason = models.CharField(max_length=MAX_REASON)
     # Set if the site itself added the row, for an upload that was still arriving at the start.
     is_on_time = models.BooleanField(default=False, db_default=False)
-    # If set, a grading scheme's late penalty applies to the extra time that the team uses.
+    # If set, the late penalty applies to the one-off extension. See also `has_penalty`.
     is_penalised = models.BooleanField(default=False, db_default=False)
     # The end of an earlier extension without a penalty, which this one has replaced.
     excused_until = models.DateTimeField(null=True)
     excused_hours = models.PositiveSmallIntegerField(null=True)
     # If set, the new results also count for the opponents. Otherwise the opponents' results stand.
     counts_for_all = models.BooleanField(default=True, db_default=True)
-    # The deadline that an accommodation gives the team. While it is set, `granted_until` holds the
-    # end of the one-off extension, if there is one.
+    # The deadlines that an accommodation and the late window give the team. While either is set,
+    # `granted_until` holds the end of the one-off extension, if there is one.
     accommodated_until = models.DateTimeField(null=True)
+    window_until = models.DateTimeField(null=True)
     granted_until = models.DateTimeField(null=True)
+    # If set, staff have waived the penalty of a team that used the late window.
+    is_waived = models.BooleanField(default=False, db_default=False)
     # A message about the result. Empty until the extension has ended and the tournament has
     # started.
     outcome = models.CharField(max_length=500, blank=True, default="")
@@ -60,19 +68,46 @@ class Extension(models.Model):
 
     @property
     def one_off_until(self) -> datetime | None:
-        """The end of the one-off extension, or None if the team has only an accommodation."""
-        return self.granted_until if self.accommodated_until else self.until
+        """The end of the one-off extension, or None if the team has none."""
+        return self.granted_until if self.accommodated_until or self.window_until else self.until
+
+    @property
+    def own_until(self) -> datetime | None:
+        """The end of the team's own extra time, which leaves out the late window."""
+        return max(filter(None, (self.one_off_until, self.accommodated_until)), default=None)
+
+    @property
+    def is_personal(self) -> bool:
+        return self.own_until is not None
+
+    @property
+    def has_penalty(self) -> bool:
+        """True if a grading scheme's late penalty applies to code from after `penalty_after`."""
+        return not self.is_waived if self.window_until else self.is_penalised
 
     @property
     def penalty_after(self) -> datetime | None:
-        """The end of any extra time without a penalty, from an accommodation or an excuse."""
-        return max(filter(None, (self.accommodated_until, self.excused_until)), default=None)
+        """The end of any extra time without a penalty, from an accommodation or an excuse.
+
+        The late window adds a one-off extension without a penalty, and the announced deadline,
+        which an early start does not bring forward.
+        """
+        free = [self.accommodated_until, self.excused_until]
+        if self.window_until:
+            free.append(self.tournament.submissions_close_at)
+            free.append(None if self.is_penalised else self.one_off_until)
+        return max(filter(None, free), default=None)
+
+    def set_window(self, until: datetime | None) -> None:
+        """Add or remove the late window without saving. Some deadline must remain."""
+        one_off, self.window_until = self.one_off_until, until
+        self.set_deadlines(one_off, self.accommodated_until)
 
     def set_deadlines(self, one_off: datetime | None, accommodated: datetime | None) -> None:
-        """Set both deadlines without saving. At least one must be given."""
-        self.until = max(filter(None, (one_off, accommodated)))
+        """Set both deadlines without saving. Without a late window, at least one must be given."""
+        self.until = max(filter(None, (one_off, accommodated, self.window_until)))
         self.accommodated_until = accommodated
-        self.granted_until = one_off if accommodated else None
+        self.granted_until = one_off if accommodated or self.window_until else None
         if one_off is None:
             self.reason, self.is_penalised, self.counts_for_all = "", False, False
             self.hours, self.is_on_time = None, False

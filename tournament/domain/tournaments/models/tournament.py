@@ -111,6 +111,9 @@ class Tournament(models.Model):
     # Approximate number of jobs still to be paired. The tournament cannot finish until this is 0.
     unpaired = models.PositiveIntegerField(default=0, editable=False)
     submissions_close_at = models.DateTimeField(null=True, blank=True)
+    # The length of the late window, and its end, which follows the deadline until the start.
+    late_hours = models.PositiveSmallIntegerField(null=True, blank=True)
+    late_until = models.DateTimeField(null=True, editable=False)
     starts_itself = models.BooleanField(default=False)
     # The deadline for which reminders have already been sent.
     reminded_of = models.DateTimeField(null=True, editable=False)

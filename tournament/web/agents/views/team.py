@@ -192,7 +192,7 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
 
 
 def _deadlines_card(deadlines: list[TeamDeadline], latest: Agent | None) -> DeadlinesCard:
-    has_penalty = any(one.extension and one.extension.is_penalised for one in deadlines)
+    has_penalty = any(one.extension and one.extension.has_penalty for one in deadlines)
     penalties = penalties_of(latest) if latest and has_penalty else []
     return DeadlinesCard(deadlines, latest, late_submission(deadlines, latest), penalties)
 

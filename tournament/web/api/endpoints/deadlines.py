@@ -24,9 +24,10 @@ router = Router(tags=["Tournaments"])
 
 
 class OwnExtension(Schema):
-    """The extra time that your team has for a tournament."""
+    """The extra time that your team has for a tournament, or the tournament's late window."""
 
     reason: str
+    is_late_window: bool = Field(description="True if `deadline` is the end of the late window.")
     is_penalised: bool = Field(description="True if the late penalty applies to the extra time.")
     penalty_after: datetime | None = Field(
         description="The last deadline without the late penalty. Null if there is no penalty."
@@ -46,7 +47,8 @@ class Deadline(Schema):
         description="Null for a later run of a series, whose tournament does not exist yet."
     )
     deadline: datetime = Field(
-        description="Your team's deadline, with any extension. It includes its whole minute."
+        description="Your team's deadline, with any extension or late window. It includes its"
+        " whole minute."
     )
     extension: OwnExtension | None
     submission: PlayingSubmission | None = Field(
@@ -79,7 +81,8 @@ def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -
 
 
 def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
-    extension = one.extension and _extension(one.extension.reason, one.penalty_after)
+    terms = (one.penalty_after, one.is_late_window)
+    extension = one.extension and _extension(one.extension.reason, *terms)
     return {
         "name": one.tournament.name,
         "tournament": one.tournament,
@@ -91,19 +94,24 @@ def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -
 
 def _planned(one: PlannedDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
     reason = one.extension.reason if one.extension else ""
-    is_extended = one.closes > one.run.deadline
+    closes, penalty_after = one.with_window()
+    extension = _extension(reason, penalty_after, one.is_late_window)
     return {
         "name": str(one.run),
         "tournament": None,
-        "deadline": one.closes,
-        "extension": _extension(reason, one.penalty_after) if is_extended else None,
+        "deadline": closes,
+        "extension": extension if closes > one.run.deadline else None,
         **_submission(entrant_for(one.run.series.pattern.get("backend", ""))),
     }
 
 
-def _extension(reason: str, penalty_after: datetime | None) -> OwnExtension:
-    is_penalised = penalty_after is not None
-    return OwnExtension(reason=reason, is_penalised=is_penalised, penalty_after=penalty_after)
+def _extension(reason: str, penalty_after: datetime | None, is_late_window: bool) -> OwnExtension:
+    return OwnExtension(
+        reason=reason,
+        is_late_window=is_late_window,
+        is_penalised=penalty_after is not None,
+        penalty_after=penalty_after,
+    )
 
 
 def _submission(entrant: Entrant | None) -> dict[str, Any]:

@@ -52,6 +52,7 @@ class Extension(Schema):
     accommodation_deadline: datetime | None = Field(
         description="The deadline that the team's accommodation gives it, if it has one."
     )
+    uses_late_window: bool = Field(description="Whether the team has submitted in the late window.")
     is_settled: bool = Field(description="Whether the extension has ended and been processed.")
     note: str = Field(description="The extension's outcome, or the reason why it has no effect.")
 
@@ -149,9 +150,10 @@ def _describe(extension: models.Extension) -> dict[str, Any]:
         "deadline": extension.until,
         "hours": extension.hours,
         "reason": extension.reason,
-        "has_late_penalty": extension.is_penalised,
+        "has_late_penalty": extension.has_penalty,
         "counts_for_all": extension.counts_for_all,
         "accommodation_deadline": extension.accommodated_until,
+        "uses_late_window": extension.window_until is not None,
         "is_settled": bool(extension.outcome),
         "note": row_of(extension).status,
     }

@@ -106,6 +106,6 @@ def _describe(one: _Granted) -> dict[str, Any]:
         "deadline": one.until,
         "hours": one.hours,
         "reason": one.reason,
-        "has_late_penalty": one.is_penalised,
+        "has_late_penalty": one.has_penalty if isinstance(one, Extension) else one.is_penalised,
         "counts_for_all": one.counts_for_all,
     }

@@ -50,6 +50,7 @@ class Series(Schema):
     extra_dates: list[date]
     skipped_dates: list[date]
     next_deadline: datetime | None = Field(description="Null if the series has ended.")
+    late_hours: int | None = Field(description="The length of each run's late window, if any.")
     format: System
     rounds: int
     results: Literal["public", "hidden", "frozen"]
@@ -183,6 +184,7 @@ def _describe(series: models.Series) -> dict[str, Any]:
         "extra_dates": series.also,
         "skipped_dates": series.without,
         "next_deadline": series.next_at,
+        "late_hours": template.late_hours,
         "format": template.system,
         "rounds": template.rounds,
         "publish_weekday": None if weekday is None else WEEKDAYS[weekday],

@@ -14,6 +14,7 @@ from tournament.core.errors import Refusal
 from tournament.core.plurals import listed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import deadlines, models
+from tournament.domain.tournaments.late_window import EARLY_START, open_windows
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
@@ -88,9 +89,8 @@ def start_tournament(
     is_draft = tournament.state == TournamentState.DRAFT
     if is_draft and closes and deadlines.is_open(closes) and not body.confirm:
         until = deadlines.format_moment(closes, course_of(request).zone)
-        raise confirmation_required(
-            f"Submissions are open until {until}. Starting the tournament closes them."
-        )
+        effect = EARLY_START if tournament.late_until else "Starting the tournament closes them."
+        raise confirmation_required(f"Submissions are open until {until}. {effect}")
     try:
         start.start_tournament(tournament=tournament, actor=request.user, wait=body.wait_for_checks)
     except (IllegalTransition, ConcurrentChange) as error:
@@ -146,6 +146,11 @@ def delete_draft(request: SignedInRequest, slug: str) -> Status[None]:
 
 def check_open_extensions(tournaments: list[models.Tournament]) -> None:
     """Raise a Problem if a team could still submit to one of the tournaments."""
+    if late := open_windows().filter(pk__in=[one.pk for one in tournaments]).first():
+        raise confirmation_required(
+            f"The late window of {late} is open, so teams could study the results and replays"
+            " before they submit."
+        )
     extended = deadlines.open_extensions().filter(tournament__in=tournaments)
     if teams := list(dict.fromkeys(extended.values_list("team__name", flat=True))):
         raise confirmation_required(

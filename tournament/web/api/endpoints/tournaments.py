@@ -56,6 +56,8 @@ class Tournament(Schema):
         description="The deadline for teams without an extension. It includes its whole minute."
         " If it is null, submissions close when the tournament starts."
     )
+    late_hours: int | None = Field(description="The length of the late window, if there is one.")
+    late_until: datetime | None = Field(description="The end of the late window.")
     started_at: datetime | None
     finished_at: datetime | None
     format: System
@@ -134,6 +136,8 @@ def _describe(
         url=absolute_url(one.get_absolute_url()),
         state=TournamentState(one.state),
         deadline=one.submissions_close_at,
+        late_hours=one.late_hours,
+        late_until=one.late_until,
         started_at=one.started_at,
         finished_at=one.finished_at,
         format=System(one.system),

@@ -9,8 +9,8 @@ from django.utils import timezone
 
 from pacman_engine import ENGINE_VERSION
 from tournament.domain.tournaments.labels import (
-    STILL_PRIVATE,
     effective_computed_by,
+    still_private,
     uses_volunteers,
 )
 from tournament.domain.tournaments.models import ComputedBy, Tournament
@@ -73,7 +73,7 @@ def _reach(tournament: Tournament) -> Reach:
     is_scheduled = tournament.state == TournamentState.DRAFT and tournament.starts_itself
     if closes is None or (closes > timezone.now() and not is_scheduled):
         return Reach.TRUSTED
-    is_private = Tournament.objects.filter(STILL_PRIVATE, pk=tournament.pk).exists()
+    is_private = Tournament.objects.filter(still_private(), pk=tournament.pk).exists()
     return Reach.TRUSTED if is_private else Reach.VOLUNTEERS
 
 
