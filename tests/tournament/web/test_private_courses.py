@@ -93,7 +93,7 @@ def test_a_later_course_does_not_name_or_publish_a_private_team(
 ):
     agent = ready_agent(bobs_team, bob)
     agent.published = True
-    monkeypatch.setattr(baselines, "_published", lambda _course: [agent])
+    monkeypatch.setattr(baselines, "best_published", lambda _course: [agent])
     later = create_course(name="Next year", owner=ada, follows=private, is_private=False)
     copy = Agent.objects.get(team__course=later)
     assert bobs_team.name not in copy.team.name

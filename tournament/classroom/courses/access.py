@@ -10,7 +10,7 @@ _NAMES = {
     "open": ("Open", "anyone can join and see results"),
     "members": ("Members only", "anyone can join; members see results"),
     "roster_public": ("Roster, public", "by invitation; anyone sees results"),
-    "roster": ("Roster, private", "by invitation; members see results"),
+    "roster": ("Private", "only people you invite can join and see results"),
 }
 
 
@@ -33,6 +33,11 @@ class Access(models.TextChoices):
         if anyone_joins:
             return cls.MEMBERS if is_private else cls.OPEN
         return cls.ROSTER if is_private else cls.ROSTER_PUBLIC
+
+    @classmethod
+    def offered(cls, *kept: object) -> list[tuple[str, str]]:
+        """Return a form's choices. The two mixed kinds appear only if they are among `kept`."""
+        return [(one.value, one.label) for one in cls if one in (cls.OPEN, cls.ROSTER, *kept)]
 
     @property
     def short_label(self) -> str:

@@ -22,9 +22,11 @@ from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole, DeletedCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
+from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.games import copy_game
 from tournament.results.notices.moved_deadlines import announce
 
+NAME_TAKEN = "A course with this name already exists. Add the term or year."
 _INHERITED = (
     *ACCESS_RULES,
     "hides_names",
@@ -137,7 +139,7 @@ def archive(*, course: Course) -> None:
             )
     for one in row.series.all():
         series.end(series=one)
-    row.tournaments.update(starts_itself=False)
+    row.tournaments.filter(state=TournamentState.DRAFT).update(starts_itself=False)
     row.archived_at = timezone.now()
     row.save()
 
@@ -152,4 +154,4 @@ def _atomic_with_unique_name() -> Iterator[None]:
         with transaction.atomic():
             yield
     except IntegrityError as error:
-        raise Refusal("A course with this name already exists. Add the term or year.") from error
+        raise Refusal(NAME_TAKEN) from error

@@ -6,6 +6,7 @@ Every function that writes raises Refusal if the course is archived.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Mapping
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -81,17 +82,20 @@ def copyable(user: User) -> QuerySet[Grading]:
     return schemes.select_related("course").order_by("-course_id", "pk")
 
 
-def copy_of(original: Grading, course: Course) -> tuple[Grading, list[str]]:
+def copy_of(
+    original: Grading, course: Course, keys: Mapping[int, int] | None = None
+) -> tuple[Grading, list[str]]:
     """Return an unsaved scheme for `course` with the rules of `original`, and no tournament.
 
-    Baselines are matched by name. The names of those that `course` lacks are returned too, and
-    the parts that need them are left out.
+    `keys` maps baselines to those of `course`. By default, they are matched by name. The names of
+    those that `course` lacks are returned too, and the parts that need them are left out.
     """
     copy = Grading(course=course, **{name: getattr(original, name) for name in (*RULES, "maximum")})
     copy.name = f"Copy of {original}"[:60] if original.course_id == course.pk else original.name
     used = Team.objects.filter(pk__in=original.scheme.named_baselines)
-    own = dict(course.teams.filter(is_baseline=True).values_list("name_key", "pk"))
-    keys = {team.pk: own[team.name_key] for team in used if team.name_key in own}
+    if keys is None:
+        own = dict(course.teams.filter(is_baseline=True).values_list("name_key", "pk"))
+        keys = {team.pk: own[team.name_key] for team in used if team.name_key in own}
     parts = filter(None, (part.with_baselines(keys) for part in original.scheme.parts))
     for name, value in Grading.fields_for(parts).items():
         setattr(copy, name, value)

@@ -117,6 +117,12 @@ def retire(*, team: Team, retired: bool = True) -> None:
     Team.objects.filter(pk=team.pk).update(retired=retired)
 
 
+def inheritable(former: Course) -> list[Agent]:
+    """Return the submissions of the baselines that a next course copies, weakest first."""
+    ready = {agent.team_id: agent for agent in ready_agents(former).filter(team__is_baseline=True)}
+    return [ready[team.pk] for team in _in_order(former) if team.pk in ready]
+
+
 def inherit(*, course: Course, former: Course, best: int) -> None:
     """Copy the baseline teams (reference opponents) of the `former` course into `course`.
 
@@ -125,9 +131,9 @@ def inherit(*, course: Course, former: Course, best: int) -> None:
 
     The baselines keep their order of strength, and the former teams follow, the best one last.
     """
-    kept = {agent.team_id: agent for agent in ready_agents(former).filter(team__is_baseline=True)}
-    sources = [(team.name, kept[team.pk]) for team in _in_order(former) if team.pk in kept]
-    for number, agent in enumerate(_published(former)[:best], 1):
+    kept = inheritable(former)
+    sources = [(agent.team.name, agent) for agent in kept]
+    for number, agent in enumerate(best_published(former)[:best], 1):
         name = f"Former team {number}" if former.is_private else _name_with_course(agent.team)
         sources.append((name, agent))
     locked, copies = lock(course), []
@@ -140,7 +146,7 @@ def inherit(*, course: Course, former: Course, best: int) -> None:
     _store_order([*copies[: len(kept)], *reversed(copies[len(kept) :])])
 
 
-def _published(course: Course) -> list[Agent]:
+def best_published(course: Course) -> list[Agent]:
     """Return one published (publicly playable) submission per ranked team, in leaderboard order.
 
     Each team is represented by its newest published submission that has played in a tournament. If

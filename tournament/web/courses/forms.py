@@ -14,7 +14,9 @@ from django.http import QueryDict
 from django.utils.datastructures import MultiValueDict
 
 from tournament.classroom.courses.access import Access
-from tournament.domain.accounts.names import clean_title
+from tournament.classroom.courses.lifecycle import NAME_TAKEN
+from tournament.classroom.term_plan.preview import TermPlan
+from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import (
     LARGEST_TEAM_SIZE,
     MAX_NAME,
@@ -23,6 +25,7 @@ from tournament.domain.courses.models import (
 from tournament.web.common import markdown
 from tournament.web.common.form_fields import CourseDateTimeField
 from tournament.web.common.number_fields import IntegerField
+from tournament.web.courses.plan_form import CourseSelect, PlanFields
 from tournament.web.practice.forms import PracticeLimitsForm
 
 
@@ -39,6 +42,14 @@ class NameAndAccessForm(forms.Form):
         label="Course name", max_length=200, help_text="Include the term, as in “AI, winter 2027”."
     )
     access = forms.TypedChoiceField(choices=Access.choices, coerce=Access, widget=forms.RadioSelect)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self._offer_access(self.initial.get("access"))
+
+    def _offer_access(self, *kept: object) -> None:
+        """All four kinds stay valid, because earlier releases' forms post them."""
+        self.fields["access"].widget.choices = Access.offered(*kept, self.data.get("access"))
 
     def clean_name(self) -> str:
         return clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
@@ -149,7 +160,9 @@ class RulesForm(forms.Form):
     replaces = forms.CharField(required=False, widget=forms.HiddenInput)
 
 
-class NewCourseForm(CourseForm):
+class NewCourseForm(CourseForm, PlanFields):
+    """After validation, `plan` is the plan to copy, if any."""
+
     ADVANCED = ("students_choose_teams", "hides_names", "best")
 
     hides_names = forms.TypedChoiceField(
@@ -167,12 +180,17 @@ class NewCourseForm(CourseForm):
         courses = Course.objects.filter(pk__in=taught)
         given = None if data is None else {"access": _access_of_boxes(data, courses), **data.dict()}
         super().__init__(given, initial=initial)
+        self.plan: TermPlan | None = None
+        followed = _followed(data or initial, courses)
         # Until a course to copy from is chosen, default to the strictest setting of all candidates.
-        models = _followed(initial, courses) or courses
-        anyone_joins = all(one.anyone_joins for one in models)
-        is_private = not anyone_joins or any(one.is_private for one in models)
-        self.fields["access"].initial = Access.combining(
-            anyone_joins=anyone_joins, is_private=is_private
+        models = followed or courses
+        is_open = all(Access.of(one) is Access.OPEN for one in models)
+        access = next(map(Access.of, followed), Access.OPEN if is_open else Access.ROSTER)
+        self.fields["access"].initial = access
+        self._offer_access(access)
+        self.fields["time_zone"].help_text = (
+            "For deadlines: a zone or city, such as Europe/Berlin or New York. The default is the"
+            f" copied course's, or else {settings.TIME_ZONE}."
         )
         self.fields["students_choose_teams"].initial = all(
             one.students_choose_teams for one in models
@@ -180,9 +198,10 @@ class NewCourseForm(CourseForm):
         self.fields["follows"] = forms.ModelChoiceField(
             courses,
             label="Copy from",
+            widget=CourseSelect,
             empty_label="None (start empty)",
-            help_text="Copies an earlier course's game, layouts, baselines, team size and rules."
-            " People, teams and results are not copied.",
+            help_text="Copies its settings, game, rules, layouts and baselines, but no people,"
+            " results or grades.",
             required=False,
         )
         self.fields["best"] = IntegerField(
@@ -194,9 +213,22 @@ class NewCourseForm(CourseForm):
             initial=3,
         )
 
+    def clean_name(self) -> str:
+        name = super().clean_name()
+        if Course.objects.filter(name_key=same_name_key(name)).exists():
+            raise forms.ValidationError(NAME_TAKEN)
+        return name
+
+    def clean(self) -> dict[str, Any]:
+        data = self.cleaned_data
+        if data.get("follows") and "time_zone" in data:
+            self.plan = self._preview(data["follows"], data["time_zone"])
+        return data
+
     def values(self) -> dict[str, Any]:
         """Return the keyword arguments for `create_course`. The form must be valid."""
-        return {name: value for name, value in self._course_fields().items() if value is not None}
+        fields = self._course_fields() | dict.fromkeys(PlanFields.base_fields)
+        return {name: value for name, value in fields.items() if value is not None}
 
 
 def _followed(data: Mapping[str, Any], courses: Iterable[Course]) -> list[Course]:

@@ -7,7 +7,7 @@ from typing import Any
 
 from django.core.paginator import Page
 
-from .filters import ALONE, INACTIVE, Filter
+from .filters import ALL, ALONE, INACTIVE, Filter
 
 _TEAM_COLUMNS = "Team:-|Members:-|Status:-|Submission:-|Level:-"
 
@@ -37,6 +37,11 @@ class ListCard:
     @property
     def empty_text(self) -> str:
         return "Nothing on this list matches your search." if self.search else self.shown.empty
+
+    @property
+    def offers_roster(self) -> bool:
+        """True for an empty list of all teams. A course with a copied plan has no checklist."""
+        return self.may_manage and self.shown.key == ALL and not (self.search or self.page)
 
     @property
     def can_assign_teams(self) -> bool:

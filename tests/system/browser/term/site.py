@@ -73,6 +73,46 @@ class Term:
                 play_to_completion()
         self.calculate_grades()
 
+    def finish_term(self) -> None:
+        """Leave a played league with a holiday, a final with marks, and a manual column."""
+        from datetime import date, time
+
+        from tests.tournament.pipeline.real_tournament import LAYOUTS
+        from tournament.classroom.series.services import create_series
+        from tournament.domain.courses.models import FIRST, Course
+        from tournament.domain.tournaments.models import HIDDEN
+        from tournament.pipeline.planning.drafts import create_tournament
+
+        course = Course.objects.get(pk=FIRST)
+        course.name, course.time_zone = "AI, spring 2027", "Europe/Berlin"
+        course.save()
+        league = create_series(
+            course=course,
+            name="Weekly league",
+            at=time(23, 59),
+            first_day=date(2027, 3, 1),
+            last_day=date(2027, 4, 1),
+            weekdays=[3],
+            without=["2027-03-25"],
+            shown_until=HIDDEN,
+            pattern={"rounds": 1},
+        )
+        final = create_tournament(
+            course=course,
+            name="Final",
+            actor=None,
+            layouts=LAYOUTS,
+            system="knockout",
+            submissions_close_at=DEADLINE + 38 * DAY,
+            shown_until=HIDDEN,
+            public_at=DEADLINE + 41 * DAY,
+        )
+        course.gradings.create(name="League", series=league, for_points=100, best_runs=3, weight=2)
+        course.gradings.create(name="Final", tournament=final, for_place=100, weight=1)
+        course.gradings.create(name="Report", manual_maximum=20, weight=1)
+        self.students_submit()
+        self.play_league()
+
     def play_curve(self) -> None:
         """The Hares win 19 matches against the baselines, draw 2 and lose 6. The Owls do better."""
         from tests.tournament.scripted_results import play_script

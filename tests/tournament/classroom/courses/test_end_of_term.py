@@ -67,7 +67,9 @@ def test_archiving_warns_about_unpublished_grades_and_changes(owner, cup):
 @pytest.mark.parametrize("is_open", [True, False])
 @pytest.mark.parametrize("query", ["", "?follows=1", "?follows=x"])
 def test_the_form_for_the_next_course_starts_with_the_same_access(owner, query, is_open):
-    Course.objects.update(anyone_joins=is_open, students_choose_teams=is_open)
+    Course.objects.update(
+        anyone_joins=is_open, is_private=not is_open, students_choose_teams=is_open
+    )
     form = owner.get(f"/new-course/{query}").context["form"]
     assert form["access"].value() == ("open" if is_open else "roster")
     assert form["students_choose_teams"].value() == is_open

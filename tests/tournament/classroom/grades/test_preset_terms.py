@@ -13,6 +13,7 @@ from tests.tournament.simulated_term import play_to_completion, update_ratings
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import calculated, selectors
 from tournament.classroom.grades.gradebook.exports import table_rows
+from tournament.classroom.grades.models import Grade
 from tournament.domain.agents.models import Agent, Check, Membership
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.courses.models import Course
@@ -163,5 +164,44 @@ def test_the_grades_of_a_preset_match_its_summary_in_this_course_and_the_next(
             assert "marks" not in summary
         if name:
             url = f"/new-course/?follows={course.pk}"
-            client.post(url, form_with(client.get(url), "follows") | {"name": name})
+            client.post(
+                url, form_with(client.get(url), "follows") | {"name": name, "copies_plan": ""}
+            )
             course = Course.objects.get(name=name)
+
+
+@pytest.mark.slow
+def test_a_copied_plan_is_played_and_graded_like_the_original(
+    clock, course, ada, client_of, make_user, runtime_image
+):
+    def play_term(instructor):
+        """Return the grades by column and team, after the league, the qualifier and the final."""
+        course = instructor.course
+        series = course.series.get()
+        while series.next_at:
+            clock.move_to(series.next_at + timedelta(hours=1), tick=False)
+            instructor.play(BY_STRENGTH)
+            series.refresh_from_db()
+        client.force_login(ada)
+        instructor.release(series, "hidden")
+        for tournament in course.tournaments.filter(series=None).order_by("pk"):
+            instructor.run_once(tournament)
+            instructor.release(tournament, "hidden")
+        grades = Grade.objects.filter(grading__course=course)
+        return sorted(grades.values_list("grading__name", "team__name", "value"))
+
+    client = client_of(ada)
+    client.post("/instructor/baselines/ladder/")
+    first = Instructor(client, course, clock, ada, make_user, BY_STRENGTH)
+    first.create("graded-league", last_day="2026-11-12")
+    _, qualifier = first.create("baselines")
+    _, knockout = first.create("final", graded="on")
+    course.tournaments.filter(pk=knockout.pk).update(seeded_from=qualifier.slug)
+    expected = play_term(first)
+    assert len(expected) == 3 * len(first.students)
+
+    url = f"/new-course/?follows={course.pk}"
+    form = form_with(client.get(url), "follows") | {"name": "Next", "first_day": "2027-03-15"}
+    client.post(url, form | {"seen": client.post(url, form).context["card"].plan.digest})
+    following = Course.objects.get(name="Next")
+    assert play_term(Instructor(client, following, clock, ada, make_user, BY_STRENGTH)) == expected

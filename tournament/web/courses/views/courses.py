@@ -11,12 +11,17 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 
 from tournament.classroom.courses import checklist, lifecycle
 from tournament.classroom.deletion.courses import records_for
-from tournament.core.errors import Refusal
+from tournament.classroom.term_plan.preview import TermPlan
+from tournament.classroom.term_plan.services import create_course_with_plan
+from tournament.core.errors import EditConflict, Refusal
+from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource, allowed, course_access, require
 from tournament.web.common.access import DEFAULT_SIGN_IN_REASONS, SignedInRequest, requires
 from tournament.web.common.current_course import course_of, urlconf_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.courses.forms import CourseSettingsForm, NameAndAccessForm, NewCourseForm
+from tournament.web.courses.plan_card import PlanCard
 from tournament.web.courses.settings_page import render_settings
 
 
@@ -43,15 +48,39 @@ def create(request: SignedInRequest) -> HttpResponse:
     if not taught:
         raise PermissionDenied("Only instructors can create courses.")
     form = NewCourseForm(request.POST or None, taught=taught, initial=request.GET.dict())
-    if form.is_valid():
-        try:
-            course = lifecycle.create_course(owner=user, **form.values())
-        except Refusal as refusal:
-            form.add_error("name", str(refusal))
-        else:
-            messages.success(request, f"Created {course}.")
-            return redirect(reverse("agents:instructor", urlconf_of(course.slug)))
-    return render(request, "courses/new.html", {"form": form}, status=422 if form.errors else 200)
+    notice = ""
+    if form.is_valid() and "preview" not in request.POST:
+        notice = _obstacle(form.plan, request.POST.get("seen"))
+        if not notice and (form.plan is None or "seen" in request.POST):
+            try:
+                course = _create(form, user)
+            except EditConflict as conflict:
+                notice = str(conflict)
+            except Refusal as refusal:
+                form.add_error("name", str(refusal))
+            else:
+                messages.success(request, f"Created {course}.")
+                return redirect(reverse("agents:instructor", urlconf_of(course.slug)))
+    card = form.plan and PlanCard(form.plan, form.cleaned_data.get("best") or 0)
+    context = {"form": form, "card": card, "notice": notice}
+    return render(
+        request, "courses/new.html", context, status=422 if form.errors or notice else 200
+    )
+
+
+def _create(form: NewCourseForm, owner: User) -> Course:
+    if form.plan is None:
+        return lifecycle.create_course(owner=owner, **form.values())
+    return create_course_with_plan(plan=form.plan, owner=owner, **form.values())
+
+
+def _obstacle(plan: TermPlan | None, seen: str | None) -> str:
+    """Return the reason not to copy a plan whose preview had the digest `seen`, or ""."""
+    if plan and plan.problems:
+        return "Nothing was created, because some dates cannot be used. They are marked below."
+    if plan and seen not in (None, plan.digest):
+        return "Nothing was created yet, because the plan has changed. Check it again."
+    return ""
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

@@ -1,0 +1,91 @@
+"""The copies of a course's gradebook columns."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from datetime import date
+
+from tournament.classroom.grades import schemes
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.problems import scheme_problems
+from tournament.core.plurals import counted, listed
+from tournament.domain.courses.models import Course
+
+from .dates import Shift, ShiftedDate
+
+
+@dataclass
+class ColumnCopy:
+    """`changes` are the fields in which the copy differs from `original`."""
+
+    original: Grading
+    is_copied: bool = True
+    is_attached: bool = True
+    changes: dict[str, object] = field(default_factory=dict)
+    dates: list[ShiftedDate] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+
+    @property
+    def digest_values(self) -> list[object]:
+        original = self.original
+        own = (original.pk, original.weight, original.manual_maximum)
+        return [schemes.version_of(original), own, self.is_copied, self.changes, self.warnings]
+
+    def unsaved(self, course: Course, baselines: Mapping[int, int]) -> Grading:
+        """Return the new course's column, without its tournament."""
+        if self.original.is_manual:
+            column = Grading(course=course)
+        else:
+            column, _ = schemes.copy_of(self.original, course, baselines)
+        kept = ("name", "weight", "manual_maximum", "is_shown_to_students")
+        for name, value in (
+            {one: getattr(self.original, one) for one in kept} | self.changes
+        ).items():
+            setattr(column, name, value)
+        return column
+
+
+def copy_column(original: Grading, baselines: Collection[int]) -> ColumnCopy:
+    """`baselines` are the keys of the baselines that the next course gets."""
+    column = ColumnCopy(original)
+    remaining, lost = schemes.copy_of(original, original.course, {key: key for key in baselines})
+    if lost:
+        column.is_copied = not scheme_problems(remaining.scheme)
+        effect = "loses its marks for" if column.is_copied else "is not copied, because it needs"
+        column.warnings.append(
+            f"“{original}” {effect} {listed(lost)}. The new course gets only active baselines."
+        )
+    return column
+
+
+def copy_league_column(
+    original: Grading, baselines: Collection[int], shift: Shift, runs: list[date]
+) -> ColumnCopy:
+    """`runs` are the new league's dates.
+
+    Future runs are not rows yet, so a column for one run becomes the league's column for one day.
+    """
+    column = copy_column(original, baselines)
+    first, last, needed = original.first_day, original.last_day, original.best_runs
+    if run := original.tournament:
+        if original.nights > 1 and original.compares_with_baselines:
+            column.is_attached = False
+            column.warnings.append(
+                f"“{original}” combines {original.nights} runs, so it is copied without a"
+                " tournament. Choose its run in the gradebook when that run is next."
+            )
+            return column
+        first, last, needed = run.night, run.night, 1
+    start, end = (day and shift.day(day) for day in (first, last))
+    column.changes = {"first_day": start, "last_day": end, "best_runs": needed}
+    for word, old, new in (("from", first, start), ("until", last, end)):
+        if old:
+            column.dates.append(ShiftedDate(f"“{original}” grades {word}", old, new))
+    graded = sum((start or date.min) <= day <= (end or date.max) for day in runs)
+    if graded < needed:
+        column.warnings.append(
+            f"“{original}” needs {counted(needed, 'run')}, but will have {graded}. Change its"
+            " marks in the new course."
+        )
+    return column

@@ -1,0 +1,58 @@
+"""Moving a plan's dates to another term."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta
+from typing import NamedTuple
+from zoneinfo import ZoneInfo
+
+
+class ShiftedDate(NamedTuple):
+    """One row of the preview. Times are local. `new` is None if the date is not copied."""
+
+    label: str
+    old: date | list[date]
+    new: date | list[date] | None
+
+
+@dataclass(frozen=True)
+class Shift:
+    """A move by whole weeks on the wall clock, so that weekdays and times of day are kept."""
+
+    weeks: int
+    old_zone: ZoneInfo
+    new_zone: ZoneInfo
+
+    def day(self, old: date) -> date:
+        return old + timedelta(weeks=self.weeks)
+
+    def local(self, old: datetime) -> datetime:
+        return old.astimezone(self.old_zone)
+
+    def moment(self, old: datetime) -> datetime:
+        """The result may be a time that the clocks skip or repeat. See `clock_change`."""
+        local = self.local(old)
+        return datetime.combine(self.day(local.date()), local.time().replace(fold=0), self.new_zone)
+
+
+def weeks_until(old: date, first_day: date) -> int:
+    """Return the shift that moves `old` to its weekday's first date from `first_day` on."""
+    return -((old - first_day).days // 7)
+
+
+def existing_time(local: datetime) -> datetime:
+    """Resolve a skipped or repeated time in the same way as `Series.moment`."""
+    return local.astimezone(UTC).astimezone(local.tzinfo)
+
+
+def clock_change(label: str, local: datetime) -> str:
+    """Return a warning if the clocks skip or repeat this time, or else ""."""
+    if local.replace(fold=0).utcoffset() == local.replace(fold=1).utcoffset():
+        return ""
+    used = existing_time(local)
+    effect = "occurs twice" if used.time() == local.time() else "does not exist"
+    return (
+        f"The clocks change on {local:%-d %B %Y}, so {local:%H:%M} {effect} on that day. The"
+        f" {label.lower()} will be at {used:%H:%M %Z}."
+    )

@@ -1,0 +1,51 @@
+"""The settings that a tournament was planned with, where its stored fields no longer have them.
+
+A release clears `shown_until` and `public_at`, and earlier releases cleared `starts_itself` when
+they archived a course. The actions and actors in the activity log still show what was set.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import NamedTuple
+
+from tournament.classroom.series.models import Series
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.deadlines import minute_of
+from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.domain.tournaments.states import TournamentState
+
+
+class Visibility(NamedTuple):
+    shown_until: datetime | None = None
+    public_at: datetime | None = None
+
+
+def tournament_visibility(tournament: Tournament) -> Visibility:
+    """Results that were ever withheld are hidden, because showing them cannot be undone.
+
+    That includes frozen results, whose time belongs to the day on which they were played.
+    """
+    if tournament.shown_until:
+        return Visibility(HIDDEN, tournament.public_at)
+    release = tournament.events.filter(action=Action.VISIBILITY_CHANGED).first()
+    if release is None:
+        return Visibility()
+    was_scheduled = release.actor_id is None
+    return Visibility(HIDDEN, minute_of(release.at) if was_scheduled else None)
+
+
+def series_visibility(series: Series) -> Visibility:
+    """A series that is public now is hidden again if most of its runs had to be released."""
+    if series.shown_until:
+        return Visibility(series.shown_until, series.public_at)
+    runs = series.nights.filter(state=TournamentState.FINISHED)
+    released = runs.filter(events__action=Action.VISIBILITY_CHANGED).distinct()
+    return Visibility(HIDDEN) if 2 * released.count() > runs.count() else Visibility()
+
+
+def starts_itself(tournament: Tournament) -> bool:
+    return tournament.starts_itself or (
+        tournament.started_at is not None
+        and tournament.events.filter(action=Action.WAIT, actor=None).exists()
+    )
