@@ -110,6 +110,7 @@ ENDPOINTS = [
     Endpoint("/instructor/people/import/", allow(I)),
     *(Endpoint("/instructor/people/sync/", allow(I), method) for method in ("get", "post")),
     Endpoint("/instructor/course/disconnect/", allow(I), "post"),
+    Endpoint("/instructor/people/invitations.csv", allow(I)),
     Endpoint("/instructor/people/remind/", allow(T, I), "post"),
     Endpoint("/instructor/teams/draw/", allow(T, I), "post"),
     Endpoint("/instructor/baselines/", allow(T, I)),

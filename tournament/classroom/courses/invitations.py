@@ -48,6 +48,14 @@ def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
     return retried + len(before)
 
 
+def link_rows(course: AnyCourse) -> list[dict[str, str]]:
+    """Return the personal link of everyone who has not registered, for staff to hand out."""
+    return [
+        {"name": str(one), "email": one.email, "login": one.login, "link": one.link}
+        for one in unclaimed_entries().filter(course=course).exclude(token="")
+    ]
+
+
 def compose(mail: InvitationMail) -> EmailMessage | None:
     person = unclaimed_entries().filter(pk=mail.enrolment_id).exclude(email="").first()
     if person is None:

@@ -12,10 +12,12 @@ from django.urls import reverse
 from django.utils.functional import SimpleLazyObject, cached_property
 
 from tournament import __version__
+from tournament.classroom.courses.checklist import INITIAL_NAME
 from tournament.domain.permissions import Resource, course_access, is_viewing_as_student
 from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.progress import LiveStrip, live_strip
 from tournament.results.notices.selectors import unread
+from tournament.volunteers.models import Host
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.learning_platform import connection_of, platform_names
@@ -45,21 +47,24 @@ class NavItem:
 
 
 def navigation(request: HttpRequest) -> list[NavItem]:
-    """Return the navigation bar's entries for the request's user."""
+    """Return the navigation bar's entries. Staff need a team or a host to get its entry."""
     user, home = request.user, _home(request)
 
-    def item(word: str, path: str, icon: str, **more: Any) -> NavItem:
+    def item(word: str, path: str, icon: str, *others: str, **more: Any) -> NavItem:
         url = path if more.get("apart") else home + path[1:]
-        return NavItem(word, url, icon, request.path_info.startswith(path), **more)
+        return NavItem(word, url, icon, request.path_info.startswith((path, *others)), **more)
 
     items = [
         item("Play", "/play/", "play"),
         item("Leaderboard", "/leaderboard/", "leaderboard", short="Ranks"),
-        item("Tournaments", "/tournaments/", "tournaments"),
-        item("My team", "/my-team/", "team"),
-        item("Volunteer", "/volunteer/", "volunteer"),
+        item("Tournaments", "/tournaments/", "tournaments", "/series/"),
     ]
-    if may(request, Resource.STAFF):
+    is_staff = may(request, Resource.STAFF)
+    if not is_staff or current_access(request).team:
+        items.append(item("My team", "/my-team/", "team"))
+    if not is_staff or (uses_volunteers() and Host.objects.filter(user=user.pk).exists()):
+        items.append(item("Volunteer", "/volunteer/", "volunteer"))
+    if is_staff:
         items.append(item("Instructor", "/instructor/", "instructor", short="Staff"))
     if user.is_authenticated:
         items.append(item(str(user), "/accounts/", "account", apart=True, short="Account"))
@@ -95,6 +100,13 @@ class Frame:
     def shows_course(self) -> bool:
         access = current_access(self.request)
         return access.is_visible and (self.several or bool(access.course.archived_at))
+
+    @property
+    def brand(self) -> str:
+        """A lone course has no strip that names it, so its name replaces the site's."""
+        access = current_access(self.request)
+        is_named = access.is_visible and access.course.name != INITIAL_NAME
+        return access.course.name if is_named and not self.shows_course else "Pacman Tournament"
 
     @cached_property
     def unread(self) -> int | None:
@@ -148,6 +160,10 @@ class Frame:
     @property
     def retention_days(self) -> int | None:
         return settings.RETENTION_DAYS
+
+    @property
+    def sends_mail(self) -> bool:
+        return bool(settings.EMAIL_HOST)
 
     @property
     def uses_volunteers(self) -> bool:

@@ -27,6 +27,7 @@ course_urlpatterns = [
     path("instructor/course/archive/", courses.archive, name="archive"),
     path("instructor/course/disconnect/", disconnect, name="disconnect"),
     path("instructor/course/delete/", delete_course, name="delete_course"),
+    path("instructor/people/invitations.csv", people.invitation_links, name="invitation_links"),
     path("instructor/people/remind/", people.remind, name="remind"),
     path("people/<int:pk>/", person.show, name="person"),
     path("people/<int:pk>/remind/", people.remind, name="remind"),

@@ -41,12 +41,30 @@ class StartCard:
     def headline(self) -> str:
         if self.is_waiting:
             return f"Waiting for {counted(len(self.plan.awaited), 'check')}"
-        return "Not ready to start" if self.plan.problem else "Ready to start"
+        if self.plan.problem:
+            return "Not ready to start"
+        if self.plan.problem_now:
+            return "Submissions are being checked"
+        return "Only baselines are ready" if self._lacks_students else "Ready to start"
 
     @property
     def size(self) -> str:
-        teams = counted(len(self.plan.entering), "team")
-        return f"{teams} will play {counted(self.plan.jobs, 'pairing')}"
+        if self.plan.problem_now:
+            return "The teams whose submissions pass their checks will play pairings"
+        baselines = sum(one.team.is_baseline for one in self.plan.entering)
+        counts = {"team": len(self.plan.entering) - baselines, "baseline": baselines}
+        players = " and ".join(counted(number, noun) for noun, number in counts.items() if number)
+        return f"{players} will play {counted(self.plan.jobs, 'pairing')}"
+
+    @property
+    def shows_size(self) -> bool:
+        """False while too few submissions have passed their checks to count the pairings."""
+        return not self.plan.problem_now
+
+    @property
+    def _lacks_students(self) -> bool:
+        is_for_students = self.tournament.all_ready
+        return is_for_students and all(one.team.is_baseline for one in self.plan.entering)
 
     @property
     def estimate(self) -> str:
@@ -134,7 +152,7 @@ class StartCard:
             tournament=self.tournament,
             action="start",
             label="Start tournament",
-            look="button-main",
+            look="" if self._lacks_students else "button-main",
             title="Start the tournament now?",
             lost=f"{self.size} of three matches. Starting locks in the teams' submissions and all"
             " match settings. After that, you can pause or cancel the tournament but not edit it.",

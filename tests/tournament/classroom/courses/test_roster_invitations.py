@@ -13,6 +13,7 @@ from tests.conftest import PASSWORD
 from tests.live_site import free_port
 from tests.tournament.classroom.rosters.import_helpers import (
     import_roster,
+    review,
     roster_entry,
     teams,
     text_of,
@@ -64,7 +65,8 @@ def test_an_account_claims_only_one_roster_entry_and_keeps_its_team(client_of, b
     assert teams() == {"Night Owls": {"Zoë"}, "Foxes": {"Yan"}, "Hares": {"Uma"}}
 
 
-def test_signing_up_with_a_roster_email_does_not_claim_the_entry(client, staff):
+def test_signing_up_with_a_roster_email_does_not_claim_the_entry(client, staff, settings):
+    settings.EMAIL_HOST = "localhost"  # Django's test backend receives the emails
     page = client.post(
         "/accounts/sign-up/", SIGN_UP_FORM | {"email": "zoe@uni.example"}, follow=True
     )
@@ -130,3 +132,22 @@ def test_a_user_who_signed_up_directly_can_request_the_invitation_link(
     client.post("/join/")
     assert finish_work() == 1
     assert roster_entry("al").link in mailoutbox[-1].body
+
+
+@pytest.mark.parametrize("has_server", [True, False])
+def test_emails_are_offered_only_with_a_mail_server(staff, settings, has_server):
+    settings.EMAIL_HOST = "localhost" if has_server else ""
+    people = staff.get("/instructor/people/").text
+    assert ("/remind/" in people) == has_server
+    assert ("/invitations.csv" in people) != has_server
+    assert ("/remind/" in staff.get(roster_entry("zoe").get_absolute_url()).text) == has_server
+    assert ('name="invite"' in review(staff, "al@uni.example").text) == has_server
+
+
+def test_the_download_has_the_links_of_those_who_have_not_registered(staff, client):
+    used = roster_entry("zoe").link
+    client.post(used, SIGN_UP_FORM)
+    response = staff.get("/instructor/people/invitations.csv")
+    links = [line.rpartition(",")[2] for line in response.text.splitlines()[1:]]
+    assert links == [roster_entry(name).link for name in ("yan", "uma")]
+    assert "no-store" in response["Cache-Control"]

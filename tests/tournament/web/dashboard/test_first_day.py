@@ -98,6 +98,29 @@ def test_each_access_is_stored_and_shown_again(staff, access, stored):
     assert Course.objects.values_list("anyone_joins", "is_private").get(name="Next") == stored
 
 
+@pytest.mark.parametrize("access", Access)
+def test_forms_offer_two_kinds_of_access_and_the_courses_own(staff, access):
+    def offered(url):
+        field = staff.get(url).context["form"]["access"]
+        return {one.data["value"] for one in field}, field.value()
+
+    Course.objects.update(**access.course_fields())
+    usual = {Access.OPEN, Access.ROSTER}
+    for url in ("/instructor/course/", "/new-course/?follows=1"):
+        assert offered(url) == ({*usual, access}, access)
+    assert offered("/new-course/") == (usual, access if access in usual else Access.ROSTER)
+
+
+def test_a_draft_is_not_ready_before_there_are_teams_to_play(staff):
+    staff.post(LADDER)
+    url = make_tournament().get_absolute_url()
+    for state in ("checking", "ready"):
+        Agent.objects.update(state=state)
+        page = staff.get(url).text
+        assert "Ready to start" not in page
+        assert "0 teams" not in page
+
+
 @pytest.mark.parametrize(
     "form", [{"name": "AI"}, {"name": "AI", "access": "x"}, {"access": "roster"}]
 )

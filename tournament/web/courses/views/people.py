@@ -8,6 +8,7 @@ from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.http import urlencode
+from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.classroom import undelivered_mail
@@ -20,9 +21,11 @@ from tournament.domain.agents import enrolled_people as people_queries
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import CourseRole, role_with_article
 from tournament.domain.permissions import Resource, require
+from tournament.results.exports.tables import CONTENT_TYPES, as_csv
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
+from tournament.web.common.learning_platform import connection_of
 from tournament.web.courses.person_forms import AddPersonForm, ChangeTeamForm, RoleForm
 
 from .person import get_person
@@ -37,6 +40,7 @@ def index(request: HttpRequest) -> HttpResponse:
     show = next((one for one in people_queries.FILTERS if one == request.GET.get("show")), "")
     counts = {name: people_queries.people(course, name).count() for name in people_queries.FILTERS}
     pages = Paginator(people_queries.people(course, show, search), PER_PAGE)
+    has_absent, sends_mail = counts["absent"] > 0, bool(settings.EMAIL_HOST)
     context = {
         "page": pages.get_page(request.GET.get("page")),
         "words": search,
@@ -47,12 +51,29 @@ def index(request: HttpRequest) -> HttpResponse:
             for name, (label, _) in people_queries.FILTERS.items()
         ],
         "absent": counts["absent"],
-        "can_remind": counts["absent"] > 0 and may(request, Resource.TEAMS),
-        "sends_mail": bool(settings.EMAIL_HOST),
+        "can_remind": has_absent and sends_mail and may(request, Resource.TEAMS),
+        "offers_links": has_absent and not sends_mail and _hands_out_links(request),
         "undelivered": undelivered_mail.todo_items(course),
         "add": AddPersonForm(),
     }
     return render(request, "courses/people.html", context)
+
+
+def _hands_out_links(request: HttpRequest) -> bool:
+    """The students of a connected course arrive through its learning platform."""
+    return may(request, Resource.MANAGE) and connection_of(request) is None
+
+
+@never_cache
+@require_safe
+@requires(Resource.MANAGE)
+def invitation_links(request: HttpRequest) -> HttpResponse:
+    """Assistants may not see the links, because the first user who opens one gets its role."""
+    response = HttpResponse(
+        as_csv(invitations.link_rows(course_of(request))), content_type=CONTENT_TYPES["csv"]
+    )
+    response["Content-Disposition"] = 'attachment; filename="invitation-links.csv"'
+    return response
 
 
 @require_POST

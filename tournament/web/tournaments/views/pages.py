@@ -14,6 +14,7 @@ from django.views.decorators.http import require_safe
 
 from tournament.classroom.release import Source
 from tournament.classroom.series import calendar_feed
+from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.files.downloads import download
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments import selectors
@@ -67,6 +68,8 @@ def index(request: HttpRequest) -> HttpResponse:
         sources: list[Source] = [*(() if page.has_previous() else course.series.all()), *page]
         schemes = list(course.gradings.all())
         context["rows"] = [StaffListRow(one, schemes) for one in sources]
+    elif not page.has_previous():
+        context["leagues"] = [(one, describe_schedule(one)) for one in course.series.all()]
     return render(request, "tournaments/list.html", context)
 
 
