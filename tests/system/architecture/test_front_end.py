@@ -21,7 +21,7 @@ WITH_DECISIONS = {
     *("series/_months.html", "series/detail.html"),
 }
 """The league, Grades, Release and the marks form, which still decide in their templates."""
-MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 468, 48
+MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 466, 48
 """Lower these when you shorten the list. Never raise them."""
 
 

@@ -154,7 +154,7 @@ _TABLE = (
     ),
     Setting(
         "late_hours", Kind.INTEGER, Section.SCHEDULE, "Late window (hours)",
-        "Every team may submit this much later.",
+        "Leave blank for none.",
         range=(0, MAX_EXTRA_HOURS), optional=True,
         api=ApiKey(
             "late_hours",

@@ -66,9 +66,7 @@ class MarksForm(PartsForm):
         max_value=MAX_BEST_RUNS,
         required=False,
     )
-    late_penalty = _percent(
-        "Late penalty per day (%)", "Of the maximum, for extra time that has a penalty."
-    )
+    late_penalty = _percent("Late penalty per day (%)", "Of the maximum marks.")
     late_penalty_cap = _percent("Highest late penalty (%)", "Leave blank for no limit.")
     first_day = _day("First graded day", "Earlier runs do not count.")
     last_day = _day("Last graded day", "Later runs do not count.")
@@ -134,7 +132,8 @@ class MarksForm(PartsForm):
 
     @property
     def has_advanced_errors(self) -> bool:
-        return bool(self.errors.keys() & _ADVANCED)
+        """For the tournament form, which has the late penalty beside the deadline."""
+        return bool(self.errors.keys() & {*_ADVANCED} - {"late_penalty"})
 
     def uses_runs(self) -> bool:
         return self.run_days is not None

@@ -27,6 +27,7 @@ from tournament.classroom.marks.scheme import (
 from tournament.classroom.marks.text import plain
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import BY_STRENGTH, Team
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.form_fields import FastCheckboxSelect
 
@@ -99,18 +100,28 @@ class PartsForm(forms.Form):
         return None if self.problems else self._scheme
 
     @property
+    def offers_baselines(self) -> bool:
+        return bool(self.baseline_names) and self.plan.system != System.KNOCKOUT
+
+    @property
+    def suggests_baselines(self) -> bool:
+        """True if the course has no baselines, but some could still be added and play."""
+        has_started = self.grading.tournament and self.grading.tournament.started_at
+        return not (self.baseline_names or has_started or self.plan.system == System.KNOCKOUT)
+
+    @property
     def offered_templates(self) -> dict[str, str]:
         return {
             key: one.name
             for key, one in templates.TEMPLATES.items()
-            if self.baseline_names or not one.needs_baselines
+            if self.offers_baselines or not one.needs_baselines
         }
 
     @property
     def offered_measures(self) -> dict[str, str]:
         used = {one.measure for one in self.part_fields}
         hidden = {Measure.BASELINES_BEATEN} | used & {Measure.BASELINES, Measure.PARTICIPATION}
-        hidden |= set() if self.baseline_names else {Measure.BASELINES}
+        hidden |= set() if self.offers_baselines else {Measure.BASELINES}
         has_space = len(self.part_fields) < MAX_PARTS
         return {one.value: LABELS[one] for one in Measure if has_space and one not in hidden}
 
@@ -123,7 +134,7 @@ class PartsForm(forms.Form):
         return list(stored if set(chosen) == set(stored) else chosen)
 
     def clean(self) -> None:
-        before = set(self.errors) & self._own_fields
+        before = set(self.errors) & self.own_fields
         read = [(one, one.read(self.cleaned_data)) for one in self.part_fields]
         # As in a sum, a single number that is blank or 0 adds nothing.
         parts = [part for one, part in read if part and (part.most or not one.is_brief)]
@@ -132,13 +143,14 @@ class PartsForm(forms.Form):
         self.problems = [
             f"{self.fields[name].label}: {errors[0]}"
             for name, errors in self.errors.items()
-            if name in self._own_fields
+            if name in self.own_fields
         ]
         if not self.problems:
             self.settings = self._stored_values()
 
     @property
-    def _own_fields(self) -> set[str]:
+    def own_fields(self) -> set[str]:
+        """The names of the fields that make up `scheme`."""
         starts = ("part", "threshold_", "for_", "baselines", "maximum")
         return {name for name in self.fields if name.startswith(starts)}
 
@@ -174,7 +186,7 @@ class PartsForm(forms.Form):
         prefix, data = self.add_prefix(""), self.data.copy()  # type: ignore[attr-defined]
         texts = read_texts(data, prefix) if self.is_from_editor else stored
         if not self.is_from_editor:
-            for name in self.initial.keys() & self._own_fields - {"baselines", "parts"}:
+            for name in self.initial.keys() & self.own_fields - {"baselines", "parts"}:
                 if name in self.fields and not self.was_posted(name):
                     data[prefix + name] = self.initial[name] or ""
         texts = self._edited(texts, data)

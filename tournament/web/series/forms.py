@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from calendar import day_abbr, day_name
 from datetime import date, time
+from itertools import pairwise
 from typing import Any
 
 from django import forms
@@ -16,6 +17,8 @@ from tournament.classroom.series.schedule_text import MAX_DAYS, TOO_LONG, read_d
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import MAX_YEARS
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.late_window import end_after
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning.setting_choices import stored_settings
 from tournament.web.common.form_fields import FastCheckboxSelect
@@ -160,6 +163,8 @@ class SeriesForm(TournamentForm):
                 data["first_day"] = data["first_day"] or timezone.localdate()
             if problem := self._dates_error(Series(course=self.of_course, **self._date_values())):
                 self.add_error("last_day", problem)
+            elif problem := self._window_error():
+                self.add_error("late_hours", problem)
         if self._has_weekly_rule() and data.get("publish_time", True) is None:
             self.add_error("publish_time", "Enter the time of the weekly release.")
         return data
@@ -177,6 +182,19 @@ class SeriesForm(TournamentForm):
             return TOO_LONG
         if self.series is None and not series.days_from(timezone.now()):
             return "There are no future dates. Tick a day of the week, and enter a later last day."
+        return ""
+
+    def _window_error(self) -> str:
+        """Every submission for the next run would also enter the earlier one, with a penalty."""
+        series = Series(course=self.of_course, **self._date_values())
+        hours = self.value("late_hours") if self.value("system") != System.KNOCKOUT else None
+        for day, following in pairwise(series.days_from(timezone.now())):
+            end = end_after(series.moment(day), hours, self.of_course.zone)
+            if end and end >= series.moment(following):
+                return (
+                    f"The late window of {day:%-d %B} must end before the next deadline, on"
+                    f" {following:%-d %B}. Enter fewer hours."
+                )
         return ""
 
     def _edited(self) -> Series | None:

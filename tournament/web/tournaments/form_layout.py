@@ -9,6 +9,8 @@ from itertools import groupby
 
 from django.forms import BoundField, Form
 
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.text import plain
 from tournament.classroom.series.month_grid import MonthGrid
 from tournament.domain.tournaments.settings_table import SETTINGS, Kind, Section, Setting
 from tournament.domain.tournaments.visibility_settings import VISIBILITY
@@ -95,6 +97,14 @@ class FormLayout:
     @property
     def has_run_dates(self) -> bool:
         return "at" in self.form.fields
+
+    @property
+    def penalties(self) -> list[tuple[str, Grading]]:
+        """The stored late penalties, which are edited with the marks."""
+        return [
+            (f"{plain(one.late_penalty)}%" if one.late_penalty else "None", one)
+            for one in self.form.gradings
+        ]
 
     @property
     def has_weekly_release(self) -> bool:

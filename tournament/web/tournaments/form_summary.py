@@ -20,6 +20,7 @@ from tournament.results.standings.scoring import BY_PAIRINGS
 from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import CHOSEN, TournamentForm
+from tournament.web.tournaments.late_window_text import late_window_text
 from tournament.web.tournaments.ranking_rules import RankingRules
 from tournament.web.tournaments.release_fields import AT_A_TIME, AT_ONCE, WEEKLY
 
@@ -42,7 +43,7 @@ def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
     elif marks and marks["absent_get_zero"].value():
         grade += ", and the others get 0"
     plays = f"{teams} play {_PLAYS[form.value('system')]}{_when(form)}.{_scoring(form)}"
-    return f"{plays} {_release(form)}{grade}. {_game(form)}"
+    return f"{plays} {_release(form)}{grade}.{late_window_text(form, marks)} {_game(form)}"
 
 
 def _scoring(form: TournamentForm) -> str:

@@ -14,6 +14,7 @@ from django.utils.functional import cached_property
 
 from pacman_engine.layout import RANDOM_PREFIX
 from tournament.classroom.grades import plans
+from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.problems import Plan
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Team
@@ -159,6 +160,13 @@ class TournamentForm(ReleaseFields):
     def candidates(self) -> QuerySet[Team]:
         """Return the teams that the entered settings let take part."""
         return candidates(self._proposal(), self._selected(self.value)["teams"] or ())
+
+    @cached_property
+    def gradings(self) -> list[Grading]:
+        """The columns that grade the edited tournament. A run is also graded with its series."""
+        edited = self._edited()
+        series = self.tournament.series if self.tournament else None
+        return [one for source in (edited, series) if source for one in source.gradings.all()]
 
     def marks_plan(self) -> Plan:
         return plans.plan_for(self._proposal(), self.candidates())

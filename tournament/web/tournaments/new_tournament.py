@@ -47,7 +47,7 @@ class NewTournament:
     def __init__(
         self, data: QueryDict | None, *, course: Course, preset: Preset, copied: Mapping[str, Any]
     ) -> None:
-        self.course = course
+        self.course, self.preset = course, preset
         self.repeats = preset.repeats if data is None else data.get("repeat") == REPEATS
         self.is_graded = preset.is_graded if data is None else bool(data.get("graded"))
         switches = {"repeat": REPEATS if self.repeats else ONCE, "graded": self.is_graded}
@@ -57,11 +57,14 @@ class NewTournament:
         self.form: TournamentForm = form_class(data, course=course, initial=initial)
         self.form.full_clean()
         self._add_fields_of_other_schedule()
-        marks = data if self.is_graded else None
-        grading, plan = preset.grading(course), self.form.marks_plan()
-        self.marks = MarksForm(marks, grading=grading, prefix="marks", plan=plan)
+        self.marks = self.marks_form(data if self.is_graded else None)
+
+    def marks_form(self, data: QueryDict | None) -> MarksForm:
+        grading, plan = self.preset.grading(self.course), self.form.marks_plan()
+        marks = MarksForm(data, grading=grading, prefix="marks", plan=plan)
         if isinstance(self.form, SeriesForm) and self.form.calendar:
-            self.marks.run_days = self.form.calendar.upcoming
+            marks.run_days = self.form.calendar.upcoming
+        return marks
 
     def _add_fields_of_other_schedule(self) -> None:
         """These fields are added after validation, so they are only displayed."""

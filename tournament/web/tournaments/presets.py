@@ -29,6 +29,7 @@ class Preset:
     """`marks` are fields of a `Grading`. Without any, the marks are for beating the baselines."""
 
     label: str
+    description: str = ""
     repeats: bool = False
     is_graded: bool = False
     system: str = System.ROUND_ROBIN
@@ -59,14 +60,25 @@ class Preset:
 
 
 PRESETS = {
-    "practice": Preset("Practice tournament"),
-    "league": Preset("Practice league", repeats=True),
-    "baselines": Preset("Graded against baselines", is_graded=True, system=System.BASELINES),
-    "round-robin": Preset("Graded round robin", is_graded=True, marks=_BY_RESULTS),
-    "graded-league": Preset(
-        "Graded league", repeats=True, is_graded=True, marks=_BY_RESULTS | {"best_runs": 3}
+    "practice": Preset("Practice tournament", "Once, without marks"),
+    "league": Preset("Practice league", "Weekly, without marks", repeats=True),
+    "final": Preset("Final", "A knockout of the top eight", system=System.KNOCKOUT, marks=_BY_RANK),
+    "round-robin": Preset(
+        "Graded round robin", "Once, with marks for results", is_graded=True, marks=_BY_RESULTS
     ),
-    "final": Preset("Final", system=System.KNOCKOUT, marks=_BY_RANK),
+    "graded-league": Preset(
+        "Graded league",
+        "Weekly; the best runs count",
+        repeats=True,
+        is_graded=True,
+        marks=_BY_RESULTS | {"best_runs": 3},
+    ),
+    "baselines": Preset(
+        "Graded against baselines",
+        "Marks for baselines beaten",
+        is_graded=True,
+        system=System.BASELINES,
+    ),
 }
 
 

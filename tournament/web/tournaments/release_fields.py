@@ -47,6 +47,11 @@ class ReleaseFields(forms.Form):
         super().__init__(data, initial={**_choice(initial), **initial})
         self.offer_weekly_release(self.has_weekly_release)
 
+    @property
+    def has_freeze(self) -> bool:
+        """Freezing is offered only where it is already stored, or was posted."""
+        return bool(self.initial.get("freeze") or self["freeze"].value())
+
     def offer_weekly_release(self, is_offered: bool) -> None:
         choices = {key: label for key, label in _LABELS.items() if is_offered or key != WEEKLY}
         field = self.fields["release"]

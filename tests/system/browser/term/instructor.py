@@ -42,6 +42,9 @@ class Instructor:
     def follow(self, name: str) -> None:
         self.open(self.main.get_by_role("link", name=name).first)
 
+    def choose_preset(self, name: str) -> None:
+        self.open(self.main.get_by_role("group", name="Presets").get_by_role("button", name=name))
+
     def submit(self, name: str) -> None:
         button = self.page.get_by_role("button", name=name).last
         self.forms += bool(button.locator("xpath=ancestor::form").evaluate(VISIBLE_FIELDS))

@@ -51,7 +51,7 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     ada.submit("Import 5 people")
 
     ada.follow("New tournament")
-    ada.follow("Graded league")
+    ada.choose_preset("Graded league")
     assert ada.main.locator("form").evaluate(VISIBLE_FIELDS) <= MAX_FIELDS
     ada.main.get_by_label("Last day", exact=True).fill("2027-03-25")
     expect(page.locator("#summary")).to_contain_text("(4 runs)")

@@ -29,7 +29,7 @@ def test_a_curve_with_a_prize_takes_ten_clicks(page: Page, step: Step) -> None:
     ada.follow("New tournament")
     ada.clicks, preview = 0, page.locator("#marks-preview")
 
-    ada.follow("Graded against baselines")
+    ada.choose_preset("Graded against baselines")
     ada.look("marks-baselines")
     ada.click(ada.main.get_by_role("button", name="Curve against baselines"))
     expect(ada.main.get_by_label("share 1")).to_be_focused()

@@ -221,9 +221,9 @@ def test_code_stays_private_during_the_window(cup, at):
 
 
 def test_students_see_both_times(cup, rivals, at, client_of, bob):
-    for hours in (-1, 1):
+    for hours, text in ((-1, "late until"), (1, "late window closes")):
         at(hours)
-        assert "with a penalty" in client_of(bob).get("/my-team/").text
+        assert text in client_of(bob).get("/my-team/").text
         for team in (rivals[0].pk, None):
             (deadline,) = open_deadlines(cup.course, team)
             ends = (cup.submissions_close_at, cup.late_until)

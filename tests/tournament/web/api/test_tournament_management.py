@@ -6,6 +6,7 @@ import pytest
 from django.forms import model_to_dict
 from django.utils import timezone
 
+from pacman_engine.cli.status import _describe_deadline
 from tests.tournament.factories import add_agent, make_played_tournament, make_teams
 from tests.tournament.simulated_term import notifications_of, utc
 from tests.tournament.web.api.clients import API, api_client, problem_of
@@ -232,3 +233,18 @@ def test_a_late_team_that_cannot_enter_is_reported(staff, bobs_team):
     assert granted["is_settled"]
     assert granted["warnings"] == [granted["note"]]
     assert problem_of(staff.delete(f"{API}{CUP}/extensions/{bobs_team.slug}")) == (409, "refused")
+
+
+def test_a_late_window_reaches_students_in_the_keys_of_an_extension(clock, staff, rivals, bob):
+    assert invalid_fields(create(staff, late_hours=24)) == {"late_hours"}
+    window = {"late_hours": 24, "deadline": "2027-01-10T23:59", "results": "hidden"}
+    assert invalid_fields(create(staff, format="knockout", **window)) == {"late_hours"}
+    cup = create(staff, **window).json()
+    (deadline,) = api_client(bob).get(f"{API}/courses/first/deadlines").json()["items"]
+    assert deadline["deadline"] == cup["late_until"] == "2027-01-11T22:59:00Z"
+    assert deadline["extension"]["is_late_window"]
+    assert deadline["extension"]["penalty_after"] == cup["deadline"]
+    line = _describe_deadline(deadline, {"time_zone": "Europe/Berlin"})
+    assert line.index("10 Jan") < line.index("late until") < line.index("11 Jan")
+    post(staff, f"{CUP}/start", confirm=True)
+    assert "late window" in post(staff, f"{CUP}/publish").json()["detail"]

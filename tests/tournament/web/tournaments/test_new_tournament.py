@@ -9,8 +9,10 @@ from tests.tournament.simulated_term import make_baselines, utc
 from tests.tournament.web.agents.html_checker import HtmlChecker
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.scheme import Measure
 from tournament.classroom.series.models import Series
 from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.web.tournaments.late_window_text import EARLY_RELEASE
 from tournament.web.tournaments.presets import PRESETS
 
 NEW = "/tournaments/new/"
@@ -69,6 +71,8 @@ def test_the_switches_override_the_preset(staff):
         ("round-robin", {"release": "time"}, "Enter the time"),
         ("round-robin", {"release": "weekly"}, "Only a repeating tournament"),
         ("round-robin", {"warning": "50"}, "cannot be higher"),
+        ("round-robin", {"late_hours": "24"}, "needs a deadline"),
+        ("graded-league", {"late_hours": "168"}, "before the next deadline"),
     ],
 )
 def test_an_error_creates_nothing_and_is_linked(staff, preset, wrong, message):
@@ -135,6 +139,69 @@ def test_saving_the_settings_of_a_draft_changes_nothing(staff):
     assert HtmlChecker(page.text).faults == []
     assert staff.post(f"{url}edit/", form_with(page, "name")).status_code == 302
     assert Tournament.objects.values().get() == before
+
+
+def switch(staff, page, preset, **changes):
+    button = {"preview": f"from:{page.context['chosen']}"}
+    return staff.post(f"{NEW}?preset={preset}", form_with(page, "name") | changes | button)
+
+
+@pytest.mark.slow
+def test_an_untouched_form_becomes_the_chosen_preset(staff):
+    page = staff.get(NEW)
+    for key in ("graded-league", "final", "baselines", "league", "round-robin"):
+        page = switch(staff, page, key)
+        fresh, token = staff.get(f"{NEW}?preset={key}"), {"csrfmiddlewaretoken": ""}
+        assert form_with(page, "name") | token == form_with(fresh, "name") | token
+    assert nothing_exists()
+
+
+def test_choosing_a_preset_keeps_what_was_typed(staff):
+    typed = {"name": "Autumn", "late_hours": "48", "length": "80", "marks-late_penalty": "7,5"}
+    page = switch(staff, staff.get(f"{NEW}?preset=round-robin"), "league", **typed)
+    page = switch(staff, page, "round-robin")
+    page = switch(staff, page, "graded-league", **{"marks-part_0_marks": "33"})
+    staff.post(f"{NEW}?preset=graded-league", form_with(page, "name"))
+    run, grading = Tournament.objects.get(), Grading.objects.get()
+    assert (run.series.name, run.late_hours, run.length, run.is_hidden) == ("Autumn", 48, 80, True)
+    assert (grading.late_penalty, grading.best_runs) == (7.5, 3)
+    assert grading.scheme.parts[0].most == 33
+
+
+@pytest.mark.parametrize(
+    ("release", "warns"),
+    [
+        ({"release": "now"}, True),
+        ({"release": "manual"}, False),
+        ({"release": "weekly", "publish_weekday": 4}, True),
+        ({"release": "weekly", "publish_weekday": 0}, False),
+        ({"release": "time", "public_at": LATER}, True),
+    ],
+)
+def test_the_summary_warns_of_a_release_during_the_late_window(staff, release, warns):
+    late = {"late_hours": "48", "marks-late_penalty": "10"}
+    summary = create(staff, "graded-league", preview="1", **late, **release).context["summary"]
+    assert "48 hours late" in summary
+    assert "10%" in summary
+    assert (EARLY_RELEASE in summary) == warns
+
+
+def test_a_final_has_no_late_window_and_offers_no_marks_for_baselines(staff):
+    marks = staff.get(f"{NEW}?preset=final").context["marks"]
+    assert "baselines" not in marks.offered_templates
+    assert Measure.BASELINES not in marks.offered_measures
+    create(staff, "final", late_hours="24", submissions_close_at=LATER)
+    assert Tournament.objects.get().late_hours is None
+
+
+def test_a_copy_has_the_late_window_and_only_a_stored_freeze_is_offered(staff):
+    frozen = {"release": "manual", "freeze": "on", "frozen_at": LATER}
+    create(staff, "practice", late_hours="24", submissions_close_at=LATER, **frozen)
+    original = Tournament.objects.get()
+    assert 'name="freeze"' in staff.get(f"{original.get_absolute_url()}settings/").text
+    copy = staff.get(f"{NEW}?like={original.slug}")
+    assert form_with(copy, "name")["late_hours"] == ["24"]
+    assert 'name="freeze"' not in copy.text + staff.get(NEW).text
 
 
 def test_the_pages_of_earlier_releases_redirect(staff):

@@ -64,6 +64,7 @@ def test_the_page_shows_every_setting(settings, rivals, client_of, ada):
     settings.PYMW_INTERFACE = "boinc"
     page = client_of(ada).get("/tournaments/new/").text
     names = ["release" if name == "results" else name for name in SETTINGS]
+    names.remove("frozen_at")  # shown only where a freeze is stored
     assert [name for name in names if f'id="id_{name}"' not in page] == []
 
 

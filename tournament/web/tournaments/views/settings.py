@@ -30,6 +30,7 @@ from tournament.web.tournaments.forms import TournamentForm
 from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.imported_tournament import recall
 from tournament.web.tournaments.new_tournament import REPEATS, NewTournament
+from tournament.web.tournaments.preset_switch import FROM, switched
 from tournament.web.tournaments.presets import PRESETS
 from tournament.web.tournaments.release_fields import VisibilityForm
 from tournament.web.tournaments.settings_cards import DetailsCard, ManageCard, SourceCodeCard
@@ -52,7 +53,10 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
         preset = replace(preset, label=f"Copy of {copied.pop('name')}"[:38])
     if imported := recall(request):
         preset, copied = imported
-    new = NewTournament(data, course=course_of(request), preset=preset, copied=copied)
+    if data is not None and data.get("preview", "").startswith(FROM):
+        new = switched(data, course=course_of(request), preset=preset)
+    else:
+        new = NewTournament(data, course=course_of(request), preset=preset, copied=copied)
     if data is not None and "preview" not in data and new.is_valid():
         with flash_result(request, "Tournament created."):
             source = new.save(request.user)
@@ -66,10 +70,8 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
     context |= {
         "new": new,
         "marks": new.marks,
-        "presets": [
-            {"url": f"?preset={name}", "word": one.label, "current": name == key and not copied}
-            for name, one in PRESETS.items()
-        ],
+        "presets": PRESETS,
+        "chosen": "" if copied else key,
     }
     is_refused = data is not None and not context["is_preview"]
     return render(request, "tournaments/new.html", context, status=422 if is_refused else 200)
@@ -161,4 +163,6 @@ def _copied_settings(request: HttpRequest) -> dict[str, Any]:
     like = course_of(request).tournaments.filter(slug=slug).first() if slug else None
     not_copied = ("submissions_close_at", "starts_itself", "frozen_at", "public_at")
     copied = stored_settings(like) if like else {}
+    if copied.get("results") == "frozen":  # a new tournament has no freeze
+        copied["results"] = "hidden"
     return {name: value for name, value in copied.items() if name not in not_copied}
