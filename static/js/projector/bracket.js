@@ -17,7 +17,8 @@ export function bracketSlide({ name, teams, pairings }, { upTo, around, next, fr
     const node = element("p", { className }, element("i", {}, String(seed)), emblemOf(teams[seed]), nameOf(teams[seed]));
     if (!isKnown(index)) return node;
     node.toggleAttribute(seed === pairing.winner ? "data-won" : "data-lost");
-    node.append(element("b", {}, String(pairing.wins[seed] ?? "")));
+    const note = teams[seed].removal || (pairing.walkover ? "walkover" : "");
+    node.append(isPlayed(pairing) ? element("b", {}, String(pairing.wins[seed] ?? "")) : element("em", {}, note));
     return node;
   }
 

@@ -3,6 +3,7 @@
 // The options and the place in the show are kept in the history entry, so that a reload continues from there. They
 // are not in the URL, because the address bar might suggest one that opens at the podium.
 import { Presenter } from "./presenter.js";
+import { release } from "./release.js";
 import { Reveal } from "./reveal.js";
 import { Setup } from "./setup.js";
 
@@ -81,6 +82,10 @@ document.addEventListener("keydown", (event) => {
 });
 document.addEventListener("visibilitychange", keepAwake);
 part("screen").addEventListener("click", (event) => event.target.closest("form") || step("next")());
+part("screen").addEventListener("submit", (event) => {
+  event.preventDefault();
+  release(event.target, (problem) => showStatus({ problem }));
+});
 
 setup.form.addEventListener("submit", (event) => {
   event.preventDefault();

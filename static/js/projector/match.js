@@ -1,5 +1,8 @@
 // The slide that plays a match on the viewer's board. It counts down to the move limit and has no timeline, because
 // the real number of moves would give away a forfeit or an early win.
+//
+// The teams change colours between matches, but not places: the pairing's upper team is always on the left, and the
+// board is mirrored when that team plays blue. Agents have no numbers, which an audience would take for scores.
 import { Board } from "../viewer/board.js";
 import { Clock, MOVES_PER_SECOND } from "../viewer/clock.js";
 import { element } from "../viewer/elements.js";
@@ -15,10 +18,11 @@ export class MatchSlide {
     Object.assign(this, { teams, slide, match, pace, onFrame, onEnd, playback: match.playback, isOver: false });
     this.figures = SIDES.map(() => element("b", {}, "0"));
     [this.tally, this.countdown] = [element("p"), element("p")];
-    const [red, blue] = SIDES.map((side, at) => box(`contestant contestant-${side}`, emblemOf(teams[match[side]]), nameOf(teams[match[side]]), this.figures[at]));
-    this.area = box("match-area");
+    this.isMirrored = match.red !== pairing.teams[0];
+    const contestants = SIDES.map((side, at) => box(`contestant contestant-${side}`, emblemOf(teams[match[side]]), nameOf(teams[match[side]]), this.figures[at]));
+    this.area = box(this.isMirrored ? "match-area is-mirrored" : "match-area");
     const label = element("p", {}, `${pairing.stage} · ${isTieBreak ? "Further match" : "Match"} ${match.number}`);
-    const [head, foot] = [element("header", { className: "scoreboard" }, red, blue), box("match-foot", label, this.tally, this.countdown)];
+    const [head, foot] = [element("header", { className: "scoreboard" }, ...(this.isMirrored ? contestants.reverse() : contestants)), box("match-foot", label, this.tally, this.countdown)];
     for (const part of [head, foot]) part.setAttribute("aria-live", "off");
     this.elements = [head, this.area, foot];
     this.showTally(slide.earlier);
@@ -28,7 +32,7 @@ export class MatchSlide {
   open(frame) {
     if (!this.playback) return this.finish();
     this.points = pointsOf(this.playback);
-    this.board = new Board(this.playback);
+    this.board = new Board(this.playback, { hasNumbers: false });
     this.board.canvas.setAttribute("aria-label", "The board");
     this.area.append(this.board.element);
     this.clock = new Clock(this.playback.moves, (at, elapsed) => this.draw(at, elapsed), () => {});
@@ -80,8 +84,8 @@ export class MatchSlide {
   }
 
   showTally(matches) {
-    const [red, blue] = SIDES.map((side) => matches.filter((one) => one.winner === this.match[side]).length);
-    this.tally.textContent = `Matches won: ${red}–${blue}`;
+    const wins = this.slide.pairing.teams.map((seed) => matches.filter((one) => one.winner === seed).length);
+    this.tally.textContent = `Matches won: ${wins.join("–")}`;
   }
 
   finish() {

@@ -19,19 +19,25 @@ function* knockoutSlides(pairings, from) {
   for (const group of groupsOf(pairings, from)) {
     const [upTo, after] = [group[0], group.at(-1) + 1];
     const pairing = pairings[upTo];
+    if (!isPlayed(pairing)) {
+      yield outcomeSlide(pairings, upTo);
+      fresh = [...fresh, upTo];
+      continue;
+    }
     yield { kind: "bracket", seconds: 6, upTo, around: pairing, next: group, fresh };
     if (pairing.round < from) yield { kind: "bracket", seconds: 4 + group.length, upTo: after, around: pairing, next: [], fresh: group };
-    else yield* pairingSlides(pairing, upTo);
+    else yield* [...pairingSlides(pairing, upTo), outcomeSlide(pairings, upTo)];
     fresh = pairing.round < from ? [] : group;
   }
 }
 
-// Return the indexes of the played pairings, in groups whose results are revealed together.
+// Return the indexes of the pairings that get slides, in groups whose results are revealed together. A walkover in a
+// round that is not shown in full is explained in the bracket.
 function groupsOf(pairings, from) {
   const groups = new Map();
   pairings.forEach((pairing, index) => {
     const key = pairing.round < from ? `${pairing.round} ${Math.floor(pairing.position / PAIRINGS_PER_SLIDE)}` : index;
-    if (isPlayed(pairing)) groups.set(key, [...(groups.get(key) ?? []), index]);
+    if (isPlayed(pairing) || (pairing.walkover && pairing.round >= from)) groups.set(key, [...(groups.get(key) ?? []), index]);
   });
   return groups.values();
 }
@@ -43,7 +49,11 @@ function* pairingSlides(pairing, upTo) {
       yield { kind: "match", seconds: 6, upTo, pairing, match, earlier: matches.slice(0, index), isTieBreak: attempt > 0 };
     }
   }
-  yield { kind: "winner", seconds: 6, upTo: upTo + 1, pairing };
+}
+
+function outcomeSlide(pairings, index) {
+  const isFinal = index === pairings.length - 1;
+  return { kind: isFinal ? "champion" : "winner", seconds: isFinal ? 10 : 6, upTo: index + 1, pairing: pairings[index] };
 }
 
 // The top ten appear one rank at a time, and the other teams one slide at a time.

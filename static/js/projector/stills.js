@@ -1,5 +1,5 @@
 // The slides that show no match. Each function takes the show and the slide, and returns the slide's elements.
-import { element } from "../viewer/elements.js";
+import { element, svgElement } from "../viewer/elements.js";
 import { bracketSlide } from "./bracket.js";
 import { box, emblemOf, nameOf, slideHead } from "./parts.js";
 import { ROWS_PER_SLIDE } from "./slides.js";
@@ -7,6 +7,8 @@ import { ROWS_PER_SLIDE } from "./slides.js";
 const MAX_TITLE_EMBLEMS = 16;
 const LONG_NAME = 22; // Characters.
 const ORDINALS = ["", "1st", "2nd", "3rd"];
+const CROWN = "M3 13 1 3l6 4.5L12 0l5 7.5L23 3l-2 10z";
+const [CONFETTI, EMBLEM_COLOURS] = [90, 6];
 
 const headingOf = (team) => element("h2", {}, Object.assign(nameOf(team), { className: team.name.length > LONG_NAME ? "is-long" : "" }));
 const portrait = (team, caption) => box("portrait", emblemOf(team), headingOf(team), element("p", {}, caption));
@@ -28,14 +30,35 @@ function versus({ name, teams }, { pairing, isTieBreak }) {
   return [slideHead(name), element("p", { className: "slide-lead" }, heading), box("meeting", upper, element("span", {}, "vs"), lower)];
 }
 
+// Return the sentence that says how a pairing was won.
+function victory(teams, pairing) {
+  const loser = pairing.teams.find((seed) => seed !== pairing.winner);
+  if (pairing.walkover && !loser) return element("span", {}, "Walkover: no opponent was left in the tournament");
+  if (pairing.walkover) return element("span", {}, "Walkover: ", nameOf(teams[loser]), ` was ${teams[loser].removal}`);
+  const score = pairing.winner in pairing.wins ? `${pairing.wins[pairing.winner]}–${pairing.wins[loser]} ` : "";
+  return element("span", {}, `${score}against `, nameOf(teams[loser]), pairing.note && ` · ${pairing.note}`);
+}
+
 function winner({ name, teams, pairings }, { pairing }) {
   const index = pairings.indexOf(pairing);
-  const loser = pairing.teams.find((seed) => seed !== pairing.winner);
   const following = pairings.findLast((one) => one.feeders.includes(index));
-  const outcome = following ? `Through to the ${following.heading.toLowerCase()}` : pairing.isThirdPlace ? "Third place" : "Champion";
-  const score = pairing.winner in pairing.wins ? `${pairing.wins[pairing.winner]}–${pairing.wins[loser]} ` : "";
-  const caption = element("span", {}, `${score}against `, nameOf(teams[loser]), pairing.note && ` · ${pairing.note}`);
-  return [slideHead(name, pairing.stage), element("p", { className: "slide-lead" }, outcome), portrait(teams[pairing.winner], caption)];
+  const outcome = following ? `Through to the ${following.heading.toLowerCase()}` : "Third place";
+  return [slideHead(name, pairing.stage), element("p", { className: "slide-lead" }, outcome), portrait(teams[pairing.winner], victory(teams, pairing))];
+}
+
+function champion({ name, teams }, { pairing }) {
+  const crown = svgElement("svg", { class: "crown", viewBox: "0 0 24 14", "aria-hidden": "true" }, svgElement("path", { d: CROWN }));
+  const confetti = box("confetti", ...Array.from({ length: CONFETTI }, (_, index) => confettiPiece(index)));
+  return [confetti, element("p", { className: "champion-of" }, name), element("h1", {}, "Champion"), crown, portrait(teams[pairing.winner], victory(teams, pairing))];
+}
+
+// The pieces are spread evenly by two irrational steps, so the slide looks the same every time.
+function confettiPiece(index) {
+  const piece = element("i", { className: `emblem-${index % EMBLEM_COLOURS}` });
+  piece.style.setProperty("--x", (index * 0.7549) % 1);
+  piece.style.setProperty("--y", (index * 0.5698) % 1);
+  piece.style.rotate = `${index * 67}deg`;
+  return piece;
 }
 
 // Rows from `first` are revealed, and those up to `last` are new.
@@ -55,4 +78,4 @@ function podium({ name, teams, podium: steps, unnamedWinners }) {
   return [head, steps.length ? box("places", ...columns) : element("p", { className: "slide-lead" }, "No team has won a point")];
 }
 
-export const STILLS = { title, bracket: bracketSlide, versus, winner, standings, podium };
+export const STILLS = { title, bracket: bracketSlide, versus, winner, champion, standings, podium };

@@ -19,6 +19,10 @@ const MIN_BADGE_SIZE = 11; // CSS pixels.
 export class AgentRenderer {
   drawn = [];
 
+  constructor(hasNumbers) {
+    this.hasNumbers = hasNumbers;
+  }
+
   // Draw the agents and their numbers on a board whose cells are `size` device pixels wide. Agents listed in
   // `hidden` are skipped.
   draw(context, { playback, size, ratio }, frame, elapsed, hidden) {
@@ -32,7 +36,7 @@ export class AgentRenderer {
       const [x, y] = glidePosition(playback, agent, frame, elapsed), row = playback.height - 1 - y;
       const [badgeLeft, badgeTop] = BADGE_CORNERS[index].map((sign) => sign * badgeOffset);
       bodies.push([sprite(Math.round(size * scale), appearanceOf(agent)), x + left, row + top]);
-      badges.push([numberBadge(badgeSize, agent.number), x + badgeLeft, row + badgeTop]);
+      if (this.hasNumbers) badges.push([numberBadge(badgeSize, agent.number), x + badgeLeft, row + badgeTop]);
     }
     this.drawn = [...bodies, ...badges].map(([image, ...centre]) => {
       const exact = centre.map((cells) => (cells + 0.5) * size - image.width / 2);

@@ -15,10 +15,10 @@ const DEATH_RING_MOVES = 8;
 const OPAQUE = { alpha: false };
 
 export class Board {
-  constructor(playback) {
+  constructor(playback, { hasNumbers = true } = {}) {
     this.orientations = [playback, rotatePlayback(playback)];
     this.playback = playback;
-    this.agentRenderer = new AgentRenderer();
+    this.agentRenderer = new AgentRenderer(hasNumbers);
     [this.walls, this.background, this.canvas] = [0, 1, 2].map(() => element("canvas"));
     this.canvas.setAttribute("role", "img");
     this.cursor = new CellCursor(this);

@@ -54,7 +54,7 @@ def hall(browser: Browser, tmp_path_factory: pytest.TempPathFactory) -> Iterator
             page = context.new_page()
             sign_in(page, "ada")
             page.goto("/tournaments/new/")
-            page.get_by_role("link", name="Final").click()
+            page.get_by_role("group", name="Presets").get_by_role("button", name="Final").click()
             page.get_by_label("Seed from").select_option(label="League")
             page.locator("#advanced > summary").click()
             page.locator("#format > summary").click()
@@ -112,6 +112,10 @@ def moves_left(page: Page) -> int:
     return int(page.get_by_text("Moves left").inner_text().split()[-1])
 
 
+def matches_won(page: Page) -> list[int]:
+    return [int(one) for one in re.findall(r"\d+", page.get_by_text("Matches won").inner_text())]
+
+
 def test_a_final_runs_from_the_button_to_the_podium_while_a_phone_follows(new_page):
     page, phone = new_page(), new_page(PHONE)
     phone.goto(FINAL)
@@ -125,20 +129,37 @@ def test_a_final_runs_from_the_button_to_the_podium_while_a_phone_follows(new_pa
         kinds.append(page.locator(".slide").get_attribute("class").rpartition("-")[2])
         assert page.evaluate(UNREADABLE) == []
         screenshot(page, f"projector-{len(kinds)}-{kinds[-1]}")
-        winners += kinds[-1] == "winner"
+        winners += kinds[-1] in ("winner", "champion")
+        if kinds[-1] == "versus":
+            sides, tally = page.locator(".portrait h2").all_inner_texts(), [0, 0]
+        if kinds[-1] == "match":
+            assert page.locator(".scoreboard bdi").all_inner_texts() == sides
+            before, tally = tally, matches_won(page)
+            assert all(now >= then for now, then in zip(tally, before, strict=True))
         if kinds[-1] == "bracket":
             assert page.locator("[data-won]").count() == winners
-        if kinds[-1] == "winner":
+        if kinds[-1] in ("winner", "champion"):
             expect(phone.locator("[data-won]")).to_have_count(winners)
         page.keyboard.press("PageDown")
-    assert re.fullmatch(r"title (bracket (versus (match ){6})+winner ){4}podium", " ".join(kinds))
+    pairing = "bracket (versus (match ){6})+"
+    assert re.fullmatch(f"title ({pairing}winner ){{3}}{pairing}champion podium", " ".join(kinds))
     content_width, viewport_width = phone.evaluate(OVERFLOW)
     assert content_width <= viewport_width
     assert axe_violations(phone) == []
     champion = page.locator(".place-1 h2").inner_text()
+    page.context.set_offline(True)
     page.get_by_role("button", name="Release all results").click()
+    expect(page.locator("#status")).to_contain_text("Try again")
+    page.context.set_offline(False)
+    page.get_by_role("button", name="Release all results").click()
+    expect(page.locator(".slide-podium")).to_contain_text("released")
+    expect(page.locator("#status")).to_be_empty()
+    screenshot(page, "projector-released")
+    page.goto(FINAL)
     for one in (page, phone):
         expect(one.locator(".podium-1 a")).to_have_text(champion)
+    page.get_by_text("Download the results").click()
+    screenshot(page, "results-downloads")
     assert axe_violations(page) == []
 
 
@@ -226,3 +247,38 @@ def test_the_static_reports_view_plays_from_disk(new_page, hall, tmp_path):
     advance_to(page, "podium")
     page.reload()
     expect(page.locator(".place")).to_have_count(3)
+
+
+DISQUALIFY_FINALIST = """
+from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.controls import remove_entry
+from tournament.results.standings.knockout import Knockout
+knockout = Knockout.of(Tournament.objects.get(slug="final").in_full())
+entry = knockout.entries[knockout.bracket.final.loser]
+remove_entry(entry=entry, state="disqualified", reason="", actor=None)
+"""
+REINSTATE = """
+from tournament.domain.tournaments.models import Entry
+from tournament.pipeline.controls import reinstate
+reinstate(entry=Entry.objects.get(state="disqualified"), actor=None)
+"""
+
+
+def test_a_walkover_is_explained(new_page, hall, request):
+    def change(script: str) -> None:
+        hall.run("manage.py", "shell", "-c", script)
+        playing = "SELECT COUNT(*) FROM tournaments_tournament WHERE state != 'finished'"
+        hall.wait_for(lambda: hall.value(playing) == 0, "the new pairings are played")
+
+    change(DISQUALIFY_FINALIST)
+    request.addfinalizer(lambda: change(REINSTATE))
+    page = begin(new_page(), "Rehearse")
+    advance_to(page, "bracket")
+    expect(page.locator(".bracket")).to_contain_text("disqualified")
+    screenshot(page, "projector-walkover-bracket")
+    assert page.evaluate(UNREADABLE) == []
+    while not page.get_by_text("Walkover:").count():
+        advance_to(page, "winner")
+    expect(page.locator(".portrait")).to_contain_text("was disqualified")
+    assert page.evaluate(UNREADABLE) == []
+    screenshot(page, "projector-walkover")

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Callable
 from typing import Any
 
-from tournament.domain.tournaments.bracket import DRAW_RULE, Pairing
+from tournament.domain.tournaments.bracket import DRAW_RULE, DecidedBy, Pairing
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Match, Tournament, Winner
 from tournament.results.standings.knockout import Knockout
@@ -43,7 +43,11 @@ def projector_document(
 
 
 def _team(entry: Entry) -> Document:
-    return {"name": entry.team.name, "emblem": emblem(entry.team)._asdict()}
+    return {
+        "name": entry.team.name,
+        "emblem": emblem(entry.team)._asdict(),
+        "removal": "" if entry.is_active else entry.state,
+    }
 
 
 def _standings_row(tournament: Tournament, line: StandingsLine) -> Document:
@@ -76,6 +80,7 @@ def _pairings(knockout: Knockout, source_of: PlaybackSource) -> list[Document]:
             "winner": one.winner,
             "wins": one.wins,
             "note": decision_note(one),
+            "walkover": bool(one.winner) and one.decided_by == DecidedBy.WALKOVER,
             "jobs": [matches[played.job] for played in one.played],
         }
         for one in pairings

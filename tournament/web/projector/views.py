@@ -13,11 +13,13 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_POST, require_safe
 
+from tournament.classroom import release
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.deadlines import open_extensions
-from tournament.domain.tournaments.models import Match
+from tournament.domain.tournaments.late_window import open_windows
+from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import reveal
 from tournament.results.standings.knockout import Knockout
@@ -46,7 +48,8 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
         "tournament_url": tournament.get_absolute_url(),
         "show": projector_document(tournament, _playback_url, knockout),
         "may_release": tournament.withholds,
-        "has_extra_time": open_extensions().filter(tournament=tournament).exists(),
+        "has_extra_time": open_extensions().filter(tournament=tournament).exists()
+        or open_windows().filter(pk=tournament.pk).exists(),
     }
     if knockout and tournament.withholds:
         context["reveal"] = {
@@ -59,8 +62,10 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def report_progress(request: SignedInRequest, slug: str) -> HttpResponse:
-    """Reveal results to students, or hide them all again if `hide` is posted."""
+    """Reveal results to students, or else `hide` them all again or `release` them all."""
     tournament = get_tournament(request, slug)
+    if "release" in request.POST:
+        return _release_results(request, tournament)
     if "hide" in request.POST:
         reveal.hide_revealed(tournament=tournament, actor=request.user)
         return redirect("tournaments:projector", slug)
@@ -72,6 +77,16 @@ def report_progress(request: SignedInRequest, slug: str) -> HttpResponse:
     except Refusal as refusal:
         return JsonResponse({"message": str(refusal)}, status=409)
     return JsonResponse({"count": count})
+
+
+def _release_results(request: SignedInRequest, tournament: Tournament) -> HttpResponse:
+    try:
+        if tournament.state != TournamentState.FINISHED:
+            raise Refusal("Some pairings are being played again.")
+        release.release(runs=list(release.hidden_runs(tournament)), actor=request.user)
+    except Refusal as refusal:
+        return JsonResponse({"message": str(refusal)}, status=409)
+    return JsonResponse({})
 
 
 def _playback_url(match: Match) -> str:

@@ -158,9 +158,16 @@ def test_a_result_that_was_played_again_is_secret_again(cup, staff, anonymous):
     assert results_on(anonymous.get(CUP)) == 3
 
 
+def test_the_last_slide_releases_nothing_while_a_pairing_is_played_again(cup, staff, anonymous):
+    controls.requeue(job=job_between(cup, 1, 2), actor=None, new_seeds=True)
+    assert staff.post(REVEAL, {"release": ""}).status_code == 409
+    assert results_on(anonymous.get(CUP)) == 0
+
+
 def test_the_last_slide_releases_everything_until_it_is_hidden_again(cup, staff, anonymous):
     staff.post(REVEAL, {"count": 1, "version": version_of(staff)})
-    staff.post(f"{CUP}release/", {"run": cup.pk, "what": "results"})
+    for _ in range(2):
+        assert staff.post(REVEAL, {"release": ""}).status_code == 200
     page = anonymous.get(CUP)
     assert (results_on(page), "data-feed" in page.text, "Winner" in page.text) == (4, False, True)
     staff.post(f"{CUP}results/", {"results": "hidden"})
