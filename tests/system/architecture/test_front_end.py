@@ -17,11 +17,11 @@ CONDITION = re.compile(r"{% (?:el)?if ")
 MAX_CONDITIONS, MAX_CONDITIONS_ON_A_LINE = 10, 2
 WITH_DECISIONS = {
     *("grades/_actions.html", "grades/_rows.html", "grades/_status.html", "grades/detail.html"),
-    *("grades/form.html", "release/_grades.html", "release/page.html"),
+    "grades/form.html",
     *("series/_months.html", "series/detail.html"),
 }
-"""The league, Grades, Release and the marks form, which still decide in their templates."""
-MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 466, 48
+"""The league, Grades and the marks form, which still decide in their templates."""
+MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 460, 43
 """Lower these when you shorten the list. Never raise them."""
 
 

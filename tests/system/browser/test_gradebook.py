@@ -61,7 +61,7 @@ def test_grades_are_typed_into_the_gradebook(page: Page, open_page: OpenPage) ->
 
 
 def test_marks_are_imported_through_their_preview(page: Page) -> None:
-    page.get_by_role("link", name="Report", exact=True).first.click()
+    page.locator("summary", has_text="Columns and weights").click()
     page.get_by_role("link", name="Edit or import").click()
     table = "Login,Late days,Essay /40,Comment\nbob,1,34,Clear and short\nzoe,0,12,\neve,0,#REF!,\n"
     file = {"name": "marks.csv", "mimeType": "text/csv", "buffer": table.encode()}

@@ -20,6 +20,7 @@ from typing import NamedTuple
 from tournament.classroom.marks.text import format_score, rounded
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import EntryState
 
 from .calculation import graded_tournaments
@@ -40,6 +41,7 @@ class Change:
 
     `recalculated` is the grade according to the current results. It is the same object as `new`,
     unless the published result is kept. `team` is the team that the grade is published with.
+    `has_own_override` is True if the student, rather than the team, has an override.
     """
 
     person: Enrolment
@@ -47,6 +49,7 @@ class Change:
     old: AnyGrade | None
     new: GradeRecord | None
     recalculated: GradeRecord | None
+    has_own_override: bool = False
 
     @property
     def group(self) -> str:
@@ -74,11 +77,11 @@ class Change:
         is_same = (old.reason, old.is_provisional) == (new.reason, new.is_provisional)
         return self.changes_value or not is_same
 
-    @property
+    @cached_property
     def is_kept(self) -> bool:
         return self.new is not self.recalculated and str(self.new) != str(self.recalculated)
 
-    @property
+    @cached_property
     def is_lowered(self) -> bool:
         """True if publishing `new` lowers or removes the published grade. An excuse does not."""
         old, new = self.old, self.new
@@ -87,8 +90,21 @@ class Change:
         return bool(old and (not new or new.value < rescaled(old.value, old.most, new.most)))
 
     @property
+    def has_moved(self) -> bool:
+        """True if the student is now graded with another team than in the published grade."""
+        old, new = self.old, self.recalculated
+        return bool(old and new and _team_of(old) and _team_of(old) != _team_of(new))
+
+    @property
     def cause(self) -> str:
-        """A label that says why the recalculated grade differs from the published one."""
+        return self.cause_given()
+
+    def cause_given(self, correction: str = "", other_event: str = "") -> str:
+        """Return a label that says why the recalculated grade differs from the published one.
+
+        `correction` names a change to the team's own results since then, and `other_event` any
+        other change to the graded tournaments. They are used only where the result has changed.
+        """
         old, new = self.old, self.recalculated
         if not old:
             return ""
@@ -97,26 +113,16 @@ class Change:
             return "Late penalty" if is_late else "Team disqualified"
         if old.grading.is_manual:
             return _cause_in_manual_column(old, new, is_kept=self.is_kept)
-        if not (self.is_kept or (old.is_provisional and _result_of(old) != _result_of(new))):
-            return "Override changed"
+        if not self.is_kept and (override := _override_change(old, self.new)):
+            return override
         if old.entry and old.entry.state == EntryState.WITHDRAWN:
             return "Team withdrawn"
-        if new and old.is_provisional:
-            return "Provisional grade follows the results"
-        if new and _lacks_runs(old):
-            return "Kept from a release before the last run"
-        if not new or _team_of(old) != _team_of(new):
-            return "No longer graded with this team" if _team_of(old) else "No result"
-        return "Maximum changed" if old.most != new.most else "Results or marks changed"
-
-    @property
-    def shown_cause(self) -> str:
-        """The `cause` of a change that staff may not expect, or ""."""
-        old, new = self.old, self.new
-        if not (old and self.changes_value):
-            return ""
-        has_moved = old.grading.is_manual and old.team_id and new and new.team_id != old.team_id
-        return self.cause if self.is_lowered or has_moved else ""
+        if new and (runs := _new_runs(old)):
+            if self.is_kept:
+                return "Released before the last run"
+            label = f"{len(runs)} new runs" if runs[1:] else f"New run ({runs[0].night:%-d %b})"
+            return f"{label} and {correction.lower()}" if correction else label
+        return _other_cause(old, new) or correction or other_event or "Results or marks changed"
 
 
 @dataclass(frozen=True)
@@ -226,7 +232,7 @@ def compare(
                 new = build(pk, old, released.base, kept)
         graded_with = (_team_of(new) if new else None) or (_team_of(old) if old else None)
         team = teams.get(graded_with or current_teams.get(people[pk].user_id, 0))
-        rows.append(Change(people[pk], team, old, new, recalculated))
+        rows.append(Change(people[pk], team, old, new, recalculated, pk in overrides.people))
     return rows
 
 
@@ -290,11 +296,34 @@ def _result_of(grade: AnyGrade | None) -> Decimal | None:
     return grade.value if grade.base_reason is None else grade.base_value
 
 
-def _lacks_runs(old: AnyGrade) -> bool:
-    """Return True if a series has gained runs since the results in `old` were released."""
+def _override_change(old: AnyGrade, new: AnyGrade | None) -> str:
+    """Return "" unless an override is certain to have changed the grade."""
+    if new is None:
+        return "Override removed" if _result_of(old) is None else ""
+    before, after = (one.is_excused or one.value != _result_of(one) for one in (old, new))
+    if before != after:
+        return "Override added" if after else "Override removed"
+    if _result_of(old) == _result_of(new):
+        return "Override changed" if after else ""
+    # An unchanged override adds the same marks, unless it is scaled or reaches a limit.
+    is_exact = old.most == new.most and all(0 < one.value < one.most for one in (old, new))
+    added = {one.value - (_result_of(one) or 0) for one in (old, new)}
+    return "Override changed" if is_exact and len(added) > 1 else ""
+
+
+def _other_cause(old: AnyGrade, new: AnyGrade | None) -> str:
+    if new and _team_of(old) == _team_of(new):
+        return "Maximum changed" if old.most != new.most else ""
+    if _team_of(old):
+        return "No longer graded with the same team"
+    return "Now graded with this team" if new else "No result"
+
+
+def _new_runs(old: AnyGrade) -> list[Tournament]:
+    """Return the runs that a series has gained since the results in `old` were released."""
     if not old.grading.series_id or old.runs is None:
-        return False
-    return any(run.pk not in old.runs for run in graded_tournaments(old.grading))
+        return []
+    return [run for run in graded_tournaments(old.grading) if run.pk not in old.runs]
 
 
 def _cause_in_manual_column(old: AnyGrade, new: AnyGrade | None, *, is_kept: bool) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import chain
@@ -31,6 +32,7 @@ PROVISIONAL_WARNING = (
     "These grades are provisional. They follow the results, up or down, until you release them"
     " after the last graded run."
 )
+_EXTRA_TIME, _LATE_WINDOW = "extra time has not ended", "a late submission is waiting to play"
 _GRADE_CHANGING_ACTIONS = (
     Action.RULING,
     Action.ANNUL,
@@ -172,7 +174,8 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
     extended = Extension.objects.filter(tournament__in=graded, outcome="")
     disputes = open_disputes().filter(job__tournament__in=graded).exclude(team=None)
     waiting = list(chain(*undecided.values_list("first__team", "second__team")))
-    late, disputing = (list(rows.values_list("team", flat=True)) for rows in (extended, disputes))
+    late = {one.team_id: _EXTRA_TIME if one.is_personal else _LATE_WINDOW for one in extended}
+    disputing = list(disputes.values_list("team", flat=True))
     teams = Team.objects.in_bulk({*waiting, *late, *disputing})
     issues = [
         *(
@@ -180,7 +183,7 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
             for pk in waiting
             if not teams[pk].is_baseline
         ),
-        *(TeamIssue(teams[pk], "extra time has not ended", postpones=True) for pk in late),
+        *(TeamIssue(teams[pk], label, postpones=True) for pk, label in late.items()),
         *(TeamIssue(teams[pk], "open dispute") for pk in disputing),
     ]
     return list(dict.fromkeys(issues))
@@ -188,11 +191,13 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
 
 def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
     """Return the preview's rows by team. Teams with an issue come first, and no team last."""
+    by_team: defaultdict[Team | None, list[TeamIssue]] = defaultdict(list)
+    for issue in issues:
+        by_team[issue.team].append(issue)
     groups: dict[str, Group] = {}
     for row in preview.rows:
         if row.group not in groups:
-            own = [issue for issue in issues if issue.team == row.team]
-            groups[row.group] = Group(row.group, row.team, own)
+            groups[row.group] = Group(row.group, row.team, by_team[row.team])
         groups[row.group].rows.append(row)
     return sorted(
         groups.values(), key=lambda one: (not one.issues, not one.team, fold(str(one.team)))

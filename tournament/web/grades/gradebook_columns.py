@@ -56,14 +56,17 @@ class ColumnLinks:
     def url(self, name: str, scheme: Grading) -> str:
         return self._urls[name].format(scheme.pk)
 
+    def release(self, column: Column) -> Link | None:
+        if not (self._may_manage and column.needs_release):
+            return None
+        return Link(self.url("publish", column.scheme), "Release", f"Release {column.scheme.name}")
+
     def actions(self, column: Column) -> list[Link]:
         scheme, links = column.scheme, []
 
         def add(name: str, text: str, separator: str = " ") -> None:
             links.append(Link(self.url(name, scheme), text, f"{text}{separator}{scheme.name}"))
 
-        if self._may_manage and column.needs_release:
-            add("publish", "Release")
         if self._may_manage and scheme.published_at and self._platform:
             add("send", f"Send to {self._platform}", ": ")
         if column.cells:
@@ -101,8 +104,10 @@ class Column:
         return "" if share is None else format_number(share)
 
     @property
-    def is_provisional(self) -> bool:
-        return any(cell.is_provisional for cell in self.cells)
+    def note(self) -> str:
+        share = f"{self.share}%" if self.share else "not in the total"
+        is_provisional = any(cell.is_provisional for cell in self.cells)
+        return f"of {self.most} · {share}{' · provisional' * is_provisional}"
 
     @property
     def is_waiting(self) -> bool:
@@ -126,6 +131,10 @@ class Column:
     @property
     def url(self) -> str:
         return self.links.url("detail", self.scheme)
+
+    @property
+    def release(self) -> Link | None:
+        return self.links.release(self)
 
     @property
     def actions(self) -> list[Link]:

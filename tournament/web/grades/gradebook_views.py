@@ -90,7 +90,6 @@ def _gradebook(
         "total": total,
         "can_send_total": bool(total and connection_of(request)),
         "columns": headings,
-        "needs_release": any(column.needs_release for column in headings),
         "sent": sent.get(None),
         "rows": rows,
         "is_editable": bool(rows) and may(request, Resource.OVERRIDES),

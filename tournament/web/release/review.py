@@ -5,17 +5,19 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Any
 
-from django.core.paginator import Paginator
-from django.db.models import prefetch_related_objects
 from django.http import QueryDict
+from django.urls import reverse
 
 from tournament.classroom import release
 from tournament.classroom.grades import calculated, missing_baselines, selectors
+from tournament.classroom.grades.calculation import graded_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.core.plurals import listed
-from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments import deadlines, late_window
+from tournament.domain.tournaments.models import PERSONAL, Tournament
 
-PER_PAGE = 25  # keeps the page under 150 kB, of which shared styles and scripts take about 100
+from .selection import Selection, is_browsing
+from .table import GradeTable
 
 
 class Choice(StrEnum):
@@ -34,13 +36,13 @@ _LABELS = {
 def review_context(
     source: release.Source | None, grading: Grading | None, query: QueryDict, posted: QueryDict
 ) -> dict[str, Any]:
-    """`posted` has the selection of a release that was refused, so that it is shown again."""
+    """`posted` has the selection of a refused release or of another page, which is shown again."""
     runs = list(release.hidden_runs(source)) if source else []
     grading = grading and release.after_release(grading, [])
     offered = _choices(bool(runs), grading)
     what = next((one for one in offered if one == query.get("what")), offered[0])
     runs = [] if what == Choice.GRADES else runs
-    extended = deadlines.open_extensions().filter(tournament__in=runs)
+    extended = deadlines.open_extensions().filter(PERSONAL, tournament__in=runs)
     context: dict[str, Any] = {
         "source": source or grading,
         "what": what,
@@ -50,12 +52,21 @@ def review_context(
             if len(offered) > 1
         ],
         "runs": runs,
+        "button": f"Release {_LABELS[what].lower().removesuffix(' only')}",
+        "action": "",
+        "schemes": [],
+        "grading": None,
+        "obstacle": "",
+        "is_pending": False,
         "still_submitting": listed(sorted(set(extended.values_list("team__name", flat=True)))),
     }
     if grading is None or what == Choice.RESULTS:
-        return context
-    context["schemes"] = list(source.gradings.all()) if source else []
-    return context | _grades(release.after_release(grading, runs), query, posted)
+        return context | {"late_window": _late_window_note(runs, [])}
+    grading = release.after_release(grading, runs)
+    context["late_window"] = _late_window_note(runs, graded_tournaments(grading))
+    context["action"] = reverse("grades:publish", args=[grading.pk])
+    context["schemes"] = _scheme_links(source, grading) if source else []
+    return context | _grades(grading, query, posted)
 
 
 def _choices(has_hidden_results: bool, grading: Grading | None) -> list[Choice]:
@@ -66,36 +77,46 @@ def _choices(has_hidden_results: bool, grading: Grading | None) -> list[Choice]:
     return [Choice.BOTH, Choice.RESULTS, *alone]
 
 
+def _late_window_note(runs: list[Tournament], graded: list[Tournament]) -> str:
+    """The window concerns every team, so it unticks only those that have used it."""
+    windows = late_window.open_windows().filter(pk__in=[one.pk for one in (*runs, *graded)])
+    ends = {one: one.late_until for one in windows if one.late_until}
+    if not ends:
+        return ""
+    end = deadlines.format_moment(max(ends.values()), next(iter(ends)).course.zone)
+    risks = ["study the replays before they submit"] if ends.keys() & runs else []
+    risks += ["change their grades"] if ends.keys() & graded else []
+    return f"The late window is open until {end}, so teams can still {', and '.join(risks)}."
+
+
+def _scheme_links(source: release.Source, shown: Grading) -> list[dict[str, Any]]:
+    schemes = list(source.gradings.all())
+    return [
+        {"url": reverse("grades:publish", args=[one.pk]), "word": one.name, "current": one == shown}
+        for one in schemes
+        if len(schemes) > 1
+    ]
+
+
 def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, Any]:
     if obstacle := selectors.publication_blocker(grading):
         return {"grading": grading, "obstacle": obstacle}
     grades = calculated.for_release(grading) if grading.released_runs else None
     preview = selectors.preview_of(grading, grades, with_users=False)
+    if preview.is_pending and not is_browsing(posted):  # waiting would lose the selection
+        return {"grading": grading, "preview": preview, "is_pending": True}
     groups = selectors.groups_of(preview, selectors.team_issues(grading))
-    if "only" in posted:
-        only = set(posted.getlist("only"))
-    else:
-        only = {one.key for one in groups if one.is_suggested and query.get("select") != "none"}
-    # After a refusal the grades may differ from those that the user chose to lower.
-    is_current = bool(posted) and posted.get("seen") == preview.digest
-    rows = sorted(preview.rows, key=lambda row: (not row.is_lowered, not row.changes_value))
-    page = Paginator(rows, PER_PAGE).get_page(query.get("page"))
-    kept_page = Paginator(preview.kept, PER_PAGE).get_page(query.get("kept"))
-    prefetch_related_objects([row.person for row in (*page, *kept_page)], "user")
+    selection = Selection.of(preview, groups, query, posted)
+    warnings = [
+        selection.warning,
+        *missing_baselines.warnings(grading),
+        selectors.hidden_runs_note(grading),
+        *selectors.grade_warnings(grading.course_id, preview.grades),
+    ]
     return {
         "grading": grading,
         "preview": preview,
-        "warnings": [
-            *missing_baselines.warnings(grading),
-            selectors.hidden_runs_note(grading),
-            *selectors.grade_warnings(grading.course_id, preview.grades),
-        ],
-        "groups": groups,
-        "with_issues": [one for one in groups if one.issues],
-        "ready": [one for one in groups if not one.issues],
-        "only": only,
-        "chooses_teams": "select" in query or "only" in posted,
-        "lower": set(posted.getlist("lower") if is_current else ()),
-        "page": page,
-        "kept_page": kept_page,
+        "warnings": list(filter(None, warnings)),
+        "table": GradeTable(grading, preview, groups, selection),
+        "sends": not posted or "send" in posted,
     }

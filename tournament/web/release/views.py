@@ -16,6 +16,7 @@ from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 
 from .review import Choice, review_context
+from .selection import is_browsing, posted_keys
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -52,7 +53,8 @@ def _page(
     request: SignedInRequest, source: release.Source | None, grading: Grading | None
 ) -> HttpResponse:
     data = request.POST
-    if request.method == "POST":
+    releases = request.method == "POST" and not is_browsing(data)
+    if releases:
         # Only what the page showed is released, not a run that has finished since.
         hidden = release.hidden_runs(source) if source else []
         runs = [run for run in hidden if str(run.pk) in data.getlist("run")]
@@ -64,8 +66,8 @@ def _page(
                 grading=grading if has_grades else None,
                 seen=data.get("seen", ""),
                 # The form sends one empty `only`, so that no team does not mean all teams.
-                only=data.getlist("only") if "only" in data else None,
-                lower=data.getlist("lower"),
+                only=posted_keys(data, "only") if "only" in data else None,
+                lower=posted_keys(data, "lower"),
             )
             if outcome is None:
                 messages.success(request, "Results released.")
@@ -78,4 +80,4 @@ def _page(
         if "only" not in data and grading:
             return redirect(grading)
     context = review_context(source, grading, request.GET, data)
-    return render(request, "release/page.html", context, status=422 if data else 200)
+    return render(request, "release/page.html", context, status=422 if releases else 200)

@@ -71,7 +71,7 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     page.reload()
     ada.follow("Release")
     ada.look("release")
-    expect(page.locator("#grades tbody tr")).to_have_count(4)
+    expect(page.locator("#grades tbody tr")).to_have_count(3)
     ada.submit("Release results and grades")
     ada.look("grades")
 
@@ -85,7 +85,7 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     ada.submit("Add column")
     ada.submit("Import 5 grades")
     ada.look("gradebook")
-    ada.open(page.locator("#columns").get_by_role("link", name="Release"))
+    ada.open(page.locator(".gradebook thead").get_by_role("link", name="Release"))
     ada.submit("Release grades")
     ada.follow("Gradebook")
     with page.expect_download() as download:

@@ -114,6 +114,7 @@ def override_eds_grade(page: Page, scheme: str) -> None:
 def export_total(page: Page) -> str:
     """Set the weights, and return the Canvas file with the term's totals."""
     page.goto("/instructor/gradebook/")
+    page.locator("summary", has_text="Columns and weights").click()
     page.get_by_label("Weight of Qualifier").fill("2")
     page.get_by_label("Weight of Final").fill("3")
     follow(page, "Save weights")

@@ -144,7 +144,7 @@ def test_the_gradebook_shows_that_a_provisional_grade_will_go_down(league, play,
     play(0)
     publish(staff, league)
     play(1, upset=True)
-    assert [str(row.person) for row in preview(staff, league).changes if row.shown_cause] == ["bob"]
+    assert [str(row.person) for row in preview(staff, league).lowered] == ["bob"]
     assert "100.00 →</span> 70.00" in staff.get("/instructor/gradebook/").text
 
 
@@ -305,7 +305,7 @@ def test_a_disqualified_student_is_marked_until_the_team_is_reinstated(cup, staf
     def marks():
         calculated.refresh(cup)
         own = next(row for row in selectors.export_rows(cup) if row["full_name"] == "eve")
-        table = staff.get("/instructor/gradebook/").text.partition("<tbody>")[2]
+        table = staff.get("/instructor/gradebook/").text.rpartition("<tbody>")[2]
         cells = table.count("mark-disqualified")
         return [bool(own["sanctions"]), bool(exported(course, "eve")["sanctions"]), cells]
 

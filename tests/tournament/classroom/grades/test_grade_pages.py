@@ -12,7 +12,6 @@ from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.web.grades import views
-from tournament.web.release import review
 
 
 @pytest.fixture
@@ -49,16 +48,6 @@ def test_the_table_of_a_series_has_overrides_and_links_but_no_runs(grading, staf
     assert f"/tournaments/run-3/jobs/?team={rivals[1].slug}" in table
     assert "Viva" in table
     assert "Oct 2026" not in table
-
-
-def test_the_grades_to_lower_are_paginated(grading, staff, monkeypatch):
-    monkeypatch.setattr(review, "PER_PAGE", 1)
-    publish(staff, grading)
-    grading.grades.update(value=101)
-    kept = [[row.key] for row in preview(staff, grading).kept]
-    pages = [staff.get(f"/gradings/{grading.pk}/publish/?kept={n}").text for n in (1, 2)]
-    assert [re.findall(r'name="lower" value="(student-\d+)"', page) for page in pages] == kept
-    assert "?kept=2" in pages[0]
 
 
 def test_each_page_of_the_table_has_the_rows_of_the_full_preview(

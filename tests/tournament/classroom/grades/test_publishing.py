@@ -13,6 +13,7 @@ from tests.tournament.classroom.grades.publishing import override, page_of, prev
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to_completion
+from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook.cells import KEPT as KEPT_LABEL
@@ -168,7 +169,7 @@ def test_a_team_with_an_open_extension_can_be_published_later(grading, staff, ri
     Grading.objects.update(absent_get_zero=True)
     until = timezone.now() + timedelta(days=1)
     Extension.objects.create(tournament=grading.tournament, team=rivals[1], until=until)
-    only = staff.get(f"/gradings/{grading.pk}/publish/").context["only"]
+    only = form_with(staff.get(f"/gradings/{grading.pk}/publish/"), "only")["only"]
     assert publish(staff, grading, only=list(only)) == {"bob": 100, "vic": 0}
     grading.refresh_from_db()
     assert {row["full_name"] for row in export_rows(grading)} == {"bob", "vic"}
