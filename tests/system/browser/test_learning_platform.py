@@ -157,6 +157,7 @@ def test_a_term_without_files(new_page, site, moodle):
 
     moodle.edit(COLUMN, moodle.ids["s299"], 19, "Good oral exam")
     teacher.goto("/instructor/gradebook/")
+    teacher.locator("summary", has_text="Columns and weights").click()
     check(teacher, "gradebook")
     follow(teacher, "Send to Moodle", "link")
     expect(teacher.locator("main")).to_contain_text("Overwrites 19")
