@@ -1,6 +1,7 @@
 """Refresh the README's screenshots in docs/images/. Run it with `make screenshots`.
 
 The script plays the demo tournament on a temporary site and opens its pages in headless Chromium.
+The season table needs weeks of results, so it comes from the browser tests' simulated term.
 """
 
 from __future__ import annotations
@@ -9,10 +10,12 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from playwright.sync_api import Page, sync_playwright
+from playwright.sync_api import Browser, Page, sync_playwright
 
 from pacman_engine.runtime import images_folder
-from tests.live_site import ROOT, Site
+from tests.live_site import ROOT, Site, free_port
+from tests.system.browser.term.instructor import Instructor
+from tests.system.browser.term.site_process import running_site
 
 OUTPUT = ROOT / "docs" / "images"
 TIMEOUT_MS = 120_000
@@ -52,6 +55,7 @@ def main() -> None:
                 capture_pages(page, "demo-cup")
                 page.context.add_cookies([{"name": "sessionid", "value": teacher, "url": site.url}])
                 capture_final(page)
+                capture_season(browser)
 
 
 def capture_pages(page: Page, tournament: str) -> None:
@@ -79,6 +83,18 @@ def capture_final(page: Page) -> None:
     while not page.locator(".slide-bracket section:last-child > ol .is-next").count():
         page.keyboard.press("PageDown")
     save(page, "final")
+
+
+def capture_season(browser: Browser) -> None:
+    port = free_port()
+    with tempfile.TemporaryDirectory() as folder, running_site(Path(folder), port) as step:
+        step("add_instructor")
+        step("play_half_a_season")
+        url = f"http://127.0.0.1:{port}"
+        with browser.new_page(base_url=url, viewport={"width": 1280, "height": 800}) as page:
+            Instructor(page).sign_in()
+            page.goto("/series/1/")
+            save(page, "season")
 
 
 def save(page: Page, name: str) -> None:

@@ -84,6 +84,7 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "notices": (PLAYER, "/my-team/notices/"),
         "calendar": ("", "/calendar.ics"),
         "a series": (STAFF, "/series/1/"),
+        "a series, as a student": (PLAYER, "/series/1/"),
         "grades": (STAFF, "/gradings/1/"),
         "new tournament": (STAFF, "/tournaments/new/"),
     }
@@ -92,6 +93,7 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
 def staff_pages() -> dict[str, str]:
     """Map the name of each of the staff's pages in the large course to its URL."""
     from tournament.classroom.grades.models import Grading
+    from tournament.domain.agents.models import Team
     from tournament.domain.courses.models import Enrolment
 
     single, runs = (Grading.objects.get(name=name) for name in ("Milestone 1", "League"))
@@ -114,10 +116,11 @@ def staff_pages() -> dict[str, str]:
         "tournament: overview": tournament,
         **{f"tournament: {tab[:-1]}": tournament + tab for tab in (*tabs, "cross-table/", "jobs/")},
         "tournament: grades": single.get_absolute_url(),
-        "league: overview": series,
-        **{f"league: {tab[:-1]}": series + tab for tab in (*tabs, "results/")},
+        "league: season": f"{series}?column={runs.pk}",
+        "league: season by rank": f"{series}?column=ranks&sort=best",
+        "league: a cell": f"{series}runs/{single.tournament.night}/{Team.objects.first().pk}/",
+        **{f"league: {tab[:-1]}": series + tab for tab in tabs},
         "league: release of all runs": f"{runs.get_absolute_url()}publish/",
-        "league: grades": runs.get_absolute_url(),
         "league: marks": f"{runs.get_absolute_url()}edit/",
     }
 

@@ -15,13 +15,9 @@ from tests.template_variables import unknown_variables
 
 CONDITION = re.compile(r"{% (?:el)?if ")
 MAX_CONDITIONS, MAX_CONDITIONS_ON_A_LINE = 10, 2
-WITH_DECISIONS = {
-    *("grades/_actions.html", "grades/_rows.html", "grades/_status.html", "grades/detail.html"),
-    "grades/form.html",
-    *("series/_months.html", "series/detail.html"),
-}
-"""The league, Grades and the marks form, which still decide in their templates."""
-MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 460, 43
+WITH_DECISIONS = {"grades/form.html", "series/_months.html"}
+"""The marks form and the form's calendar, which still decide in their templates."""
+MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 451, 37
 """Lower these when you shorten the list. Never raise them."""
 
 

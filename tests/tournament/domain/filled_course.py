@@ -79,6 +79,7 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
     [running] = enter_teams(make_tournament("Autumn cup", state="running"), [team, other_team])
     Tournament.objects.update(image=current_image_or_none().sha256)
     series = Series.objects.create(course=course, name="Spring cup", at="02:00")
+    run = make_tournament("Spring run", series=series, night=timezone.localdate())
     layout = CourseLayout.objects.create(course=course, name="own", name_key="own", text=LAYOUT)
     Course.objects.update(rules=RULES)
     with transaction.atomic():
@@ -105,6 +106,8 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
         "layouts/pk": layout.pk,
         "layouts/name": layout.name,
         "series/pk": series.pk,
+        "runs/day": run.night.isoformat(),
+        "team": team.pk,
         "jobs/pk": job.pk,
         "images/sha256": "0" * 64,
         "library/sha256": set_game(course, LIBRARY).library,

@@ -61,7 +61,7 @@ def add_rows(course, series, ada, make_team, make_user):
         "/tournaments/",
         "/tournaments/new/?preset=graded-league",
         "/series/{series}/",
-        *(f"/series/{{series}}/{tab}/" for tab in ("teams", "results", "settings", "release")),
+        *(f"/series/{{series}}/{tab}/" for tab in ("teams", "settings", "release")),
         "/announcements/",
         "/announcements/{announcement}/",
     ],

@@ -9,7 +9,7 @@ from django.db import transaction
 
 from tournament.core.background import work
 from tournament.core.database.locks import lock_rows
-from tournament.core.errors import Refusal
+from tournament.core.errors import EditConflict, Refusal
 from tournament.core.sentences import (
     mention,
     private_reason,
@@ -115,13 +115,22 @@ def preview(match: Match, ruling: str) -> Preview:
     return Preview(job, [(a, b) for a, b in both if (a.rank, a.tally) != (b.rank, b.tally)])
 
 
-def apply_ruling(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> None:
+def apply_ruling(
+    *, match: Match, ruling: str, reason: str, actor: controls.Actor, replaces: str | None = None
+) -> None:
     """Apply an instructor's ruling to a match, close its disputes and notify both teams.
 
-    Raises Refusal if the tournament was cancelled or the match no longer exists.
+    Raises Refusal if the tournament was cancelled, if the match no longer exists, or if its ruling
+    is no longer the one that the caller saw as `replaces`.
     """
     with controls.locked_tournament(match.job.tournament) as row:
         job = _lock_job(match)
+        stored = job.matches.get(pk=match.pk)
+        if replaces is not None and stored.ruling != replaces:
+            raise EditConflict(
+                "Nothing was saved, because this match was corrected after your preview:"
+                f" {stored.ruling_words()}. To change that, correct it again."
+            )
         _apply(job, match, ruling)
         job.save(update_fields=[*rulings.RESULT_FIELDS, *ANNULMENT_FIELDS])
         # The ruling may change which match is shown as a GIF on the job's page. The page renders

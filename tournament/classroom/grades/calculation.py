@@ -6,12 +6,15 @@ from collections import defaultdict
 from datetime import date
 from decimal import Decimal
 
+from django.db.models import Q
+
 from tournament.classroom.marks.text import plain, rounded, score
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import CourseRole, Enrolment
+from tournament.domain.tournaments.late_window import open_filter
 from tournament.domain.tournaments.lateness import days_late
-from tournament.domain.tournaments.models import Extension, Participant, Tournament
+from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from .explanations import Explanation, Kind
@@ -22,6 +25,7 @@ ABSENT = "Not a member of any team that played in this tournament."
 ABSENT_FROM_SERIES = "Not a member of any team that played in these runs."
 NOT_QUALIFIED = "Not a member of any team that qualified for this tournament."
 PROVISIONAL = "It can go up or down until the last graded run has been released."
+DURING_LATE_WINDOW = "It can go up or down until it is released after the late window."
 MarksByUser = dict[int, TeamMarks]
 
 
@@ -64,9 +68,15 @@ def source_tournaments(grading: Grading) -> list[Tournament]:
 
 
 def is_provisional(grading: Grading) -> bool:
-    """Return True until all graded runs of a series count, with the extra time in them."""
+    """Return True until all graded runs of a series count, with the extra time in them.
+
+    Any grade is provisional during a late window, because late code can still lower it.
+    """
     if grading.series_id is None:
-        return False
+        used = Q(extensions__window_until__isnull=False, extensions__outcome="")
+        return Tournament.objects.filter(
+            open_filter() | used, pk=grading.tournament_id or 0
+        ).exists()
     first, last = days = _graded_days(grading)
     runs = list(Tournament.objects.filter(series=grading.series_id, night__range=days))
     graded = [run for run in runs if run.state != TournamentState.CANCELLED]
@@ -76,7 +86,8 @@ def is_provisional(grading: Grading) -> bool:
     planned = set(series.days_from(series.next_at)) - {run.night for run in runs}
     if any(first <= day <= last for day in planned):
         return True
-    return Extension.objects.filter(tournament__in=graded, outcome="").exists()
+    may_change = open_filter() | Q(extensions__outcome="")
+    return Tournament.objects.filter(may_change, pk__in=[run.pk for run in graded]).exists()
 
 
 def _graded_days(grading: Grading) -> tuple[date, date]:
@@ -101,7 +112,8 @@ def calculate_grades(grading: Grading) -> list[Grade]:
     late = days_late(sources) if grading.late_penalty else {}
     find = _marks_by_user if grading.tournament else _best_runs_by_user
     found, provisional = find(grading, sources, late), is_provisional(grading)
-    note = Explanation.line("This grade is provisional.", PROVISIONAL, Kind.WHOLE)
+    until = PROVISIONAL if grading.series_id else DURING_LATE_WINDOW
+    note = Explanation.line("This grade is provisional.", until, Kind.WHOLE)
     common = {"grading": grading, "most": rounded(grading.most), "is_provisional": provisional}
 
     def grade(user: int, explanation: Explanation, **fields: object) -> Grade:
@@ -110,7 +122,14 @@ def calculate_grades(grading: Grading) -> list[Grade]:
 
     absent = reason_for_zero(grading)
     grades = [
-        grade(user, one.explanation, entry=one.entry, value=one.value, sanctions=one.sanctions)
+        grade(
+            user,
+            one.explanation,
+            entry=one.entry,
+            value=one.value,
+            sanctions=one.sanctions,
+            run_marks=one.run_marks,
+        )
         for user, one in found.items()
         if user in students and (absent or not one.is_withdrawn)
     ]
@@ -185,4 +204,6 @@ def _average_of_best(
     if others:
         lines.append(Explanation.detail(f"Runs that do not count: {', '.join(others)}."))
     sanctions = {key: size for team in played.values() for key, size in team.sanctions.items()}
-    return TeamMarks(next(iter(played.values())).entry, value, Explanation.join(lines), sanctions)
+    run_marks = {str(run.pk): plain(team.value) for run, team in played.items()}
+    latest = next(iter(played.values())).entry
+    return TeamMarks(latest, value, Explanation.join(lines), sanctions, run_marks=run_marks)

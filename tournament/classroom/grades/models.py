@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable
 from copy import deepcopy
+from datetime import date
 from decimal import Decimal
 from typing import Any
 
@@ -158,6 +159,10 @@ class Grading(models.Model):
         older = (getattr(self, name) for name in (*RULES, *SOURCE) if name != unset)
         return [*older, *filter(None, newer)]
 
+    def covers(self, day: date) -> bool:
+        """Return True if a run on this day is between the first and the last graded day."""
+        return (self.first_day or day) <= day <= (self.last_day or day)
+
     @property
     def source_name(self) -> str:
         return str(self.tournament or self.series or "")
@@ -197,6 +202,8 @@ class Grade(models.Model):
     published_at = models.DateTimeField(null=True)
     sanctions = models.JSONField(null=True)  # see `team_marks.Sanctions`
     runs = models.JSONField(null=True)  # primary keys of the tournaments that the grade reveals
+    # In a series, the marks of each run that the student played, as text by the run's primary key.
+    run_marks = models.JSONField(null=True)
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["grading", "person"], name="graded_once")]

@@ -5,6 +5,7 @@ A full preview loads every explanation, which is too slow for a large course.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import replace
 from decimal import Decimal
@@ -26,8 +27,8 @@ class Overview:
     def __init__(self, grading: Grading) -> None:
         self.grading, self._overrides = grading, overrides.of_scheme(grading)
         columns = Columns(grading.course, [grading], {grading.pk: self._overrides})
-        self._cells = {person: own[grading.pk] for person, own in load_cells(columns).items()}
-        self._latest = {pk: cell.latest for pk, cell in self._cells.items() if cell.latest}
+        self.cells = {person: own[grading.pk] for person, own in load_cells(columns).items()}
+        self._latest = {pk: cell.latest for pk, cell in self.cells.items() if cell.latest}
 
     @cached_property
     def people(self) -> list[int]:
@@ -37,16 +38,31 @@ class Overview:
         return sorted(found, key=lambda pk: (self._latest[pk].is_excused, -self._latest[pk].value))
 
     @cached_property
+    def groups(self) -> list[list[int]]:
+        """`people`, with teammates together where their grades and releases are the same."""
+        teams = dict(self.grading.calculated.values_list("person", "entry__team"))
+        teams |= self._overrides.members
+        found: dict[object, list[int]] = defaultdict(list)
+        for pk in self.people:
+            is_alone = pk in self._overrides.people or not teams.get(pk)
+            found[(pk,) if is_alone else (teams[pk], self.cells[pk])].append(pk)
+        return list(found.values())
+
+    @cached_property
+    def is_provisional(self) -> bool:
+        return self.grading.calculated.filter(is_provisional=True).exists()
+
+    @cached_property
     def unreleased(self) -> int:
-        return sum(not cell.is_published for cell in self._cells.values())
+        return sum(not cell.is_published for cell in self.cells.values())
 
     @cached_property
     def changes(self) -> int:
-        return self.unreleased + sum(cell.is_outdated for cell in self._cells.values())
+        return self.unreleased + sum(cell.is_outdated for cell in self.cells.values())
 
     @cached_property
     def kept(self) -> int:
-        return sum(cell.is_kept for cell in self._cells.values())
+        return sum(cell.is_kept for cell in self.cells.values())
 
     @cached_property
     def spread(self) -> dict[str, Decimal]:

@@ -89,6 +89,9 @@ def publish(
     kept = grading.grades.filter(person__in=[row.person.pk for row in rows if row.is_kept])
     kept_runs = {one.person_id: runs_revealed_by(one, grading) for one in kept}
     grades = [row.new.to_model(now, kept_runs.get(row.person.pk, runs)) for row in rows if row.new]
+    run_marks = {one.person_id: one.run_marks for one in (*current, *kept)}
+    for grade in grades:
+        grade.run_marks = run_marks.get(grade.person_id)
     grading.grades.filter(person__in=selected).delete()
     Grade.objects.bulk_create(grades, batch_size=200)
     grading.has_unpublished_changes = any(row.differs for row in others)

@@ -14,7 +14,7 @@ from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState
-from tournament.results.standings.selectors import standings
+from tournament.results.standings.selectors import StandingsLine, standings
 
 from .entry_results import results_by_entry
 from .explanations import Explanation
@@ -35,6 +35,7 @@ class TeamMarks:
     sanctions: Sanctions = field(default_factory=dict)
     rank: int | None = None
     lacks_matches: bool = False
+    run_marks: dict[str, str] | None = None  # see `Grade`
 
     @property
     def is_withdrawn(self) -> bool:
@@ -58,14 +59,17 @@ def added_up(parts: list[PartMarks]) -> tuple[Decimal, Explanation]:
 
 
 def team_marks(
-    grading: Grading, sources: list[Tournament], days_late: dict[int, int]
+    grading: Grading,
+    sources: list[Tournament],
+    days_late: dict[int, int],
+    lines: list[StandingsLine] | None = None,
 ) -> list[TeamMarks]:
     """Return the marks of every entry of the first tournament in `sources`, best team first.
 
     The other tournaments only add results to the comparison with the baselines. `days_late` is
-    keyed by the primary key of an entry.
+    keyed by the primary key of an entry. `lines` are the standings, if the caller has them.
     """
-    scheme, lines = grading.scheme, standings(sources[0].in_full())
+    scheme, lines = grading.scheme, lines or standings(sources[0].in_full())
     results, names = (
         results_by_entry(scheme, sources, lines),
         baseline_names(scheme.named_baselines),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from calendar import Calendar
 from copy import copy
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date
 
 from django.utils import timezone
 
@@ -30,16 +30,15 @@ class MonthGrid:
     marks: set[str]
 
 
-def month_grid(series: Series, since: datetime | None = None) -> MonthGrid:
+def month_grid(series: Series) -> MonthGrid:
     """Return the months that contain a scheduled or skipped date. `series` need not be saved.
 
-    Runs are upcoming from `since` on, which defaults to now. A draft that was kept outside the
-    schedule is upcoming too.
+    A draft that was kept outside the schedule counts as upcoming.
     """
     unskipped = copy(series)
     unskipped.without = []
     drafts = series.open_drafts.values_list("night", flat=True) if series.pk else ()
-    upcoming = sorted({*series.days_from(since or timezone.now()), *filter(None, drafts)})
+    upcoming = sorted({*series.days_from(timezone.now()), *filter(None, drafts)})
     marks = (
         dict.fromkeys(unskipped.days, "skipped")
         | dict.fromkeys(series.days, "past")

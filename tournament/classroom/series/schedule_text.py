@@ -42,7 +42,7 @@ def write_dates(days: list[str]) -> str:
     return ", ".join(f"{span[0]} to {span[-1]}" if span[1:] else span[0] for span in spans)
 
 
-def describe_schedule(series: Series) -> str:
+def describe_schedule(series: Series, *, with_end: bool = True) -> str:
     """Describe a series' schedule, as in "Every day at 02:00 (UTC) until 12 February 2027"."""
     at = f"at {series.at:%H:%M} ({series.course.zone})"
     if series.last_day is None or not series.weekdays:
@@ -50,4 +50,5 @@ def describe_schedule(series: Series) -> str:
     days = get_text_list([day_name[day] for day in series.weekdays], "and")
     which = "day" if len(series.weekdays) == len(day_name) else days
     exceptions = ", with exceptions" if series.also or series.without else ""
-    return f"Every {which} {at} until {series.last_day:%-d %B %Y}{exceptions}"
+    end = f" until {series.last_day:%-d %B %Y}{exceptions}" if with_end else ""
+    return f"Every {which} {at}{end}"

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date
+from itertools import pairwise
+
+from django.utils import timezone
 
 from tournament.core.plurals import listed
+from tournament.domain.tournaments.late_window import end_after
 
 from .models import Series
 from .schedule_changes import ScheduleChange
@@ -23,9 +27,8 @@ def warnings_about(change: ScheduleChange, before: Series, after: Series) -> Ite
             " To drop the run, remove it from the extra dates."
         )
     for grading in after.gradings.all():
-        first, last = grading.first_day or date.min, grading.last_day or date.max
         for old, new in change.moved.items():
-            if (is_graded := first <= new <= last) != (first <= old <= last):
+            if (is_graded := grading.covers(new)) != grading.covers(old):
                 yield (
                     f"The run that moved to {_day(new)} {'now' if is_graded else 'no longer'}"
                     f" counts for “{grading}”. Check that column's first and last graded day."
@@ -34,6 +37,21 @@ def warnings_about(change: ScheduleChange, before: Series, after: Series) -> Ite
     unused = after.planned_extensions.filter(day__in=removed).select_related("team")
     if names := [f"{one.team} ({_day(one.day)})" for one in unused]:
         yield f"This extra time has no effect, because its run was removed: {listed(names)}."
+
+
+def window_clash(series: Series, hours: int | None) -> str:
+    """Return a message if a late window of `hours` would reach the next deadline, or else "".
+
+    Every submission for the next run would then enter the earlier one too, with a penalty.
+    """
+    for day, following in pairwise(series.days_from(timezone.now())):
+        end = end_after(series.moment(day), hours, series.course.zone)
+        if end and end >= series.moment(following):
+            return (
+                f"The late window of {day:%-d %B} must end before the next deadline, on"
+                f" {following:%-d %B}."
+            )
+    return ""
 
 
 def _day(day: date) -> str:

@@ -5,7 +5,7 @@ Each tournament is created exactly once, even if its deadline passed while the s
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from copy import copy
 from datetime import date, datetime
 from itertools import count
@@ -58,17 +58,29 @@ def change(*, series: Series, actor: controls.Actor, **fields: Any) -> list[str]
     A change to the visibility of results applies to its past tournaments too, but never hides
     results that are public. Raises Refusal if the course is archived.
     """
+
+    def edit(row: Series) -> ScheduleChange:
+        before, now = copy(row), timezone.now()
+        for name, value in fields.items():
+            setattr(row, name, value)
+        if (row.publish_weekday, row.publish_time) != (before.publish_weekday, before.publish_time):
+            row.next_publication_at = row.publication_after(now)
+        return _settle_dates(before, row, now)
+
+    return apply_edit(series, actor, edit)
+
+
+def apply_edit(
+    series: Series, actor: controls.Actor, edit: Callable[[Series], ScheduleChange]
+) -> list[str]:
+    """Let `edit` change the stored series under the course's lock, and make the runs follow."""
     create_due_tournaments(series)
     publication.publish_due_runs(series)
     with transaction.atomic():
         row = _locked(series)
         before, old_visibility = copy(row), publication.visibility(row)
         old_deadlines, now = snapshot(row.course), timezone.now()
-        for name, value in fields.items():
-            setattr(row, name, value)
-        if (row.publish_weekday, row.publish_time) != (before.publish_weekday, before.publish_time):
-            row.next_publication_at = row.publication_after(timezone.now())
-        dates = _settle_dates(before, row, now)
+        dates = edit(row)
         _reschedule(row, actor, now, before=before, moved=dates.moved)
         moved: dict[Key, Key] = {
             FutureRun(row, old): FutureRun(row, new) for old, new in dates.moved.items()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import UTC, date, datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
@@ -39,20 +39,3 @@ class Shift:
 def weeks_until(old: date, first_day: date) -> int:
     """Return the shift that moves `old` to its weekday's first date from `first_day` on."""
     return -((old - first_day).days // 7)
-
-
-def existing_time(local: datetime) -> datetime:
-    """Resolve a skipped or repeated time in the same way as `Series.moment`."""
-    return local.astimezone(UTC).astimezone(local.tzinfo)
-
-
-def clock_change(label: str, local: datetime) -> str:
-    """Return a warning if the clocks skip or repeat this time, or else ""."""
-    if local.replace(fold=0).utcoffset() == local.replace(fold=1).utcoffset():
-        return ""
-    used = existing_time(local)
-    effect = "occurs twice" if used.time() == local.time() else "does not exist"
-    return (
-        f"The clocks change on {local:%-d %B %Y}, so {local:%H:%M} {effect} on that day. The"
-        f" {label.lower()} will be at {used:%H:%M %Z}."
-    )

@@ -10,6 +10,7 @@ from typing import Any
 from django.utils import timezone
 
 from tournament.classroom.release import Source
+from tournament.classroom.series.clock_changes import clock_change, existing_time
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import listed
 from tournament.domain.agents.models import Team
@@ -20,7 +21,7 @@ from tournament.domain.tournaments.settings_table import SETTINGS, Kind
 
 from . import intentions
 from .columns import ColumnCopy
-from .dates import Shift, ShiftedDate, clock_change, existing_time
+from .dates import Shift, ShiftedDate
 
 _WEEK = timedelta(weeks=1)
 _TIMES = [name for name, one in SETTINGS.items() if one.kind in (Kind.TIME, Kind.DEADLINE)]

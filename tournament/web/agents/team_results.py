@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from django.db.models import Exists, OuterRef, Q
@@ -59,7 +60,11 @@ class PairingResult:
 
 def recent_pairings(team: Team, limit: int) -> list[PairingResult]:
     """Return the team's latest pairings with public results, newest first."""
-    jobs = {job.pk: job for job in recent_jobs(team, limit)}
+    return pairing_results(team, recent_jobs(team, limit))
+
+
+def pairing_results(team: Team, shown: Iterable[Job]) -> list[PairingResult]:
+    jobs = {job.pk: job for job in shown}
     own_faults = Fault.objects.filter(match=OuterRef("pk"), entry__team=team)
     found = Match.objects.filter(job__in=jobs).defer("fuel").order_by("number")
     matches = defaultdict(list)

@@ -89,7 +89,8 @@ def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
                 "annulled": preview.job.annulled,
             }
             return render(request, "disputes/ruling.html", context | data)
-        services.apply_ruling(match=match, actor=request.user, **data)
+        seen = request.POST.get("replaces")
+        services.apply_ruling(match=match, actor=request.user, replaces=seen, **data)
     return redirect(match)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import cached_property
 from typing import Any, cast
 
 from django import forms
@@ -16,8 +17,15 @@ from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.deadlines import common_deadline, hours_after
-from tournament.domain.tournaments.models import MAX_EXTRA_HOURS, Tournament
+from tournament.domain.tournaments.models import (
+    GRANTED,
+    MAX_EXTRA_HOURS,
+    Extension,
+    PlannedExtension,
+    Tournament,
+)
 from tournament.domain.tournaments.states import STARTED_STATES, UPCOMING_STATES
+from tournament.pipeline.planning.extensions import version_of
 from tournament.web.common.form_fields import CourseDateTimeField, FastSelect, ReasonField
 from tournament.web.common.number_fields import IntegerField
 
@@ -48,7 +56,7 @@ class ExtensionForm(forms.Form):
         help_text="The team sees the reason, unless the extra time is for every deadline."
     )
     is_penalised = forms.BooleanField(
-        label="Late penalty applies", required=False, help_text="Set the rate on the Grades tab."
+        label="Late penalty applies", required=False, help_text="The rate is set with the marks."
     )
     counts_for_all = forms.BooleanField(
         label="Count the new results for all teams",
@@ -69,7 +77,8 @@ class ExtraTimeForm(ExtensionForm):
     """Extra time: for whom, for what and for how long.
 
     `source` limits the choice of tournaments. With `student`, the form has no `team` field: extra
-    time for every deadline is then the student's own, and any other is that of their team.
+    time for every deadline is then the student's own, and any other is that of their team. With
+    `team`, the form is for that team in `source`, and replaces only the extra time that it showed.
     """
 
     use_required_attribute = False  # a reason is optional for every deadline
@@ -79,16 +88,23 @@ class ExtraTimeForm(ExtensionForm):
         data: QueryDict | None,
         *,
         course: Course,
-        source: Tournament | Series | None = None,
+        source: Target | Series | None = None,
         student: Enrolment | None = None,
+        team: Team | None = None,
     ) -> None:
-        if data is not None and isinstance(source, Tournament) and "tournament" not in data:
+        if data is not None and isinstance(source, Target) and (team or "tournament" not in data):
             data = data.copy()
             data["tournament"] = _target_key(source)
         super().__init__(data, course=course, auto_id="extra-%s")
-        self.student = student
-        if student:
+        self.student, self.fixed_team, self._source = student, team, source
+        if student or team:
             del self.fields["team"]
+        else:  # a baseline can be added to a tournament, but it has no use for extra time
+            teams = course.teams.filter(is_baseline=False).order_by(Folded("name"))
+            names = teams.values_list("pk", "name")
+            self.fields["team"].widget.choices = [("", "Select a team"), *names]
+        if team:
+            self.fields["replaces"] = forms.CharField(required=False, widget=forms.HiddenInput)
         self._targets: dict[str, Target] = {}
         choices: list[tuple[str, Any]] = []
         for label, targets in _targets(course, source).items():
@@ -99,11 +115,38 @@ class ExtraTimeForm(ExtensionForm):
         self.fields["tournament"] = forms.ChoiceField(
             label="For",
             choices=[every, *choices] if student else [*choices, every],
-            widget=FastSelect,
+            initial=None if student else _nearest(self._targets),
+            widget=forms.HiddenInput if team else FastSelect,
             error_messages={"invalid_choice": "This tournament is no longer scheduled."},
         )
         if data is not None and data.get("tournament") == EVERY_DEADLINE:
             self.fields["reason"].required = False
+
+    @cached_property
+    def offers_counting_for_all(self) -> bool:
+        """True only where open extra time has this choice, so that replacing it can keep it."""
+        if self["counts_for_all"].value():
+            return True
+        if self.fixed_team or self.student or not isinstance(self._source, Tournament):
+            return False
+        chosen = self._source.extensions.filter(GRANTED, outcome="", counts_for_all=True)
+        return chosen.filter(team__is_baseline=False, is_on_time=False).exists()
+
+    @property
+    def started_targets(self) -> list[tuple[str, Target]]:
+        """The options to which a team can be added, newest first."""
+        targets = self._targets.items()
+        return [(key, one) for key, one in targets if getattr(one, "started_at", None)]
+
+    def show_current(self, granted: Extension | PlannedExtension | None) -> None:
+        """Record the one-off extra time that the page shows beside the form."""
+        until, is_open = (granted.until, True) if granted else (None, False)
+        if isinstance(granted, Extension):
+            until, is_open = granted.one_off_until, not granted.outcome
+        self.initial["replaces"] = version_of(until)
+        self.initial["counts_for_all"] = granted and until and is_open and granted.counts_for_all
+        if self.is_bound:
+            cast("QueryDict", self.data)["replaces"] = self.initial["replaces"]
 
     @property
     def has_advanced_values(self) -> bool:
@@ -113,8 +156,7 @@ class ExtraTimeForm(ExtensionForm):
     def new_deadline(self) -> datetime | None:
         """The end of a valid form's extra time in one tournament, or None if it ends now."""
         target, hours = self.cleaned_data["tournament"], self.cleaned_data["hours"]
-        deadline = target.deadline if isinstance(target, FutureRun) else common_deadline(target)
-        if hours and deadline:
+        if hours and (deadline := _deadline(target)):
             return hours_after(deadline, hours, timezone.get_current_timezone())
         return cast("datetime | None", self.cleaned_data["until"])
 
@@ -128,6 +170,8 @@ class ExtraTimeForm(ExtensionForm):
         if data["tournament"] is None:
             self._clean_every_deadline(data)
             return
+        if self.fixed_team:
+            data["team"] = self.fixed_team
         if self.student:
             data["team"] = team_of(self.student)
             if data["team"] is None:
@@ -156,9 +200,9 @@ class ExtraTimeForm(ExtensionForm):
             self.add_error("hours", "Enter the extra hours.")
 
 
-def _targets(course: Course, source: Tournament | Series | None) -> dict[str, list[Target]]:
+def _targets(course: Course, source: Target | Series | None) -> dict[str, list[Target]]:
     """Return the tournaments on offer by group, the one with the next deadline first."""
-    if isinstance(source, Tournament):
+    if isinstance(source, Target):
         return {"": [source]}
     tournaments = (source.nights if source else course.tournaments).filter(incremental=False)
     upcoming = tournaments.filter(state__in=UPCOMING_STATES).order_by("submissions_close_at")
@@ -167,6 +211,17 @@ def _targets(course: Course, source: Tournament | Series | None) -> dict[str, li
         "Upcoming": [*upcoming, *later],
         "Started": list(tournaments.filter(state__in=STARTED_STATES).order_by("-started_at")),
     }
+
+
+def _nearest(targets: dict[str, Target]) -> str | None:
+    """Return the option whose deadline is closest to now, before or after."""
+    now = timezone.now()
+    distances = {key: abs(due - now) for key, one in targets.items() if (due := _deadline(one))}
+    return min(distances, key=distances.__getitem__, default=None)
+
+
+def _deadline(target: Target) -> datetime | None:
+    return target.deadline if isinstance(target, FutureRun) else common_deadline(target)
 
 
 def _target_key(target: Target) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from calendar import day_abbr, day_name
 from datetime import date, time
-from itertools import pairwise
 from typing import Any
 
 from django import forms
@@ -14,11 +13,11 @@ from django.utils.functional import cached_property, lazy
 from tournament.classroom.series.models import MAX_NAME, Series
 from tournament.classroom.series.month_grid import MonthGrid, month_grid
 from tournament.classroom.series.schedule_text import MAX_DAYS, TOO_LONG, read_dates, write_dates
+from tournament.classroom.series.schedule_warnings import window_clash
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.late_window import end_after
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning.setting_choices import stored_settings
 from tournament.web.common.form_fields import FastCheckboxSelect
@@ -185,17 +184,10 @@ class SeriesForm(TournamentForm):
         return ""
 
     def _window_error(self) -> str:
-        """Every submission for the next run would also enter the earlier one, with a penalty."""
         series = Series(course=self.of_course, **self._date_values())
         hours = self.value("late_hours") if self.value("system") != System.KNOCKOUT else None
-        for day, following in pairwise(series.days_from(timezone.now())):
-            end = end_after(series.moment(day), hours, self.of_course.zone)
-            if end and end >= series.moment(following):
-                return (
-                    f"The late window of {day:%-d %B} must end before the next deadline, on"
-                    f" {following:%-d %B}. Enter fewer hours."
-                )
-        return ""
+        clash = window_clash(series, hours)
+        return clash and f"{clash} Enter fewer hours."
 
     def _edited(self) -> Series | None:
         return self.series

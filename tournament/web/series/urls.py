@@ -2,6 +2,7 @@ from django.urls import path
 
 from tournament.web.deletion.views import delete_repeating
 from tournament.web.release import views as release
+from tournament.web.season import views as season
 from tournament.web.tournaments.views import teams
 
 from . import views
@@ -9,7 +10,9 @@ from . import views
 app_name = "series"
 urlpatterns = [
     path("series/new/", views.create, name="create"),
-    path("series/<int:pk>/", views.detail, name="detail"),
+    path("series/<int:pk>/", season.table, name="detail"),
+    path("series/<int:pk>/runs/<slug:day>/", season.future_run, name="run"),
+    path("series/<int:pk>/runs/<slug:day>/<int:team>/", season.cell, name="cell"),
     path("series/<int:pk>/results/", views.results, name="results"),
     path("series/<int:pk>/settings/", views.settings, name="settings"),
     path("series/<int:pk>/edit/", views.edit, name="edit"),

@@ -1,11 +1,10 @@
-"""The tabs of a repeating tournament, and the course's calendar feed."""
+"""The settings of a repeating tournament, and the course's calendar feed."""
 
 from __future__ import annotations
 
 from urllib.parse import urlencode
 
 from django.contrib import messages
-from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect
@@ -13,15 +12,12 @@ from django.urls import reverse
 from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.classroom.release import hidden_runs
+from tournament.classroom.grades.description import describe_all
 from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
-from tournament.classroom.series.month_grid import month_grid
 from tournament.domain.permissions import Resource, course_access
 from tournament.domain.tournaments.deadlines import format_moment
-from tournament.domain.tournaments.selectors import visible_tournaments
-from tournament.domain.tournaments.states import UPCOMING_STATES
-from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.private_courses import private_course_page
@@ -30,8 +26,6 @@ from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.views import settings as settings_views
 
 from .forms import SeriesForm
-
-PER_PAGE = 25
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -74,6 +68,10 @@ def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> Htt
     context = settings_views.form_context(request, form, form_summary(form))
     context["kept"] = _removed_dates_warning(series)
     context["has_results"] = series.nights.exclude(started_at=None).exists()
+    columns = list(series.gradings.select_related("series"))
+    rules = describe_all(columns)
+    context["columns"] = [(one, rules[one.pk]) for one in columns]
+    context["is_release_due"] = False  # the form has the main button
     response = render_tab(request, series, "settings", "series/settings.html", **context)
     response.status_code = 422 if form.errors and not context["is_preview"] else 200
     return response
@@ -127,29 +125,8 @@ def _overrides_warning(series: Series) -> str:
 
 @require_safe
 @requires(Resource.STAFF)
-def detail(request: HttpRequest, pk: int) -> HttpResponse:
-    """Show the next run, the latest one and the calendar."""
-    series = _series(pk)
-    days = series.days_from(series.next_at)
-    runs = series.nights.order_by("night")
-    context = {
-        "next_deadline": series.moment(days[0]) if days else None,
-        "draft": runs.filter(state__in=UPCOMING_STATES).first(),
-        "latest": runs.exclude(started_at=None).last(),
-        "hidden": hidden_runs(series).count(),
-        "grid": month_grid(series, series.next_at) if series.next_at else None,
-    }
-    return render_tab(request, series, "overview", "series/detail.html", **context)
-
-
-@require_safe
-@requires(Resource.STAFF)
 def results(request: HttpRequest, pk: int) -> HttpResponse:
-    series = _series(pk)
-    runs = visible_tournaments(drafts=may(request, Resource.MANAGE), course=series.course)
-    pages = Paginator(runs.filter(series=series).order_by("-night"), PER_PAGE)
-    page = pages.get_page(request.GET.get("page"))
-    return render_tab(request, series, "results", "series/results.html", page=page)
+    return redirect(_series(pk))
 
 
 @require_POST

@@ -12,6 +12,7 @@ from django.urls import reverse
 from tournament.classroom import release
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
+from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import selectors
 from tournament.domain.tournaments.labels import (
@@ -26,7 +27,13 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common.access import may
 from tournament.web.stalls import report
 from tournament.web.tournaments.progress_header import ProgressHeader
-from tournament.web.tournaments.summary import release_text, series_summary, share_text, summary
+from tournament.web.tournaments.summary import (
+    release_text,
+    schedule_text,
+    series_summary,
+    share_text,
+    summary,
+)
 
 Source = release.Source
 Links = list[dict[str, Any]]
@@ -35,6 +42,11 @@ _RESULTS = {
     "crosstable": ("Cross-table", "cross-table/"),
     "jobs": ("Pairings", "jobs/"),
     "numbers": ("Statistics", "statistics/"),
+}
+_SERIES = {
+    "overview": ("Season", ""),
+    "teams": ("Teams and extra time", "teams/"),
+    "settings": ("Settings", "settings/"),
 }
 _STAFF_RESULTS = {"similar": ("Code similarity", "similar/"), "audit": ("Activity log", "audit/")}
 
@@ -48,15 +60,13 @@ def render_tab(
     With `feed_parts` in the context, the header and the banner are taken from there.
     """
     if isinstance(source, Series):
-        schemes = list(source.course.gradings.all())
-        shared = _series_header(request, source, schemes)
-        shared["tabs"] = _staff_tabs(request, source, tab, schemes)
-        return render(request, template, shared | context)
+        return render(request, template, _series_header(request, source, tab) | context)
     is_staff = may(request, Resource.STAFF)
     if is_staff and source.withholds:
         source = source.in_full()
     schemes = list(Grading.objects.filter(course=source.course_id)) if is_staff else []
     parts = context.get("feed_parts")
+    shared: dict[str, Any]
     shared = {"tournament": source} if parts else header_context(request, source, schemes)
     shared |= {"feed": feed_url(request, source), "feed_parts": parts}
     if source.is_hidden and not source.shows_all:
@@ -121,20 +131,30 @@ def tab_url(source: Source, name: str) -> str:
     return f"{source.get_absolute_url()}{name}/"
 
 
-def _series_header(request: HttpRequest, series: Series, schemes: list[Grading]) -> dict[str, Any]:
+def _series_header(request: HttpRequest, series: Series, tab: str) -> dict[str, Any]:
+    if not may(request, Resource.STAFF):
+        return {"series": series, "lead": schedule_text(series)}
+    schemes = list(series.course.gradings.all())
     context = {"series": series, "lead": series_summary(series, schemes)}
-    if may(request, Resource.MANAGE) and series.nights.exclude(started_at=None).exists():
-        return context | _release_button(series, schemes)
-    return context
+    if not may(request, Resource.MANAGE):
+        return context
+    if series.nights.exclude(started_at=None).exists():
+        context |= _release_button(series, schemes)
+    return context | {"tabs": _links(series, _SERIES, tab)}
 
 
 def _release_button(source: Source, schemes: list[Grading]) -> dict[str, Any]:
-    own, has_hidden = release.schemes_of(source, schemes), release.hidden_runs(source).exists()
-    if not (own or has_hidden):
+    own = release.schemes_of(source, schemes)
+    hidden = list(release.hidden_runs(source).values_list("night", flat=True))
+    if not (own or hidden):
         return {}
-    is_due = has_hidden or any(one.has_unpublished_changes or not one.published_at for one in own)
+    is_due = hidden or any(one.has_unpublished_changes or not one.published_at for one in own)
+    what = ""
+    if isinstance(source, Series) and hidden:
+        what = counted(len(hidden), "run") if hidden[1:] else f"{hidden[0]:%-d %b}"
     is_running = isinstance(source, Tournament) and source.state != TournamentState.FINISHED
-    return {"release_url": tab_url(source, "release"), "is_release_due": is_due and not is_running}
+    button = {"release_url": tab_url(source, "release"), "released": what}
+    return button | {"is_release_due": bool(is_due) and not is_running}
 
 
 def _projector_button(tournament: Tournament) -> dict[str, Any]:
@@ -148,31 +168,23 @@ def _projector_button(tournament: Tournament) -> dict[str, Any]:
 
 
 def _staff_tabs(
-    request: HttpRequest, source: Source, current: str, schemes: list[Grading]
+    request: HttpRequest, tournament: Tournament, current: str, schemes: list[Grading]
 ) -> Links:
-    manages, is_series = may(request, Resource.MANAGE), isinstance(source, Series)
-    has_started = is_series or getattr(source, "started_at", None)
+    """A run has no tabs for its teams and grades, because the season table has both."""
+    manages, is_run = may(request, Resource.MANAGE), tournament.series_id is not None
     tabs = {"overview": ("Overview", "")}
-    if manages:
+    if manages and not is_run:
         tabs["teams"] = ("Teams and extra time", "teams/")
-    if has_started:
-        tabs["results"] = ("Results", "results/" if is_series else "cross-table/")
-    if grades := _grades_url(source, schemes, manages):
-        tabs["grades"] = ("Grades", grades)
+    if tournament.started_at:
+        tabs["results"] = ("Results", "cross-table/")
+    own = release.schemes_of(tournament, schemes)
+    if not is_run and (own or (manages and tournament.state != TournamentState.CANCELLED)):
+        tabs["grades"] = ("Grades", own[0].get_absolute_url() if own else "grades/")
     if manages:
         tabs["settings"] = ("Settings", "settings/")
     if current in _RESULTS | _STAFF_RESULTS:
-        current = "results" if has_started else "settings"
-    return _links(source, tabs, current)
-
-
-def _grades_url(source: Source, schemes: list[Grading], may_add: bool) -> str:
-    """A run without grades of its own leads to the grades of its repeating tournament."""
-    own = release.schemes_of(source, schemes)
-    if isinstance(source, Tournament):
-        own = own or [one for one in schemes if one.series_id == (source.series_id or 0)]
-        may_add = may_add and source.state != TournamentState.CANCELLED
-    return own[0].get_absolute_url() if own else "grades/" if may_add else ""
+        current = "results" if tournament.started_at else "settings"
+    return _links(tournament, tabs, current)
 
 
 def _links(source: Source, pages: dict[str, tuple[str, str]], current: str) -> Links:

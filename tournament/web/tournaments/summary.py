@@ -39,9 +39,17 @@ def summary(tournament: Tournament) -> str:
 
 def series_summary(series: Series, schemes: list[Grading]) -> str:
     """Return a summary of the schedule, the grade and the release. `schemes` are the course's."""
-    schedule = describe_schedule(series) if series.next_at else "Ended"
-    parts = [schedule, share_text(series, schemes), f"results {release_text(series)}"]
-    return " · ".join(filter(None, parts))
+    own = schemes_of(series, schemes)
+    best = f"best {counted(own[0].best_runs, 'run')}" if len(own) == 1 else ""
+    parts = [schedule_text(series), best, share_text(series, schemes)]
+    return " · ".join(filter(None, [*parts, f"results {release_text(series)}"]))
+
+
+def schedule_text(series: Series) -> str:
+    """The season table below it has the dates."""
+    hours = series.pattern.get("late_hours")
+    window = f", or up to {counted(hours, 'hour')} late" if hours else ""
+    return describe_schedule(series, with_end=False) + window if series.next_at else "Ended"
 
 
 def share_text(source: Source, schemes: list[Grading]) -> str:

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from copy import copy
 from dataclasses import dataclass
 
+from tournament.classroom.release import Source
+from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.models import Entry
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.models import Entry, Participant
+from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
+from tournament.results.standings.knockout import Knockout
+from tournament.web.dashboard.rows import members_of
 
 
 @dataclass(frozen=True)
@@ -40,3 +45,39 @@ class TeamRow:
         """The entry, unless its tournament was cancelled."""
         entry = self.entry
         return entry if entry and entry.tournament.state != TournamentState.CANCELLED else None
+
+
+def team_rows(source: Source, teams: list[Team]) -> list[TeamRow]:
+    """In a repeating tournament, a team has the entry of the latest run that it played."""
+    found = Entry.objects.filter(team__in=teams)
+    if isinstance(source, Series):
+        found = found.filter(tournament__series=source, tournament__state__in=STARTED_STATES)
+    else:
+        found = found.filter(tournament=source)
+    latest = dict(found.order_by("tournament__night").values_list("team", "pk"))
+    shown = Entry.objects.filter(pk__in=latest.values()).select_related("agent", "tournament")
+    entries = {one.team_id: one for one in shown}
+    if isinstance(source, Series) or not source.started_at:
+        people = members_of(source.course, [team.pk for team in teams])
+        return [TeamRow(team, entries.get(team.pk), people[team.pk]) for team in teams]
+    took_part = dict(
+        Participant.objects.filter(entry__in=latest.values()).values_list("user", "entry")
+    )
+    enrolled = source.course.enrolments.filter(user__in=took_part).select_related("user")
+    knockout = Knockout.of(source) if source.is_knockout else None
+    return [
+        TeamRow(
+            team,
+            entries[team.pk],
+            [one for one in enrolled if took_part[one.user_id] == latest[team.pk]],
+            knockout.effects_of(_toggled(entries[team.pk])) if knockout else None,
+        )
+        for team in teams
+    ]
+
+
+def _toggled(entry: Entry) -> Entry:
+    """Return an unsaved copy that is removed if `entry` is active, and active if it is not."""
+    changed = copy(entry)
+    changed.state = EntryState.WITHDRAWN if entry.is_active else EntryState.ACTIVE
+    return changed

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page
 
-from tests.live_site import ROOT, free_port
-from tests.migrated_db import copy_migrated_db
+from tests.live_site import free_port
 from tests.system.browser.conftest import TIMEOUT_MS, watch_page
+from tests.system.browser.term.site_process import Step, running_site
 
-Step = Callable[[str], None]
+__all__ = ["Step"]
 
 
 @pytest.fixture
@@ -25,24 +22,7 @@ def port() -> int:
 
 @pytest.fixture
 def step(tmp_path: Path, port: int, runtime_image: object) -> Iterator[Step]:
-    """Start the site, and yield a function that runs a method of `site.Term` in it."""
-    copy_migrated_db(tmp_path / "var")
-    environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
-    environment |= {"VAR_DIR": str(tmp_path / "var"), "WEB_PORT": str(port), "TIME_ZONE": "UTC"}
-    with subprocess.Popen(
-        [sys.executable, "-m", "tests.system.browser.term.site", str(port)],
-        cwd=ROOT,
-        env=environment | {"NUMPY": "0", "LOG_LEVEL": "warning"},
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        text=True,
-    ) as site:
-
-        def step(name: str) -> None:
-            assert site.stdout
-            print(name, file=site.stdin, flush=True)
-            assert site.stdout.readline() == "done\n", f"{name} failed; see the error output"
-
+    with running_site(tmp_path, port) as step:
         yield step
 
 

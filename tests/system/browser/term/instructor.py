@@ -1,7 +1,8 @@
 """An instructor who counts clicks and forms.
 
 A link, a button, a box or a file chooser is one click, and a drop-down list is two. Typing is free.
-A form counts each time that it is submitted with a visible field, including the sign-in form.
+A form counts each time that it is submitted with a visible field, including the sign-in form. A
+preview does not count if its only fields are tick boxes that the instructor has left as they were.
 """
 
 from __future__ import annotations
@@ -17,6 +18,11 @@ VISIBLE_FIELDS = """form => new Set(
         .filter(field => field.checkVisibility())
         .map(field => field.closest('fieldset') ?? field)
 ).size"""
+
+
+IS_FILLED_IN = """form => [...form.querySelectorAll('input:not([type=hidden]), select, textarea')]
+    .filter(field => field.checkVisibility())
+    .some(field => field.type !== 'checkbox' || field.checked !== field.defaultChecked)"""
 
 
 class Instructor:
@@ -47,7 +53,7 @@ class Instructor:
 
     def submit(self, name: str) -> None:
         button = self.page.get_by_role("button", name=name).last
-        self.forms += bool(button.locator("xpath=ancestor::form").evaluate(VISIBLE_FIELDS))
+        self.forms += button.locator("xpath=ancestor::form").evaluate(IS_FILLED_IN)
         self.open(button)
 
     def choose(self, label: str, option: str) -> None:

@@ -73,6 +73,16 @@ class Term:
                 play_to_completion()
         self.calculate_grades()
 
+    def play_half_a_season(self) -> None:
+        from tests.system.browser.term.seasons import play_half_a_season
+
+        play_half_a_season(self.clock)
+
+    def play_a_large_season(self) -> None:
+        from tests.system.browser.term.seasons import play_a_large_season
+
+        play_a_large_season(self.clock)
+
     def finish_term(self) -> None:
         """Leave a played league with a holiday, a final with marks, and a manual column."""
         from datetime import date, time

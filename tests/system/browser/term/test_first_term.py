@@ -60,15 +60,14 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     ada.look("league")
     step("students_submit")
 
-    ada.follow("Teams and extra time")
-    ada.choose("Team", "Foxes")
+    ada.open(page.locator("#season tr", has_text="Foxes").locator("td a").first)
     ada.main.get_by_label("Reason").fill("Ill")
     ada.submit("Give extra time")
     expect(page.locator("#extra-time")).to_contain_text("Fri 5 Mar, 23:59")
     ada.look("extra-time")
     step("play_league")
 
-    page.reload()
+    ada.follow("Graded league")
     ada.follow("Release")
     ada.look("release")
     expect(page.locator("#grades tbody tr")).to_have_count(3)

@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-import os
-import sys
 from collections.abc import Iterator
 from pathlib import Path
-from subprocess import PIPE, Popen
 
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.live_site import ROOT
-from tests.migrated_db import copy_migrated_db
 from tests.system.browser.conftest import sign_in
 from tests.system.browser.term.conftest import Step
 from tests.system.browser.term.instructor import Instructor
+from tests.system.browser.term.site_process import running_site
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
@@ -24,19 +20,7 @@ HEIGHT = 800
 
 @pytest.fixture
 def step(tmp_path: Path, port: int, runtime_image: object) -> Iterator[Step]:
-    """Start the site, and yield a function that runs a method of `SmallCourse` in it."""
-    copy_migrated_db(tmp_path / "var")
-    environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
-    environment |= {"VAR_DIR": str(tmp_path / "var"), "WEB_PORT": str(port), "TIME_ZONE": "UTC"}
-    command = [sys.executable, "-m", "tests.system.browser.term.small_course", str(port)]
-    environment |= {"NUMPY": "0", "LOG_LEVEL": "warning"}
-    with Popen(command, cwd=ROOT, env=environment, stdin=PIPE, stdout=PIPE, text=True) as site:
-
-        def step(name: str) -> None:
-            assert site.stdout
-            print(name, file=site.stdin, flush=True)
-            assert site.stdout.readline() == "done\n", f"{name} failed; see the error output"
-
+    with running_site(tmp_path, port, "small_course") as step:
         yield step
 
 

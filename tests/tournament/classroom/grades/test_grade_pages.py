@@ -41,19 +41,23 @@ def test_the_explanation_of_a_series_grade_is_grouped_by_run(grading, staff, cli
         assert kinds == ["part", *["run", "part", "part"] * 2, "whole", "whole"]
 
 
-def test_the_table_of_a_series_has_overrides_and_links_but_no_runs(grading, staff, rivals, eve):
+def test_a_series_grade_leads_to_its_override_and_matches(grading, staff, rivals, eve):
     override(staff, grading, eve, 50, comment="Viva")
     preview(staff, grading)
-    table = staff.get(grading.get_absolute_url()).text.split("<tbody>")[1]
-    assert f"/tournaments/run-3/jobs/?team={rivals[1].slug}" in table
-    assert "Viva" in table
-    assert "Oct 2026" not in table
+    url = f"{grading.get_absolute_url()}teams/{rivals[1].pk}/"
+    assert url in staff.get(grading.get_absolute_url(), follow=True).text
+    assert "Viva" in staff.get(url).text
+    assert (
+        f"/tournaments/run-3/jobs/?team={rivals[1].slug}" in staff.get(page_of(grading, eve)).text
+    )
 
 
 def test_each_page_of_the_table_has_the_rows_of_the_full_preview(
     grading, staff, rivals, eve, monkeypatch
 ):
     monkeypatch.setattr(views, "PER_PAGE", 1)
+    grading.tournament, grading.series = grading.series.nights.first(), None
+    grading.save()
     publish(staff, grading)
     override(staff, grading, rivals[0], -90, kind="adjust")
     override(staff, grading, eve, 50)
@@ -63,5 +67,5 @@ def test_each_page_of_the_table_has_the_rows_of_the_full_preview(
 
     pages = [staff.get(grading.get_absolute_url(), {"page": n}).context for n in (1, 2)]
     full = sorted(preview(staff, grading).rows, key=lambda row: -row.new.value)
-    assert summary(row for page in pages for row, _ in page["grades"]) == summary(full)
+    assert summary(row for page in pages for row, *_ in page["grades"]) == summary(full)
     assert pages[0]["overview"].changes == 2

@@ -1,5 +1,7 @@
 """Tests for calculating, publishing and exporting grades."""
 
+import re
+
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
@@ -99,7 +101,7 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     controls.annul_job(job=job, actor=None, reason="Wrong board")
     calculated.refresh(grading)
     page = staff.get(grading.get_absolute_url()).text
-    assert '<strong>100.00</strong><br><span class="soft small">released: 78.33' in page
+    assert re.search(r"<strong>100.00</strong>((?!</td>).)*released: 78.33", page, re.DOTALL)
     assert "Wrong board" in page
     link = f'href="{grading.get_absolute_url()}"'
     assert link in staff.get("/instructor/").text

@@ -156,5 +156,5 @@ def test_pages_state_the_period_only_if_one_is_set(run, settings, client_of, bob
         pages = [
             client_of(bob).get(url) for url in (match.get_absolute_url(), "/my-team/practice/")
         ]
-        for page in (*pages, client_of(ada).get(f"{run.series.get_absolute_url()}results/")):
+        for page in (*pages, client_of(ada).get(f"{run.series.get_absolute_url()}settings/")):
             assert ("data-retention" in page.text) is bool(days)

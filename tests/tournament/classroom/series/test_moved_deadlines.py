@@ -13,6 +13,7 @@ from tournament.classroom.courses.lifecycle import change_course
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series import run_extensions, services
 from tournament.classroom.series.models import Series
+from tournament.classroom.series.month_grid import month_grid
 from tournament.classroom.series.planned_deadlines import FutureRun
 from tournament.domain.tournaments.deadlines import end_of, hours_after
 from tournament.domain.tournaments.lateness import started_days
@@ -247,9 +248,10 @@ def test_staff_are_told_what_a_new_weekday_leaves_behind(course, rivals):
     assert rivals[0].name in warnings
 
 
-def test_the_calendar_counts_a_draft_outside_the_schedule(course, rivals, client_of, ada):
+def test_the_season_and_the_form_count_a_draft_outside_the_schedule(course, rivals, client_of, ada):
     series = league(course, THU)
     give(series, "10-29", rivals[0], hours=6)
     change(series, without=["2026-10-29"])
-    grid = client_of(ada).get(series.get_absolute_url()).context["grid"]
-    assert grid.upcoming == [day("10-29"), day("11-05")]
+    table = client_of(ada).get(series.get_absolute_url()).context["table"]
+    assert [run.day for run in table.runs] == [day("10-29"), day("11-05")]
+    assert month_grid(Series.objects.get()).upcoming == [day("10-29"), day("11-05")]

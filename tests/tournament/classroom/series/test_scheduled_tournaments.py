@@ -110,7 +110,7 @@ def test_a_change_applies_only_to_upcoming_runs(series, staff, clock):
     clock.shift(DAY)
     changed = WEEK | {"at": "23:00", "length": 40, "without": "2026-10-25"}
     page = staff.post(f"/series/{series.pk}/edit/", changed, follow=True)
-    assert "3 upcoming runs" in page.text
+    assert sum(one.run.is_movable for one in page.context["table"].columns) == 3
     assert {one.night.day: one.length for one in series.nights.all()} == {24: 24, 26: 40}
     assert 'value="2026-10-25"' in staff.get(f"/series/{series.pk}/settings/").text
 

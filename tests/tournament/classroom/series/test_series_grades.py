@@ -46,7 +46,7 @@ def test_a_team_is_disqualified_from_one_run_or_from_all(grading, staff, rivals,
     play_run(grading, 1)
     second = play_run(grading, 2)
     publish(staff, grading)
-    assert 'name="runs"' in staff.get(f"/tournaments/{second.slug}/teams/").text
+    assert 'name="runs"' in staff.get(f"/tournaments/{second.slug}/teams/", follow=True).text
     staff.post(f"{entry_url(second, rivals[1])}/out/", {"state": "disqualified", "runs": runs})
     third = play_run(grading, 3)
     assert third.entries.filter(team=rivals[1]).exists() == (runs == "one")

@@ -10,6 +10,7 @@ from django.utils import timezone
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tests.tournament.simulated_term import DAY, HOUR, play_quickly, play_to_completion, tick, utc
+from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.late_penalties import penalties_of
 from tournament.classroom.series import services as series_services
 from tournament.classroom.series.calendar_feed import render_calendar
@@ -209,6 +210,16 @@ def test_the_window_follows_a_drafts_settings(cup, rivals, at):
     assert cup.extensions.get().until == closes + 6 * HOUR
     edit(late_hours=None)
     assert (cup.late_until, cup.extensions.count()) == (None, 0)
+
+
+def test_grades_are_provisional_until_the_late_code_has_entered(cup, rivals, at):
+    grading = cup.gradings.create(course=cup.course, name="Cup", for_playing=100, late_penalty=10)
+    at(1)
+    assert {one.is_provisional for one in calculate_grades(grading)} == {True}
+    submit(rivals[0])
+    at(73)
+    grades = {one.entry.team: (one.value, one.is_provisional) for one in calculate_grades(grading)}
+    assert grades == {rivals[0]: (90, False), rivals[1]: (100, False)}
 
 
 def test_code_stays_private_during_the_window(cup, at):

@@ -212,7 +212,8 @@ def test_the_pages_of_earlier_releases_redirect(staff):
         "/series/new/": f"{NEW}?preset=league",
         f"{series}edit/": f"{series}settings/",
         f"{tournament}edit/": f"{tournament}settings/",
-        f"{tournament}extensions/": f"{tournament}teams/",
+        f"{tournament}extensions/": f"{series}teams/",
+        f"{series}results/": series,
         "/instructor/extensions/": "/instructor/?show=extended",
     }.items():
         assert staff.get(old)["Location"] == new

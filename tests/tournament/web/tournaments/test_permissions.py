@@ -74,7 +74,10 @@ WALK = [
         for act in ("results", "extensions/1/withdraw")
     ),
     *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}/edit")),
-    *(Endpoint(SERIES + page, allow(T, I)) for page in ("", "results/")),
+    *(Endpoint(SERIES + page, allow(*Audience)) for page in ("", "runs/2027-01-01/{team}/")),
+    Endpoint(SERIES + "runs/2027-01-01/{team}/", allow(I), "post"),
+    *(Endpoint(f"{SERIES}runs/2027-01-01/", allow(I), method) for method in ("get", "post")),
+    Endpoint(f"{SERIES}results/", allow(T, I)),
     Endpoint(f"{SERIES}settings/", allow(I)),
     *(
         Endpoint(f"{source}{page}/", allow(I), method)
@@ -146,6 +149,7 @@ def names(job, bobs_team):
         "job": job.pk,
         "match": match.pk,
         "side": side,
+        "team": bobs_team.pk,
         "other": finish_job(without_eve).matches.first().pk,
         "series": Series.objects.create(course=cup.course, at="02:00").pk,
         "grading": Grading.objects.create(tournament=cup, for_points=1).pk,
@@ -169,6 +173,7 @@ def test_the_permission_matrix_covers_every_url():
         "side": "red",
         "other": 1,
         "series": 1,
+        "team": 1,
         "grading": 1,
     }
     apps = ("tournaments", "standings", "replays", "similarity", "series", "notices", "contests")

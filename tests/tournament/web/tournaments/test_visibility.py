@@ -4,9 +4,9 @@ import io
 import re
 import zipfile
 from collections import defaultdict
+from datetime import date
 
 import pytest
-from django.core.cache import cache
 from django.db import transaction
 from django.utils import timezone
 
@@ -26,6 +26,9 @@ from tests.tournament.web.agents.test_losses_card import make_replays_real
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.endpoints import readable_urls
 from tournament.classroom.courses.lifecycle import create_course
+from tournament.classroom.grades import calculated, selectors, services
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
 from tournament.core.cache import clear_all
 from tournament.core.files import store
 from tournament.domain.courses.models import FIRST, Course, Enrolment
@@ -64,6 +67,20 @@ def api_texts(client, cup, team):
     return texts
 
 
+def as_runs_of_a_league(ada, team):
+    """Make both tournaments runs, release the first one's grades, and return the season's URLs."""
+    series = Series.objects.create(course_id=FIRST, name="League", at="02:00")
+    grading = series.gradings.create(course_id=FIRST, name="Best", for_points=10, best_runs=2)
+    days = [date(2026, 10, 22), date(2026, 10, 23)]
+    Tournament.objects.filter(name="Public").update(series=series, night=days[0])
+    seen = selectors.preview_of(grading, calculated.refresh(grading)).digest
+    services.publish(grading=grading, seen=seen, actor=ada)
+    Tournament.objects.filter(series=None).update(series=series, night=days[1])
+    url = series.get_absolute_url()
+    queries = ("", "?sort=name", f"?column={grading.pk}", "?q=team")
+    return [*(url + one for one in queries), *(f"{url}runs/{day}/{team.pk}/" for day in days)]
+
+
 def finish_gifs():
     for gif in Gif.objects.filter(sha256=""):
         name = store.put(f"{gif.pk} {gif.match.score}".encode())
@@ -90,6 +107,7 @@ def test_no_student_page_depends_on_withheld_results(
     started_tournament(rivals, name="Public")
     play_to_completion()
     cup = started_tournament([*rivals, *make_teams(3)], system=system, rounds=rounds, group_size=3)
+    season = as_runs_of_a_league(ada, rivals[0])
     staff, student, scenarios = client_of(ada), client_of(bob), []
     api = api_client(bob)
     play_jobs(1)
@@ -97,20 +115,24 @@ def test_no_student_page_depends_on_withheld_results(
     clock.shift(HOUR)
     for how in ({}, {"upset": True, "crashes": rivals[:1]}):
         point = transaction.savepoint()
-        cache.clear()
+        clear_all()
         play_jobs(**how)
         live = [fetch_text(who, f"{CUP}live/standings/") for who in (staff, student)]
         texts = {f"live {url}": text for url, text in api_texts(api, cup, rivals[0]).items()}
+        texts |= {f"live {url}": fetch_text(student, url) for url in season}
         play_to_completion(**how)
         finish_gifs()
         update_ratings()
-        texts |= api_texts(api, cup, rivals[0]) | {one: fetch_text(student, one) for one in PAGES}
+        calculated.refresh(Grading.objects.get())
+        texts |= api_texts(api, cup, rivals[0])
+        texts |= {one: fetch_text(student, one) for one in (*PAGES, *season)}
         scenarios.append((live[0], {"live": live[1]} | texts))
         transaction.savepoint_rollback(point)
     (staffs, students), (other_staffs, other_students) = scenarios
     assert staffs != other_staffs
     assert [page for page in students if students[page] != other_students[page]] == []
     assert cup.secret not in str(students)
+    assert all(text in students[season[0]] for text in ("1st", "Hidden", "Your marks"))
     assert f"Results are {results}" in students[CUP]
     assert students[f"{CUP}matches.csv"].count("meadow") == (3 if results == "frozen" else 0)
 

@@ -12,6 +12,7 @@ from typing import Any
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
+from django.urls import reverse
 from django.views.decorators.http import require_POST
 
 from tournament.classroom.grades.disqualifications import surviving_overrides
@@ -97,7 +98,7 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 
     return _run_action(
         request,
-        _teams_tab(request, tournament),
+        _entry_page(request, entry),
         act,
         f"{entry.team.name} was removed from {where}. The standings have been recalculated.",
     )
@@ -111,7 +112,7 @@ def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
     return _run_action(
         request,
-        _teams_tab(request, tournament),
+        _entry_page(request, entry),
         lambda: undo(entry=entry, actor=_actor(request)),
         f"{entry.team.name} was reinstated.",
     )
@@ -174,9 +175,11 @@ def _run_action(
     return redirect(target)
 
 
-def _teams_tab(request: HttpRequest, tournament: Tournament) -> str:
-    series = tournament.series if "from_series" in request.POST else None
-    return tab_url(series or tournament, "teams")
+def _entry_page(request: HttpRequest, entry: Entry) -> str:
+    run = entry.tournament
+    if run.series and "from_series" not in request.POST:
+        return reverse("series:cell", args=[run.series.pk, str(run.night), entry.team_id])
+    return tab_url(run.series or run, "teams")
 
 
 def _actor(request: HttpRequest) -> controls.Actor:

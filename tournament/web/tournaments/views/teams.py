@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from copy import copy
-
 from django.core.paginator import Paginator
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import HttpResponse
@@ -16,19 +14,17 @@ from tournament.core.database.folding import Folded
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import teams_matching
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.models import Entry, Participant, Tournament
-from tournament.domain.tournaments.states import STARTED_STATES, EntryState
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.pipeline.planning import extensions
-from tournament.results.standings.knockout import Knockout
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
-from tournament.web.dashboard.rows import members_of
 from tournament.web.extensions.forms import ExtraTimeForm
 from tournament.web.extensions.granting import grant, has_published_code
 from tournament.web.extensions.rows import rows_of_source
 from tournament.web.tournaments.frame import render_tab, tab_url
-from tournament.web.tournaments.team_rows import TeamRow
+from tournament.web.tournaments.team_rows import team_rows
 
 PER_PAGE = 20
 
@@ -37,6 +33,8 @@ PER_PAGE = 20
 @requires(Resource.MANAGE)
 def of_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
+    if request.method != "POST" and tournament.series:
+        return redirect("series:teams", tournament.series.pk)
     if request.method != "POST" and request.path.endswith("/extensions/"):
         return redirect("tournaments:teams", slug)
     return _tab(request, tournament)
@@ -63,7 +61,7 @@ def _tab(request: SignedInRequest, source: Source) -> HttpResponse:
         return granted
     search = request.GET.get("q", "").strip()[:100]
     page = Paginator(_teams(source, search), PER_PAGE).get_page(request.GET.get("page"))
-    lines = _rows(source, list(page))
+    lines = team_rows(source, list(page))
     extra_time = Paginator(rows_of_source(source), PER_PAGE)
     context = {
         "form": form,
@@ -79,6 +77,10 @@ def _tab(request: SignedInRequest, source: Source) -> HttpResponse:
         teams = teams.filter(plays=True) if source.is_knockout else teams
         context["addable"] = teams.values_list("pk", "name", "plays")
         context["sources_published"] = has_published_code(source)
+    elif isinstance(source, Series) and form.started_targets:
+        names = source.course.teams.order_by(Folded("name")).values_list("pk", "name")
+        context["addable"] = [(*one, False) for one in names]
+        context["runs"] = form.started_targets
     response = render_tab(request, source, "teams", "tournaments/teams.html", **context)
     response.status_code = 422 if form.errors else 200
     return response
@@ -94,39 +96,3 @@ def _teams(source: Source, search: str) -> QuerySet[Team]:
     if source.started_at:
         return teams.filter(pk__in=source.entries.values("team"))
     return teams.filter(Q(retired=False) if source.all_ready else Q(pk__in=source.teams.all()))
-
-
-def _rows(source: Source, teams: list[Team]) -> list[TeamRow]:
-    """In a repeating tournament, a team has the entry of the latest run that it played."""
-    found = Entry.objects.filter(team__in=teams)
-    if isinstance(source, Series):
-        found = found.filter(tournament__series=source, tournament__state__in=STARTED_STATES)
-    else:
-        found = found.filter(tournament=source)
-    latest = dict(found.order_by("tournament__night").values_list("team", "pk"))
-    shown = Entry.objects.filter(pk__in=latest.values()).select_related("agent", "tournament")
-    entries = {one.team_id: one for one in shown}
-    if isinstance(source, Series) or not source.started_at:
-        people = members_of(source.course, [team.pk for team in teams])
-        return [TeamRow(team, entries.get(team.pk), people[team.pk]) for team in teams]
-    took_part = dict(
-        Participant.objects.filter(entry__in=latest.values()).values_list("user", "entry")
-    )
-    enrolled = source.course.enrolments.filter(user__in=took_part).select_related("user")
-    knockout = Knockout.of(source) if source.is_knockout else None
-    return [
-        TeamRow(
-            team,
-            entries[team.pk],
-            [one for one in enrolled if took_part[one.user_id] == latest[team.pk]],
-            knockout.effects_of(_toggled(entries[team.pk])) if knockout else None,
-        )
-        for team in teams
-    ]
-
-
-def _toggled(entry: Entry) -> Entry:
-    """Return an unsaved copy that is removed if `entry` is active, and active if it is not."""
-    changed = copy(entry)
-    changed.state = EntryState.WITHDRAWN if entry.is_active else EntryState.ACTIVE
-    return changed

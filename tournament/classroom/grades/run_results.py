@@ -1,0 +1,98 @@
+"""Each team's rank and marks in the runs of a series, for the season table.
+
+The results include hidden ones, so pass only the runs that the visitor may see. A run's results are
+kept until it logs an event, as every change of its entries, results or lateness does.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+from decimal import Decimal
+from functools import partial
+from typing import NamedTuple
+
+from django.db.models import Avg, Count
+
+from tournament.classroom.series.models import Series
+from tournament.core.cache import TimedCache
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.lateness import days_late
+from tournament.domain.tournaments.models import AuditEvent, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.results.agent_status import MATCHES_PER_JOB, MAX_FORFEIT_SHARE
+from tournament.results.standings.models import EntryTotals
+from tournament.results.standings.selectors import standings
+
+from .explanations import Explanation
+from .models import Grading
+from .team_marks import team_marks
+
+_KEEP_SECONDS = 24 * 3600
+
+
+class TeamResult(NamedTuple):
+    """`state` is the entry's. A run that is being played has no other values yet."""
+
+    state: str
+    rank: int | None = None
+    teams: int = 0
+    marks: Decimal | None = None
+    explanation: Explanation = Explanation()
+    days_late: int = 0
+    forfeits: int = 0
+    matches: int = 0
+
+    @property
+    def has_crashed(self) -> bool:
+        return self.forfeits > MAX_FORFEIT_SHARE * self.matches
+
+
+Results = dict[int, TeamResult]
+_known: TimedCache[tuple[object, ...], Results] = TimedCache(size=128, max_age=_KEEP_SECONDS)
+
+
+def results_of(runs: Sequence[Tournament], grading: Grading | None = None) -> dict[int, Results]:
+    """Return the results of started runs, by the run's ID and then by the team's."""
+    events = AuditEvent.objects.filter(tournament__in=runs).exclude(action=Action.PRUNED)
+    counts = dict(events.order_by().values_list("tournament").annotate(Count("pk")))
+    found = {}
+    for run in runs:
+        marks = grading if grading and has_marks(grading, run.night) else None
+        rules = repr((marks.digest_values, run.course.time_zone)) if marks else ""
+        key = (run.pk, run.state, run.finished_at, counts.get(run.pk), rules)
+        found[run.pk] = _known.get(key, partial(_results, run, marks), refresh_after=_KEEP_SECONDS)
+    return found
+
+
+def has_marks(grading: Grading, day: date | None) -> bool:
+    """False for a run that is not graded, and for marks that need ratings, which no page fits."""
+    return day is not None and grading.covers(day) and not grading.needs_ratings
+
+
+def average_ranks(series: Series) -> dict[int, float]:
+    """Return each team's average over the runs that it played and whose results are public."""
+    ranked = EntryTotals.objects.filter(entry__tournament__series=series, rank__gt=0)
+    return dict(ranked.order_by().values_list("entry__team").annotate(Avg("rank")))
+
+
+def _results(run: Tournament, grading: Grading | None) -> Results:
+    if run.state != TournamentState.FINISHED:
+        return {team: TeamResult(state) for team, state in run.entries.values_list("team", "state")}
+    lines, late = standings(run.in_full()), days_late([run])
+    graded = team_marks(grading, [run], late, lines) if grading else []
+    marks = {one.entry.pk: one for one in graded if not one.entry.team.is_baseline}
+    teams, found = sum(bool(line.rank) for line in lines), {}
+    for line in lines:
+        entry, own = line.entry, marks.get(line.entry.pk)
+        found[entry.team_id] = TeamResult(
+            entry.state,
+            line.rank,
+            teams,
+            own.value if own and not own.is_withdrawn else None,
+            own.explanation if own else Explanation(),
+            late.get(entry.pk, 0),
+            line.faults,
+            line.tally.jobs * MATCHES_PER_JOB,
+        )
+    return found

@@ -1,0 +1,4 @@
+"""The season table of a repeating tournament, and the pages behind its cells and columns.
+
+Start with `views.py`, then read `table.py`.
+"""

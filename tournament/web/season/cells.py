@@ -1,0 +1,86 @@
+"""The text of the season table's cells and column headings."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from pacman_engine.match.text import ordinal
+from tournament.classroom.grades.run_results import Results, TeamResult
+from tournament.classroom.marks.text import plain
+from tournament.classroom.series.season import Run
+from tournament.domain.tournaments.states import EntryState, TournamentState
+
+NONE = "\N{EN DASH}"
+_REMOVED = {EntryState.WITHDRAWN.value: "withdrawn", EntryState.DISQUALIFIED.value: "disqualified"}
+
+
+class Cell(NamedTuple):
+    """`notes` are pairs of a word and a CSS class. `label` replaces a `text` that is a symbol."""
+
+    text: str = ""
+    notes: tuple[tuple[str, str], ...] = ()
+    label: str = ""
+
+
+_UPCOMING = Cell("·", label="Upcoming")
+
+
+@dataclass(frozen=True)
+class Column:
+    """One run as the visitor may see it. `results` is None if there are none to show.
+
+    `extended` has the teams whose own extra time has not ended, as far as the visitor may know.
+    """
+
+    run: Run
+    results: Results | None
+    extended: set[int]
+    is_next: bool
+    url: str
+
+    @property
+    def is_hidden(self) -> bool:
+        return self.run.started is not None and self.run.started.withholds
+
+    @property
+    def status(self) -> str:
+        """The word below the date. Staff learn first that a run is still being played."""
+        started = self.run.started
+        if self.run.is_cancelled:
+            return "Cancelled"
+        if started is None:
+            return "Next" if self.is_next else ""
+        if started.is_live and self.results is not None:
+            return "Paused" if started.state == TournamentState.PAUSED else "Playing"
+        return "Hidden" if self.is_hidden else ""
+
+    @property
+    def css_class(self) -> str:
+        return "is-hidden" if self.is_hidden else "is-ahead" if self.run.is_upcoming else ""
+
+    def cell(self, team: int, *, shows_lateness: bool) -> Cell:
+        extra = (("extra time", ""),) if team in self.extended else ()
+        if self.results is None:
+            if self.is_hidden:
+                return Cell("", extra or (("hidden", ""),))
+            return Cell("", extra) if extra or self.run.is_cancelled else _UPCOMING
+        result = self.results.get(team)
+        if result is None:
+            return Cell(NONE, extra, "" if extra else "Did not play")
+        if result.state in _REMOVED:
+            return Cell(_value(result), ((_REMOVED[result.state], "tone-bad"),))
+        notes = {
+            ("crashed", "tone-bad"): result.has_crashed,
+            ("late", "tone-warn"): shows_lateness and result.days_late,
+        }
+        shown = (*(note for note, applies in notes.items() if applies), *extra)
+        if result.rank is None:
+            return Cell("…", shown, "" if shown else "Playing")
+        return Cell(_value(result) or NONE, shown)
+
+
+def _value(result: TeamResult) -> str:
+    if result.marks is not None:
+        return plain(result.marks)
+    return ordinal(result.rank) if result.rank else ""

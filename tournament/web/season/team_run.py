@@ -1,0 +1,142 @@
+"""The contents of the page of one team in one run."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from django.core.paginator import Page, Paginator
+from django.db.models import Case, Q, When
+from django.http import QueryDict
+
+from pacman_engine.match.text import ordinal
+from tournament.classroom.grades.explanations import Explanation
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.run_results import TeamResult, has_marks, results_of
+from tournament.classroom.marks.text import score
+from tournament.classroom.series.season import Run
+from tournament.core.database import folding
+from tournament.core.plurals import counted
+from tournament.domain.agents.active_version import active_versions
+from tournament.domain.agents.models import Team
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.models import Extension, Job, PlannedExtension
+from tournament.domain.tournaments.selectors import jobs_of
+from tournament.domain.tournaments.states import EntryState
+from tournament.web.agents.team_results import PairingResult, pairing_results
+from tournament.web.extensions.rows import ExtraTimeRow, rows_of_source
+from tournament.web.tournaments.team_rows import TeamRow, team_rows
+
+from .table import Visitor
+
+PER_PAGE = 20
+
+
+@dataclass(frozen=True)
+class TeamRun:
+    """For a visitor who is not on the staff, the run must have started and be public."""
+
+    run: Run
+    team: Team
+    visitor: Visitor
+    query: QueryDict
+
+    @property
+    def lead(self) -> str:
+        run, result = self.run, self._result
+        if run.is_cancelled:
+            return "This run was cancelled."
+        if run.started is None:
+            zone = run.series.course.zone
+            return f"Deadline: {format_moment(run.deadline, zone)}" if run.deadline else ""
+        if result is None:
+            return "The team did not play in this run."
+        if result.state != EntryState.ACTIVE:
+            return f"The team was {result.state}."
+        knows_lateness = self.visitor.is_staff or self.visitor.team == self.team.pk
+        parts = {
+            "Being played": run.started.is_live,
+            f"{ordinal(result.rank or 0)} of {counted(result.teams, 'team')}": result.rank,
+            f"forfeited {result.forfeits} of {result.matches} matches": result.forfeits,
+            f"{counted(result.days_late, 'day')} late": result.days_late and knows_lateness,
+            "results are hidden from students": run.started.withholds,
+        }
+        return " · ".join(text for text, applies in parts.items() if applies)
+
+    @cached_property
+    def marks(self) -> list[tuple[Grading, str, Explanation]]:
+        """The team's marks for this run in each column that grades it, for staff."""
+        started, found = self.run.started, []
+        if started and self.visitor.is_staff:
+            for one in self.run.series.gradings.all():
+                own = results_of([started], one)[started.pk].get(self.team.pk)
+                if has_marks(one, self.run.day) and own and own.marks is not None:
+                    found.append((one, score(own.marks, one.most), own.explanation))
+        return found
+
+    @cached_property
+    def search(self) -> str:
+        return self.query.get("q", "").strip()[:100]
+
+    @cached_property
+    def page(self) -> Page[Job] | None:
+        """The pairings by opponent, or None if the team has not entered."""
+        if self.run.started is None or self._result is None:
+            return None
+        entry = self.run.started.entries.get(team=self.team)
+        jobs = jobs_of(self.run.started.in_full()).filter(Q(first=entry) | Q(second=entry))
+        if self.search:
+            others = self.team.course.teams.exclude(pk=self.team.pk)
+            named = folding.search(others, ["name"], self.search)
+            jobs = jobs.filter(Q(first__team__in=named) | Q(second__team__in=named))
+        opponent = Case(
+            When(first=entry, then="second__team__name_key"),
+            default="first__team__name_key",
+        )
+        ordered = jobs.order_by(opponent, "round", "pk")
+        return Paginator(ordered, PER_PAGE).get_page(self.query.get("page"))
+
+    @property
+    def pairings(self) -> list[PairingResult]:
+        return pairing_results(self.team, self.page or ())
+
+    @cached_property
+    def line(self) -> TeamRow | None:
+        """The entry with its students, for instructors."""
+        if not (self.visitor.manages and self.run.started and self._result):
+            return None
+        return team_rows(self.run.started, [self.team])[0]
+
+    @property
+    def granted(self) -> Extension | PlannedExtension | None:
+        if self.run.tournament:
+            return self.run.tournament.extensions.filter(team=self.team).first()
+        return self.run.series.planned_extensions.filter(day=self.run.day, team=self.team).first()
+
+    @property
+    def extra_time(self) -> list[ExtraTimeRow]:
+        """The team's extra time for this run, and that for every deadline."""
+        granted = self.granted
+        return [
+            replace(row, is_for_this_tournament=row.source == granted)
+            for row in rows_of_source(self.run.tournament or self.run.series)
+            if row.source == granted or (row.holder == self.team and row.until is None)
+        ]
+
+    @cached_property
+    def add_label(self) -> str:
+        """The label of the button that enters the active submission, or "" if that is pointless."""
+        ready = self.team.agents.filter(state=AgentState.READY)
+        own = active_versions(Team.objects.filter(pk=self.team.pk), ready)
+        active = own.first() if self.run.started else None
+        entry = self.line.entry if self.line else None
+        if active is None or entry is None:
+            return "Add team" if active else ""
+        differs = entry.is_active and entry.agent.sha256 != active.sha256
+        return f"Play with v{active.version} instead" if differs else ""
+
+    @cached_property
+    def _result(self) -> TeamResult | None:
+        started = self.run.started
+        return results_of([started])[started.pk].get(self.team.pk) if started else None

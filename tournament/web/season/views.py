@@ -1,0 +1,158 @@
+"""Views of the season table, of one of its future runs, and of one of its cells."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+from django.contrib import messages
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods, require_safe
+
+from tournament.classroom.grades import calculated, description
+from tournament.classroom.grades.calculation import source_tournaments
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.overview import Overview
+from tournament.classroom.grades.selectors import own_grades
+from tournament.classroom.series import single_runs
+from tournament.classroom.series.models import Series
+from tournament.classroom.series.season import Run, run_on, runs_of, skipped_days
+from tournament.core.errors import Refusal
+from tournament.domain.permissions import Resource, require
+from tournament.domain.tournaments.deadlines import format_moment
+from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.current_course import current_access
+from tournament.web.extensions.forms import ExtraTimeForm
+from tournament.web.extensions.granting import grant, has_published_code
+from tournament.web.grades.column_status import status_context
+from tournament.web.tournaments.frame import render_tab
+
+from . import totals
+from .forms import MoveForm
+from .table import SeasonTable, Visitor
+from .team_run import TeamRun
+
+RANKS = "ranks"
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def table(request: HttpRequest, pk: int) -> HttpResponse:
+    series, visitor = _series(pk), _visitor(request)
+    runs, user = runs_of(series), request.user.pk
+    gradings = list(series.gradings.all()) if visitor.is_staff else []
+    grading = _shown_column(gradings, runs, request.GET.get("column", ""))
+    context: dict[str, Any] = {"skipped": skipped_days(series) if visitor.manages else []}
+    if grading:
+        grading.loaded_sources = source_tournaments(grading)
+        is_current, overview = calculated.catch_up(grading), Overview(grading)
+        last = totals.of_grades(overview, is_current=is_current)
+        context |= {"grading": grading, "lines": description.describe(grading)}
+        context |= status_context(request, overview) if is_current else {"is_pending": True}
+    else:
+        last = totals.of_ranks(series)
+    released = own_grades(user, series.course) if user and not visitor.is_staff else []
+    own = [one for one in released[::-1] if one.grading.series_id == series.pk]
+    context["table"] = season = SeasonTable(series, runs, visitor, request.GET, last, grading, own)
+    context["views"] = _views(season, gradings)
+    return render_tab(request, series, "overview", "season/table.html", **context)
+
+
+def _shown_column(gradings: list[Grading], runs: list[Run], wanted: str) -> Grading | None:
+    """Return the column that was asked for, or else the first that grades the latest run."""
+    latest = max((run.day for run in runs if run.started), default=date.min)
+    chosen = sorted(gradings, key=lambda one: (str(one.pk) != wanted, not one.covers(latest)))
+    return chosen[0] if chosen and wanted != RANKS else None
+
+
+def _views(season: SeasonTable, gradings: list[Grading]) -> list[dict[str, Any]]:
+    labels = {str(one.pk): one.name if len(gradings) > 1 else "Marks" for one in gradings}
+    current = str(season.grading.pk) if season.grading else RANKS
+    return [
+        {"url": season.url_with(column=key), "word": label, "current": key == current}
+        for key, label in (labels and labels | {RANKS: "Ranks"}).items()
+    ]
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def future_run(request: SignedInRequest, pk: int, day: str) -> HttpResponse:
+    """Move, skip or restore a run. A run that has started leads to its own page."""
+    series, when = _series(pk), _day(day)
+    form = MoveForm(request.POST if "move" in request.POST else None, initial={"to": when})
+    problem = ""
+    if request.method == "POST" and not form.errors:
+        try:
+            _change_run(request, series, when, form)
+        except Refusal as refusal:
+            problem = str(refusal)
+        else:
+            return redirect(series)
+    run = run_on(series, when)
+    if not (run.is_movable if run else when in skipped_days(series)):
+        messages.error(request, problem or ("" if run else f"There is no run on {when:%-d %B}."))
+        return redirect(series if problem or not (run and run.tournament) else run.tournament)
+    deadline = format_moment((run and run.deadline) or series.moment(when), series.course.zone)
+    context: dict[str, Any] = {"series": series, "run": run, "day": when, "deadline": deadline}
+    context |= {"form": form, "problem": problem}
+    return render(request, "season/run.html", context, status=422 if request.POST else 200)
+
+
+def _change_run(request: SignedInRequest, series: Series, day: date, form: MoveForm) -> None:
+    name, actor = f"The run of {day:%-d %B}", request.user
+    if form.is_bound:
+        to = form.cleaned_data["to"]
+        warnings = single_runs.move(series=series, day=day, to=to, actor=actor)
+        done = f"{name} was moved to {format_moment(series.moment(to), series.course.zone)}."
+    elif "skip" in request.POST:
+        warnings = single_runs.skip(series=series, day=day, actor=actor)
+        done = f"{name} is skipped."
+    else:
+        warnings = single_runs.restore(series=series, day=day, actor=actor)
+        done = f"{name} is scheduled again."
+    messages.success(request, done)
+    for warning in warnings:
+        messages.warning(request, warning)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.STANDINGS)
+def cell(request: SignedInRequest, pk: int, day: str, team: int) -> HttpResponse:
+    series, visitor, when = _series(pk), _visitor(request), _day(day)
+    if request.method == "POST":
+        require(request.user, Resource.MANAGE, series.course)
+    run, shown = run_on(series, when), get_object_or_404(series.course.teams, pk=team)
+    if run is None:
+        text = f"There is no run on {when:%-d %B}. It may have been moved or skipped."
+        messages.error(request, f"Nothing was saved. {text}" if request.POST else text)
+        return redirect(series)
+    if not (visitor.is_staff or (run.started and not run.started.withholds)):
+        return redirect(run.started or series)
+    page = TeamRun(run, shown, visitor, request.GET)
+    context: dict[str, Any] = {"series": series, "run": run, "team": shown, "cell": page}
+    if visitor.manages and not run.is_cancelled:
+        data = request.POST or None
+        form = ExtraTimeForm(data, course=series.course, source=run.target, team=shown)
+        if granted := grant(request, form, request.path):
+            return granted
+        form.show_current(page.granted)
+        context |= {"form": form, "extra_time": page.extra_time}
+        context["sources_published"] = run.started and has_published_code(run.started)
+    return render(request, "season/cell.html", context, status=422 if request.POST else 200)
+
+
+def _series(pk: int) -> Series:
+    return get_object_or_404(Series.objects.select_related("course"), pk=pk)
+
+
+def _day(text: str) -> date:
+    try:
+        return date.fromisoformat(text)
+    except ValueError:
+        raise Http404("This is not a date.") from None
+
+
+def _visitor(request: HttpRequest) -> Visitor:
+    is_staff, manages = may(request, Resource.STAFF), may(request, Resource.MANAGE)
+    return Visitor(is_staff, manages, current_access(request).team)
