@@ -22,6 +22,8 @@ from django.db import connection
 from django.test import Client, override_settings
 from hypothesis import HealthCheck, settings
 
+from pacman_engine.agent_api import current_rules
+from pacman_engine.rules import MODERN
 from tests.migrated_db import copy_migrated_db
 from tests.timeouts import LONG_TIMEOUT
 from tournament import celery_app
@@ -134,6 +136,7 @@ def _private_site(folder_of_sites: Path, monkeypatch: pytest.MonkeyPatch) -> Ite
     monkeypatch.setenv("PACMAN_CONFIG_DIR", f"{var}-login")
     monkeypatch.setattr("pacman_engine.numpy_image.find", lambda: None)
     cache.clear_all()  # Rows created by different tests can have the same primary keys.
+    current_rules.use(MODERN)  # A match that ran in this process has left its rules in the API.
     with override_settings(
         VAR=var,
         SANDBOX="wasm",
