@@ -30,7 +30,7 @@ from .preview import Change, Preview
 
 PROVISIONAL_WARNING = (
     "These grades are provisional. They follow the results, up or down, until you release them"
-    " after the last graded run and any late window."
+    " after the last result."
 )
 _EXTRA_TIME, _LATE_WINDOW = "extra time has not ended", "a late submission is waiting to play"
 _GRADE_CHANGING_ACTIONS = (

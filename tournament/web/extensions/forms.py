@@ -105,6 +105,7 @@ class ExtraTimeForm(ExtensionForm):
             self.fields["team"].widget.choices = [("", "Select a team"), *names]
         if team:
             self.fields["replaces"] = forms.CharField(required=False, widget=forms.HiddenInput)
+            self.fields["reason"].help_text = "The team sees the reason."
         self._targets: dict[str, Target] = {}
         choices: list[tuple[str, Any]] = []
         for label, targets in _targets(course, source).items():

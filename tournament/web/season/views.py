@@ -41,6 +41,7 @@ RANKS = "ranks"
 def table(request: HttpRequest, pk: int) -> HttpResponse:
     series, visitor = _series(pk), _visitor(request)
     runs, user = runs_of(series), request.user.pk
+    has_results = any(run.started for run in runs)
     gradings = list(series.gradings.all()) if visitor.is_staff else []
     grading = _shown_column(gradings, runs, request.GET.get("column", ""))
     context: dict[str, Any] = {"skipped": skipped_days(series) if visitor.manages else []}
@@ -49,13 +50,14 @@ def table(request: HttpRequest, pk: int) -> HttpResponse:
         is_current, overview = calculated.catch_up(grading), Overview(grading)
         last = totals.of_grades(overview, is_current=is_current)
         context |= {"grading": grading, "lines": description.describe(grading)}
-        context |= status_context(request, overview) if is_current else {"is_pending": True}
+        pending = {"is_pending": has_results}
+        context |= status_context(request, overview) if is_current else pending
     else:
         last = totals.of_ranks(series)
     released = own_grades(user, series.course) if user and not visitor.is_staff else []
     own = [one for one in released[::-1] if one.grading.series_id == series.pk]
     context["table"] = season = SeasonTable(series, runs, visitor, request.GET, last, grading, own)
-    context["views"] = _views(season, gradings)
+    context["views"] = _views(season, gradings) if has_results else []
     return render_tab(request, series, "overview", "season/table.html", **context)
 
 

@@ -45,7 +45,7 @@ NOT_REFERENCES = {
     "games.CourseGame": "layouts library limits",  # `CourseLibrary` refers to every library
     "games.Recheck": "fault",
     "grades.CalculatedGrade": "sanctions",
-    "grades.Grade": "runs sanctions",
+    "grades.Grade": "run_marks runs sanctions",
     "grades.Grading": "baselines calculated_from parts thresholds",
     "lti.Connection": "grade_scopes",
     "lti.OneTimeToken": "data sha256",

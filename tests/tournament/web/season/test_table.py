@@ -23,6 +23,7 @@ def test_a_new_league_has_a_column_for_every_future_run(league, anonymous):
     for table in (league.table(), league.table(anonymous)):
         assert table["Team"][:4] == ["29 Oct Next", "5 Nov", "12 Nov", "19 Nov"]
         assert table.keys() == {"Team", OWLS, BIRDS}
+    assert 'id="pending"' not in league.staff.get(league.url).text
 
 
 @pytest.mark.database
