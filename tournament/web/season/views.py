@@ -131,6 +131,8 @@ def cell(request: SignedInRequest, pk: int, day: str, team: int) -> HttpResponse
         return redirect(series)
     if not (visitor.is_staff or (run.started and not run.started.withholds)):
         return redirect(run.started or series)
+    if request.POST and run.is_cancelled:
+        messages.error(request, "Nothing was saved, because this run has been cancelled.")
     page = TeamRun(run, shown, visitor, request.GET)
     context: dict[str, Any] = {"series": series, "run": run, "team": shown, "cell": page}
     if visitor.manages and not run.is_cancelled:

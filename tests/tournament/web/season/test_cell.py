@@ -40,12 +40,14 @@ def test_extra_time_is_not_replaced_unseen(league, eves_team, day):
     ]
 
 
-def test_a_form_for_a_run_that_was_skipped_meanwhile_saves_nothing(league, eves_team):
-    url = league.cell_url(DAYS[2], eves_team)
+@pytest.mark.parametrize("is_skipped", [True, False], ids=["skipped", "cancelled"])
+def test_a_form_for_a_run_that_is_gone_saves_nothing(league, eves_team, is_skipped):
+    url, draft = league.cell_url(DAYS[0], eves_team), league.series.nights.get()
     form = form_with(league.staff.get(url), "hours") | {"reason": "Ill"}
-    league.staff.post(league.run_url(DAYS[2]), {"skip": 1})
+    action = league.run_url(DAYS[0]) if is_skipped else f"{draft.get_absolute_url()}cancel/"
+    league.staff.post(action, {"skip": 1})
     assert "Nothing was saved" in league.staff.post(url, form, follow=True).text
-    assert not PlannedExtension.objects.exists()
+    assert not (PlannedExtension.objects.exists() or Extension.objects.exists())
 
 
 def test_a_team_is_added_from_its_cell(league, make_team, vic):
