@@ -91,7 +91,7 @@ def capture_season(browser: Browser) -> None:
         step("add_instructor")
         step("play_half_a_season")
         url = f"http://127.0.0.1:{port}"
-        with browser.new_page(base_url=url, viewport={"width": 1280, "height": 800}) as page:
+        with browser.new_page(base_url=url, viewport={"width": 1280, "height": 830}) as page:
             Instructor(page).sign_in()
             page.goto("/series/1/")
             save(page, "season")

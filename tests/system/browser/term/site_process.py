@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from pacman_engine.runtime import images_folder
 from tests.live_site import ROOT
 from tests.migrated_db import copy_migrated_db
 
@@ -21,6 +22,7 @@ def running_site(folder: Path, port: int, module: str = "site") -> Iterator[Step
     copy_migrated_db(folder / "var")
     environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
     environment |= {"VAR_DIR": str(folder / "var"), "WEB_PORT": str(port), "TIME_ZONE": "UTC"}
+    environment["IMAGES_DIR"] = str(images_folder())
     with subprocess.Popen(
         [sys.executable, "-m", f"tests.system.browser.term.{module}", str(port)],
         cwd=ROOT,
