@@ -83,8 +83,8 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "settings": (STAFF, f"{LAST}settings/"),
         "notices": (PLAYER, "/my-team/notices/"),
         "calendar": ("", "/calendar.ics"),
-        "a series": (STAFF, "/series/1/"),
-        "a series, as a student": (PLAYER, "/series/1/"),
+        "a series": (STAFF, "/series/1/season/"),
+        "a series, as a student": (PLAYER, "/series/1/season/"),
         "grades": (STAFF, "/gradings/1/"),
         "new tournament": (STAFF, "/tournaments/new/"),
     }
@@ -114,11 +114,14 @@ def staff_pages() -> dict[str, str]:
         "course settings": "/instructor/course/",
         "activity log": "/instructor/activity/",
         "tournament: overview": tournament,
-        **{f"tournament: {tab[:-1]}": tournament + tab for tab in (*tabs, "cross-table/", "jobs/")},
+        **{
+            f"tournament: {tab[:-1]}": tournament + tab
+            for tab in (*tabs[1:], "cross-table/", "jobs/")
+        },
         "tournament: grades": single.get_absolute_url(),
-        "league: season": f"{series}?column={runs.pk}",
-        "league: season by rank": f"{series}?column=ranks&sort=best",
-        "league: a cell": f"{series}runs/{single.tournament.night}/{Team.objects.first().pk}/",
+        "league: season": f"{series}season/?column={runs.pk}",
+        "league: season by rank": f"{series}season/?column=ranks&sort=best",
+        "league: a cell": f"{series}season/{single.tournament.night}/{Team.objects.first().pk}/",
         **{f"league: {tab[:-1]}": series + tab for tab in tabs},
         "league: release of all runs": f"{runs.get_absolute_url()}publish/",
         "league: marks": f"{runs.get_absolute_url()}edit/",

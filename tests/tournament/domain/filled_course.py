@@ -106,7 +106,7 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
         "layouts/pk": layout.pk,
         "layouts/name": layout.name,
         "series/pk": series.pk,
-        "runs/day": run.night.isoformat(),
+        "season/day": run.night.isoformat(),
         "team": team.pk,
         "jobs/pk": job.pk,
         "images/sha256": "0" * 64,

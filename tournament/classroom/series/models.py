@@ -63,6 +63,11 @@ class Series(models.Model):
         return reverse("series:detail", args=[self.pk])
 
     @property
+    def season_url(self) -> str:
+        """The page that everyone may open. `get_absolute_url` redirects to it, but only staff."""
+        return reverse("series:season", args=[self.pk])
+
+    @property
     def days(self) -> list[date]:
         found = set(map(date.fromisoformat, self.also))
         if self.first_day and self.last_day:

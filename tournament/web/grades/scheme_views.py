@@ -71,7 +71,7 @@ def _grade(request: SignedInRequest, source: Tournament | Series) -> HttpRespons
     if not is_wanted and (existing := source.gradings.first()):
         return redirect(existing)
     if not is_wanted and isinstance(source, Tournament) and source.series:
-        return redirect(source.series)  # a run is graded as part of its series
+        return redirect(source.series.season_url)  # a run is graded as part of its series
     return _add(request, schemes.unsaved_for(source))
 
 

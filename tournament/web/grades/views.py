@@ -30,7 +30,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
     """Show the grades that a release would give now. Those of a series are in its season table."""
     grading = get_grading(pk)
     if grading.series:
-        return redirect(f"{grading.series.get_absolute_url()}?column={pk}")
+        return redirect(f"{grading.series.season_url}?column={pk}")
     grading.loaded_sources = source_tournaments(grading)
     is_current, overview = calculated.catch_up(grading), Overview(grading)
     is_live = bool(grading.tournament and grading.tournament.is_live)

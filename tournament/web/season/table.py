@@ -109,7 +109,7 @@ class SeasonTable:
         own, teams = self.visitor.team, list(self.page)
         if own and not self.search and all(team.pk != own for team in teams):
             teams[:0] = [team for team in self.page.paginator.object_list if team.pk == own]
-        prefixes = [f"runs/{one.run.day}/" if self._has_pages(one) else "" for one in self.columns]
+        prefixes = [f"{one.run.day}/" if self._has_pages(one) else "" for one in self.columns]
         return [self._row(team, prefixes) for team in teams]
 
     @property

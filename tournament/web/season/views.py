@@ -90,11 +90,12 @@ def future_run(request: SignedInRequest, pk: int, day: str) -> HttpResponse:
         except Refusal as refusal:
             problem = str(refusal)
         else:
-            return redirect(series)
+            return redirect(series.season_url)
     run = run_on(series, when)
     if not (run.is_movable if run else when in skipped_days(series)):
         messages.error(request, problem or ("" if run else f"There is no run on {when:%-d %B}."))
-        return redirect(series if problem or not (run and run.tournament) else run.tournament)
+        own_page = run.tournament if run and not problem else None
+        return redirect(own_page or series.season_url)
     deadline = format_moment((run and run.deadline) or series.moment(when), series.course.zone)
     context: dict[str, Any] = {"series": series, "run": run, "day": when, "deadline": deadline}
     context |= {"form": form, "problem": problem}
@@ -128,9 +129,9 @@ def cell(request: SignedInRequest, pk: int, day: str, team: int) -> HttpResponse
     if run is None:
         text = f"There is no run on {when:%-d %B}. It may have been moved or skipped."
         messages.error(request, f"Nothing was saved. {text}" if request.POST else text)
-        return redirect(series)
+        return redirect(series.season_url)
     if not (visitor.is_staff or (run.started and not run.started.withholds)):
-        return redirect(run.started or series)
+        return redirect(run.started or series.season_url)
     if request.POST and run.is_cancelled:
         messages.error(request, "Nothing was saved, because this run has been cancelled.")
     page = TeamRun(run, shown, visitor, request.GET)

@@ -10,10 +10,11 @@ from . import views
 app_name = "series"
 urlpatterns = [
     path("series/new/", views.create, name="create"),
-    path("series/<int:pk>/", season.table, name="detail"),
-    path("series/<int:pk>/runs/<slug:day>/", season.future_run, name="run"),
-    path("series/<int:pk>/runs/<slug:day>/<int:team>/", season.cell, name="cell"),
-    path("series/<int:pk>/results/", views.results, name="results"),
+    path("series/<int:pk>/", views.to_season, name="detail"),
+    path("series/<int:pk>/season/", season.table, name="season"),
+    path("series/<int:pk>/season/<slug:day>/", season.future_run, name="run"),
+    path("series/<int:pk>/season/<slug:day>/<int:team>/", season.cell, name="cell"),
+    path("series/<int:pk>/results/", views.to_season, name="results"),
     path("series/<int:pk>/settings/", views.settings, name="settings"),
     path("series/<int:pk>/edit/", views.edit, name="edit"),
     path("series/<int:pk>/teams/", teams.of_series, name="teams"),

@@ -61,7 +61,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
             None, [*about_dates, _kept_runs_warning(series), _overrides_warning(series)]
         ):
             messages.warning(request, warning)
-    return redirect(series)
+    return redirect(series.season_url)
 
 
 def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> HttpResponse:
@@ -125,8 +125,8 @@ def _overrides_warning(series: Series) -> str:
 
 @require_safe
 @requires(Resource.STAFF)
-def results(request: HttpRequest, pk: int) -> HttpResponse:
-    return redirect(_series(pk))
+def to_season(request: HttpRequest, pk: int) -> HttpResponse:
+    return redirect(_series(pk).season_url)
 
 
 @require_POST
@@ -136,7 +136,7 @@ def end(request: HttpRequest, pk: int) -> HttpResponse:
     with flash_result(request, "Schedule ended. No more runs will be played."):
         services.end(series=series)
         messages.warning(request, _kept_runs_warning(series))
-    return redirect(series)
+    return redirect(series.season_url)
 
 
 @require_safe

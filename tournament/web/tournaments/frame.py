@@ -44,7 +44,7 @@ _RESULTS = {
     "numbers": ("Statistics", "statistics/"),
 }
 _SERIES = {
-    "overview": ("Season", ""),
+    "overview": ("Season", "season/"),
     "teams": ("Teams and extra time", "teams/"),
     "settings": ("Settings", "settings/"),
 }

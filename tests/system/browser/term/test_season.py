@@ -11,7 +11,7 @@ from tests.system.browser.test_pages import OVERFLOW
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
-LEAGUE = "/series/1/"
+LEAGUE = "/series/1/season/"
 IS_UNCOVERED = """() => {
     const link = document.activeElement, { x, y, width, height } = link.getBoundingClientRect();
     return link.contains(document.elementFromPoint(x + width / 2, y + height / 2));

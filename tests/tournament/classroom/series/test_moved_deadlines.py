@@ -252,6 +252,6 @@ def test_the_season_and_the_form_count_a_draft_outside_the_schedule(course, riva
     series = league(course, THU)
     give(series, "10-29", rivals[0], hours=6)
     change(series, without=["2026-10-29"])
-    table = client_of(ada).get(series.get_absolute_url()).context["table"]
+    table = client_of(ada).get(series.season_url).context["table"]
     assert [run.day for run in table.runs] == [day("10-29"), day("11-05")]
     assert month_grid(Series.objects.get()).upcoming == [day("10-29"), day("11-05")]

@@ -27,7 +27,8 @@ class League:
         form = form_with(staff.get(url), "name") | {"name": "League", "last_day": DAYS[-1]}
         assert staff.post(url, form | changes).status_code == 302
         self.series = Series.objects.get()
-        self.url, self.grading = self.series.get_absolute_url(), self.series.gradings.get()
+        self.base, self.url = self.series.get_absolute_url(), self.series.season_url
+        self.grading = self.series.gradings.get()
 
     def play(self, day, after=HOUR, **how):
         self.clock.move_to(self.series.moment(day) + after, tick=False)
@@ -36,12 +37,12 @@ class League:
         return self.series.nights.get(night=day)
 
     def release(self, what="both"):
-        url = f"{self.url}release/?what={what}"
+        url = f"{self.base}release/?what={what}"
         assert self.staff.post(url, form_with(self.staff.get(url), "what")).status_code == 302
         calculated.refresh(self.grading)
 
     def run_url(self, day):
-        return f"{self.url}runs/{day}/"
+        return f"{self.url}{day}/"
 
     def cell_url(self, day, team):
         return f"{self.run_url(day)}{team.pk}/"

@@ -47,7 +47,8 @@ def test_a_form_for_a_run_that_is_gone_saves_nothing(league, eves_team, is_skipp
     action = league.run_url(DAYS[0]) if is_skipped else f"{draft.get_absolute_url()}cancel/"
     league.staff.post(action, {"skip": 1})
     assert "Nothing was saved" in league.staff.post(url, form, follow=True).text
-    assert not (PlannedExtension.objects.exists() or Extension.objects.exists())
+    assert not PlannedExtension.objects.exists()
+    assert not Extension.objects.exists()
 
 
 def test_a_team_is_added_from_its_cell(league, make_team, vic):
@@ -66,7 +67,7 @@ def test_a_team_is_added_from_its_cell(league, make_team, vic):
 
 
 def test_a_baseline_is_added_to_the_latest_run_but_gets_no_extra_time(league):
-    run, url = league.play(DAYS[0]), f"{league.url}teams/"
+    run, url = league.play(DAYS[0]), f"{league.base}teams/"
     [baseline] = make_baselines(1)
     page = league.staff.get(url)
     assert baseline.name not in page.text.partition('id="give"')[2]
@@ -78,13 +79,13 @@ def test_a_baseline_is_added_to_the_latest_run_but_gets_no_extra_time(league):
 def test_extra_time_defaults_to_the_nearest_deadline(league, hours, day):
     league.play(DAYS[0])
     league.clock.shift(hours * 3600)
-    form = form_with(league.staff.get(f"{league.url}teams/"), "hours")
+    form = form_with(league.staff.get(f"{league.base}teams/"), "hours")
     assert form["tournament"] == [f"{league.series.pk}/{day}"]
 
 
 def test_counting_for_all_teams_is_offered_only_where_it_is_stored(league, bobs_team, eves_team):
     league.give(DAYS[0], eves_team, counts_for_all="on", confirm=1)
-    for url in (league.cell_url(DAYS[0], bobs_team), f"{league.url}teams/"):
+    for url in (league.cell_url(DAYS[0], bobs_team), f"{league.base}teams/"):
         assert "counts_for_all" not in league.staff.get(url).text
     league.give(DAYS[0], eves_team, hours=48, confirm=1)
     assert Extension.objects.values_list("hours", "counts_for_all").get() == (48, True)

@@ -113,7 +113,7 @@ def test_a_run_is_not_moved_into_the_late_window_of_another(clock, rivals, staff
 
 def test_an_ended_schedule_is_not_resumed_by_a_stale_page(league):
     act(league, DAYS[1], skip=1)
-    league.staff.post(f"{league.url}end/")
+    league.staff.post(f"{league.base}end/")
     act(league, DAYS[1], restore=1)
     act(league, DAYS[2], move=1, to=DAYS[2] + DAY)
     assert days() == []

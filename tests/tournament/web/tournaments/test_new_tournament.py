@@ -213,7 +213,7 @@ def test_the_pages_of_earlier_releases_redirect(staff):
         f"{series}edit/": f"{series}settings/",
         f"{tournament}edit/": f"{tournament}settings/",
         f"{tournament}extensions/": f"{series}teams/",
-        f"{series}results/": series,
+        f"{series}results/": f"{series}season/",
         "/instructor/extensions/": "/instructor/?show=extended",
     }.items():
         assert staff.get(old)["Location"] == new

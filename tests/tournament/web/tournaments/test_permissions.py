@@ -26,6 +26,7 @@ UNKNOWN_GIF_HASH = "0" * 64
 
 TOURNAMENT = "/tournaments/{slug}/"
 SERIES = "/series/{series}/"
+CELL = "season/2027-01-01/{team}/"
 GRADING = "/gradings/{grading}/"
 PUBLIC_PAGES = (
     *(
@@ -74,10 +75,10 @@ WALK = [
         for act in ("results", "extensions/1/withdraw")
     ),
     *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}/edit")),
-    *(Endpoint(SERIES + page, allow(*Audience)) for page in ("", "runs/2027-01-01/{team}/")),
-    Endpoint(SERIES + "runs/2027-01-01/{team}/", allow(I), "post"),
-    *(Endpoint(f"{SERIES}runs/2027-01-01/", allow(I), method) for method in ("get", "post")),
-    Endpoint(f"{SERIES}results/", allow(T, I)),
+    *(Endpoint(SERIES + page, allow(*Audience)) for page in ("season/", CELL)),
+    Endpoint(SERIES + CELL, allow(I), "post"),
+    *(Endpoint(f"{SERIES}season/2027-01-01/", allow(I), method) for method in ("get", "post")),
+    *(Endpoint(SERIES + page, allow(T, I)) for page in ("", "results/")),
     Endpoint(f"{SERIES}settings/", allow(I)),
     *(
         Endpoint(f"{source}{page}/", allow(I), method)

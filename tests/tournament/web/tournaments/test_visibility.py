@@ -76,9 +76,9 @@ def as_runs_of_a_league(ada, team):
     seen = selectors.preview_of(grading, calculated.refresh(grading)).digest
     services.publish(grading=grading, seen=seen, actor=ada)
     Tournament.objects.filter(series=None).update(series=series, night=days[1])
-    url = series.get_absolute_url()
+    url = series.season_url
     queries = ("", "?sort=name", f"?column={grading.pk}", "?q=team")
-    return [*(url + one for one in queries), *(f"{url}runs/{day}/{team.pk}/" for day in days)]
+    return [*(url + one for one in queries), *(f"{url}{day}/{team.pk}/" for day in days)]
 
 
 def finish_gifs():
