@@ -42,12 +42,17 @@ def test_a_weekly_release_fits_on_one_screen_and_takes_one_click(ada: Instructor
     # The button sticks to the bottom of the window, so its being visible would prove nothing.
     assert ada.main.locator("form").evaluate("one => one.getBoundingClientRect().bottom") <= HEIGHT
 
-    page.get_by_label("Alder").press("Enter")
     page.set_viewport_size({"width": 360, "height": HEIGHT})
     assert page.evaluate("document.documentElement.scrollWidth") <= 360
     ada.submit("Release results and grades")
     expect(ada.main).to_contain_text("14 new or changed")
     assert ada.clicks == 1
+
+
+def test_enter_presses_the_main_button(ada: Instructor) -> None:
+    ada.page.goto("/series/1/release/")
+    ada.page.get_by_label("Alder").press("Enter")
+    expect(ada.main).to_contain_text("14 new or changed")
 
 
 def test_the_gradebooks_first_screen_has_ten_students_and_the_actions(
