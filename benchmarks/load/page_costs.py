@@ -99,7 +99,7 @@ def staff_pages() -> dict[str, str]:
     single, runs = (Grading.objects.get(name=name) for name in ("Milestone 1", "League"))
     student = Enrolment.objects.filter(role="student").latest("user__memberships__pk")
     tournament, series = single.tournament.get_absolute_url(), runs.series.get_absolute_url()
-    tabs = ("teams/", "settings/", "release/")
+    tabs = ("settings/", "release/")
     return {
         "dashboard": "/instructor/",
         "tournaments": "/tournaments/",
@@ -114,15 +114,12 @@ def staff_pages() -> dict[str, str]:
         "course settings": "/instructor/course/",
         "activity log": "/instructor/activity/",
         "tournament: overview": tournament,
-        **{
-            f"tournament: {tab[:-1]}": tournament + tab
-            for tab in (*tabs[1:], "cross-table/", "jobs/")
-        },
+        **{f"tournament: {tab[:-1]}": tournament + tab for tab in (*tabs, "cross-table/", "jobs/")},
         "tournament: grades": single.get_absolute_url(),
         "league: season": f"{series}season/?column={runs.pk}",
         "league: season by rank": f"{series}season/?column=ranks&sort=best",
         "league: a cell": f"{series}season/{single.tournament.night}/{Team.objects.first().pk}/",
-        **{f"league: {tab[:-1]}": series + tab for tab in tabs},
+        **{f"league: {tab[:-1]}": series + tab for tab in ("teams/", *tabs)},
         "league: release of all runs": f"{runs.get_absolute_url()}publish/",
         "league: marks": f"{runs.get_absolute_url()}edit/",
     }
