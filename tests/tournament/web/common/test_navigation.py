@@ -34,8 +34,8 @@ def test_staff_get_my_team_and_volunteer_only_if_they_take_part(
 
 
 def test_a_league_belongs_to_the_tournaments(league, ada, client_of, client):
-    assert entries(client_of(ada), league.get_absolute_url())["Tournaments"]
-    assert f'href="{league.get_absolute_url()}"' in client.get("/tournaments/").text
+    assert entries(client_of(ada), league.season_url)["Tournaments"]
+    assert f'href="{league.season_url}"' in client.get("/tournaments/").text
 
 
 @pytest.mark.parametrize("is_private", [False, True])
