@@ -13,7 +13,6 @@ from django.urls import reverse
 
 from tournament.domain.courses.models import TEACHING, AnyCourse, Enrolment
 from tournament.domain.tournaments.labels import uses_volunteers
-from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.volunteers.models import Device, Host, ProjectEvent, Result, Volunteer, Workunit
@@ -159,12 +158,11 @@ def result_counts(course: AnyCourse) -> dict[Phase, int]:
     return dict(found)
 
 
-def queue_rows(workunits: list[Workunit], course: AnyCourse) -> list[QueueRow]:
+def queue_rows(workunits: list[Workunit], course: AnyCourse, *, master: bool) -> list[QueueRow]:
     """Build the queue's table rows, with each workunit's results, job and wait reason."""
     results = _result_lines(workunits)
     jobs = jobs_by_key(workunit.key for workunit in workunits)
-    present, master = online_hosts(course), current_master() is not None
-    apps = playable_apps()
+    present, apps = online_hosts(course), playable_apps()
     lines = []
     for workunit in workunits:
         attempts = results[workunit.pk]

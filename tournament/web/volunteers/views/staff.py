@@ -76,13 +76,13 @@ def hosts(request: HttpRequest) -> HttpResponse:
 @requires(Resource.MANAGE)
 def queue(request: HttpRequest) -> HttpResponse:
     page = _paginate(request, staff.open_workunits(course_of(request)))
-    wait = staff.oldest_wait(course_of(request))
+    wait, master = staff.oldest_wait(course_of(request)), current_master() is not None
     context = {
         "page": page,
-        "lines": staff.queue_rows(list(page), course_of(request)),
+        "lines": staff.queue_rows(list(page), course_of(request), master=master),
         "counts": staff.workunit_counts(course_of(request)),
         "oldest": "" if wait is None else format_duration(wait),
-        "master": current_master() is not None,
+        "master": master,
         "platforms": platforms(),
         "poll": format_duration(settings.VOLUNTEER_POLL),
         "patience": _fallback_delay(),
