@@ -63,7 +63,7 @@ def test_grades_are_typed_into_the_gradebook(page: Page, open_page: OpenPage) ->
 def test_marks_are_imported_through_their_preview(page: Page) -> None:
     page.locator("summary", has_text="Columns and weights").click()
     page.get_by_role("link", name="Edit or import").click()
-    table = "Login,Late days,Essay /40,Comment\nbob,1,34,Clear and short\nzoe,0,12,\neve,0,#REF!,\n"
+    table = "Login,Late days,Essay /40,Comment\nbob,1,34,Clear and short\numa,0,12,\neve,0,#REF!,\n"
     file = {"name": "marks.csv", "mimeType": "text/csv", "buffer": table.encode()}
     page.locator("[type=file]").set_input_files(file)
     page.get_by_role("button", name="Save column").click()
@@ -71,7 +71,7 @@ def test_marks_are_imported_through_their_preview(page: Page) -> None:
     page.keyboard.press("Enter")
 
     expect(page.get_by_role("row").filter(has_text="Clear and short")).to_contain_text("17")
-    expect(page.get_by_role("list", name="Left out")).to_contain_text("zoe")
+    expect(page.get_by_role("list", name="Left out")).to_contain_text("uma")
     assert axe_violations(page) == []
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
