@@ -16,15 +16,17 @@ export const isPlayed = (pairing) => pairing.jobs.length > 0;
 
 function* knockoutSlides(pairings, from) {
   let fresh = [];
-  for (const group of groupsOf(pairings, from)) {
+  for (const [number, group] of [...groupsOf(pairings, from)].entries()) {
     const [upTo, after] = [group[0], group.at(-1) + 1];
     const pairing = pairings[upTo];
+    const bracket = { kind: "bracket", seconds: 6, upTo, around: pairing, next: group, fresh };
     if (!isPlayed(pairing)) {
+      if (number === 0) yield bracket; // The audience sees the bracket before any outcome.
       yield outcomeSlide(pairings, upTo);
       fresh = [...fresh, upTo];
       continue;
     }
-    yield { kind: "bracket", seconds: 6, upTo, around: pairing, next: group, fresh };
+    yield bracket;
     if (pairing.round < from) yield { kind: "bracket", seconds: 4 + group.length, upTo: after, around: pairing, next: [], fresh: group };
     else yield* [...pairingSlides(pairing, upTo), outcomeSlide(pairings, upTo)];
     fresh = pairing.round < from ? [] : group;

@@ -254,7 +254,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.controls import remove_entry
 from tournament.results.standings.knockout import Knockout
 knockout = Knockout.of(Tournament.objects.get(slug="final").in_full())
-entry = knockout.entries[knockout.bracket.final.loser]
+entry = knockout.entries[knockout.bracket.final.teams[{half}]]
 remove_entry(entry=entry, state="disqualified", reason="", actor=None)
 """
 REINSTATE = """
@@ -264,13 +264,14 @@ reinstate(entry=Entry.objects.get(state="disqualified"), actor=None)
 """
 
 
-def test_a_walkover_is_explained(new_page, hall, request):
+@pytest.mark.parametrize("half", [0, 1], ids=["first pairing", "second pairing"])
+def test_a_walkover_is_explained(new_page, hall, request, half):
     def change(script: str) -> None:
         hall.run("manage.py", "shell", "-c", script)
         playing = "SELECT COUNT(*) FROM tournaments_tournament WHERE state != 'finished'"
         hall.wait_for(lambda: hall.value(playing) == 0, "the new pairings are played")
 
-    change(DISQUALIFY_FINALIST)
+    change(DISQUALIFY_FINALIST.format(half=half))
     request.addfinalizer(lambda: change(REINSTATE))
     page = begin(new_page(), "Rehearse")
     advance_to(page, "bracket")
