@@ -72,5 +72,5 @@ class ProcessState:
 
 def _module_location(module: ModuleType) -> str:
     """Return a module's file path, or its directory if it is a package without a file."""
-    folders = list(getattr(module, "__path__", None) or [""])
-    return str(getattr(module, "__file__", None) or folders[0])
+    file = getattr(module, "__file__", None)
+    return str(file or next(iter(getattr(module, "__path__", None) or [""])))
