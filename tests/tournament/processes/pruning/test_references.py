@@ -102,7 +102,9 @@ def test_digests_inside_json_columns_are_references(rivals):
 
 
 @pytest.fixture
-def used_site(settings, runtime_image, finish_work, client_of, ada, bob, eve, request):
+def used_site(
+    settings, runtime_image, short_trials, finish_work, client_of, ada, bob, eve, request
+):
     """Use every feature that stores files, with real matches. Return the tournament."""
     settings.WHOLE_MATCHES = True
     set_game(FIRST, SMALL_LIBRARY, length=12)
