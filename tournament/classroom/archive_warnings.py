@@ -5,6 +5,7 @@ from __future__ import annotations
 from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.selectors import preview_of
+from tournament.classroom.lti import status as sent_grades
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
 from tournament.domain.tournaments.selectors import TodoItem
@@ -36,4 +37,4 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             warnings.append(TodoItem(f"{grades} have not been released.", url))
         elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
-    return warnings + disputes.todo_items(course)
+    return warnings + sent_grades.todo_items(course) + disputes.todo_items(course)

@@ -11,11 +11,18 @@ from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.http import urlsafe_base64_encode
 
+from tournament.classroom.lti.accounts import has_only_platform_sign_in
 from tournament.core.background.mail import send_now
 from tournament.core.background.work import WorkState
 from tournament.domain.accounts.models import PasswordResetMail, User
 
 KIND = "password-resets"
+
+
+def can_reset_password(user: User) -> bool:
+    """An account with single sign-on gets no password, so that the university can close it."""
+    has_or_needs_one = user.has_usable_password() or has_only_platform_sign_in(user)
+    return user.is_active and bool(user.address) and has_or_needs_one
 
 
 def send_password_reset(user: User) -> None:
@@ -26,7 +33,7 @@ def send_password_reset(user: User) -> None:
 
 def compose(mail: PasswordResetMail) -> EmailMessage | None:
     user = User.objects.get(pk=mail.user_id)
-    can_reset = user.is_active and user.has_usable_password() and user.address
+    can_reset = can_reset_password(user)
     has_signed_in = user.last_login and user.last_login > mail.created_at
     age = timezone.now() - mail.created_at
     if not can_reset or has_signed_in or age > timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT):

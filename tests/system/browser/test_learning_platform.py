@@ -1,4 +1,4 @@
-"""A course of 300 students in a learning platform: registration, launches, roster and grades.
+"""300 students in three sections of a learning platform: launches, roster and grades.
 
 The platform runs on `localhost` and the site on `127.0.0.1`, which browsers treat as two sites.
 """
@@ -8,10 +8,12 @@ from __future__ import annotations
 import os
 import signal
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
-from urllib.parse import urlencode
+from urllib.parse import parse_qsl, urlsplit
 
 import pytest
+import requests
 from playwright.sync_api import expect
 
 from tests.live_site import Site, direct_children
@@ -19,12 +21,15 @@ from tests.seed_site import PASSWORD
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import TIMEOUT_MS, screenshot, watch_page
 from tests.system.browser.term.test_term_grading import follow
-from tests.tournament.classroom.lti.fake_moodle import ACTIVITY, Moodle
+from tests.tournament.classroom.lti.fake_canvas import Canvas
+from tests.tournament.classroom.lti.fake_moodle import Moodle
+from tests.tournament.classroom.lti.fake_platform import CLIENT_ID, DEPLOYMENT_ID, FIRST, TITLES
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
-STUDENTS, COLUMN = 300, ACTIVITY + 1
+STUDENTS = 300
 MARKS = {f"s{number:03}": number % 41 / 2 for number in range(STUDENTS)}
+SECTIONS = {login: list(TITLES)[number % 3] for number, login in enumerate(MARKS)}
 
 
 @pytest.fixture
@@ -34,15 +39,17 @@ def site(tmp_path, runtime_image):
         yield running
 
 
-@pytest.fixture
-def moodle():
-    with Moodle(host="localhost") as platform:
-        platform.teacher = platform.add("Ada", "Hartmann", "hartmann", role="teacher")
-        platform.ids = {
-            login: platform.add("Zoë", f"Müller-{login}", login, f"00{login[1:]}42")
-            for login in MARKS
+@pytest.fixture(params=[Moodle, Canvas])
+def platform(request):
+    with request.param(host="localhost") as running:
+        running.teacher = running.add("Ada", "Hartmann", "hartmann", role="teacher", sections="345")
+        running.ids = {
+            login: running.add(
+                "Zoë", f"Müller-{login}", login, f"00{login[1:]}42", sections=section
+            )
+            for login, section in SECTIONS.items()
         }
-        yield platform
+        yield running
 
 
 @pytest.fixture
@@ -69,37 +76,77 @@ def check(page, name):
     assert axe_violations(page) == []
 
 
-def register(page, site, moodle):
-    link = site.run("manage.py", "lti", "link", moodle.url).split()[0]
+def register(page, site, platform):
+    link = site.run("manage.py", "lti", "link", *platform.addresses).split()[0]
     link = site.url + link[link.index("/lti/") :]  # the command does not know the test's port
-    page.goto(f"{moodle.url}/mod/lti/startltiadvregistration.php?{urlencode({'url': link})}")
+    page.goto(platform.registration_page(link))
     expect(page).to_have_title("org.imsglobal.lti.close")
+    if isinstance(platform, Canvas):
+        key = ("--issuer", platform.issuer, "--client-id", CLIENT_ID)
+        site.run("manage.py", "lti", "add", *key, "--deployment-id", DEPLOYMENT_ID)
 
 
-def connect_and_sync(page, moodle):
-    page.goto(f"{moodle.url}/mod/lti/view.php?user={moodle.teacher}")
-    page.get_by_label("Username").fill("ada")
-    page.get_by_label("Password").fill(PASSWORD)
-    follow(page, "Sign in")
-    check(page, "connect")
-    follow(page, "Connect course")
-    expect(page.locator("#roster-sums")).to_contain_text(f"{STUDENTS} new")
-    screenshot(page, "lti-roster")
-    follow(page, f"Import {STUDENTS + 1} people")
+def connect_and_sync(page, platform):
+    for number, section in enumerate(TITLES, start=1):
+        page.goto(f"{platform.link_url(section)}&user={platform.teacher}")
+        if section == FIRST:
+            page.get_by_label("Username").fill("ada")
+            page.get_by_label("Password").fill(PASSWORD)
+            follow(page, "Sign in")
+        expect(page.get_by_role("heading", name="Connect a course")).to_be_visible()
+        check(page, "connect")
+        follow(page, "Connect course")
+        expect(page.locator("#roster-sums")).to_contain_text("100 new")
+        screenshot(page, f"lti-roster-{platform.name}")
+        follow(page, f"Import {100 * number + 1} people")
 
 
-def launch_from_a_frame(page, site, moodle):
-    page.goto(f"{moodle.url}/mod/lti/view.php?frame=1&user={moodle.ids['s007']}")
-    button = page.frame_locator("iframe").get_by_role("button", name="Open in a new tab")
-    expect(button).to_be_visible()
-    screenshot(page, "lti-frame")
-    with page.context.expect_page() as opened:
-        button.click()
-    opened.value.wait_for_url("**/my-team/")
-    screenshot(opened.value, "lti-student")
-    query = "SELECT login FROM courses_enrolment JOIN accounts_identity USING (user_id)"
-    assert ("s007",) in site.rows(query)
-    return opened.value
+def create_team(page, platform):
+    """Launch as a student, from a frame in Moodle, and return the new team's join link."""
+    url = f"{platform.link_url(SECTIONS['s007'])}&user={platform.ids['s007']}"
+    page.goto(url + "&frame=1" * isinstance(platform, Moodle))
+    if isinstance(platform, Moodle):
+        button = page.frame_locator("iframe").get_by_role("button", name="Open in a new tab")
+        expect(button).to_be_visible()
+        screenshot(page, "lti-frame")
+        with page.context.expect_page() as opened:
+            button.click()
+        page = opened.value
+    page.wait_for_url("**/my-team/")
+    screenshot(page, "lti-student")
+    page.get_by_label("Team name").fill("Owls")
+    follow(page, "Create team")
+    page.goto("/my-team/members/")
+    return page, page.locator("input[value*='/join/']").input_value()
+
+
+def join_from_another_section(page, platform, link):
+    page.context.add_cookies([{"name": "user", "value": platform.ids["s008"], "url": platform.url}])
+    page.goto(urlsplit(link).path)
+    check(page, "join")
+    page.get_by_role("link", name=TITLES[SECTIONS["s008"]]).click()
+    if isinstance(platform, Canvas):
+        page.get_by_role("link", name="Pacman Tournament").click()
+    page.wait_for_url(f"**{urlsplit(link).path}")
+    follow(page, "Join team")
+    expect(page.locator("main")).to_contain_text("Welcome to Owls")
+
+
+def launch_everyone(site, platform):
+    def launch(login):
+        with requests.Session() as browser:
+            fields = platform.login_fields(platform.ids[login], SECTIONS[login])
+            started = browser.post(f"{site.url}/lti/login/", fields, allow_redirects=False)
+            with platform.lock:
+                query = dict(parse_qsl(urlsplit(started.headers["Location"]).query))
+                answer = platform.launch_fields(query)
+            return urlsplit(browser.post(f"{site.url}/lti/launch/", answer).url).path
+
+    with ThreadPoolExecutor(4) as pool:
+        assert set(pool.map(launch, MARKS)) == {"/courses/first/my-team/"}
+    query = "SELECT email FROM courses_enrolment JOIN accounts_identity USING (user_id)"
+    found = Counter(email.partition("@")[0] for (email,) in site.rows(query))
+    assert found == dict.fromkeys([*MARKS, "hartmann"], 1)
 
 
 def release(page):
@@ -118,50 +165,65 @@ def release(page):
     follow(page, "Release grades")
 
 
-def kill_the_worker_while_it_sends(site, moodle):
+def kill_the_worker_while_it_sends(site, platform):
     """Kill it at the 120th grade, which the platform stores although nobody gets the answer."""
     worker, killed = site.process("worker"), []
 
     def kill(request):
-        if request.path.endswith("/scores") and len(moodle.scores) == 119 and not killed:
-            killed.extend([worker, *direct_children(worker)])
-            for pid in killed:
-                os.kill(pid, signal.SIGKILL)
-            moodle._services(request)
-            return None, "", {}
+        with platform.lock:
+            if request.path.endswith("/scores") and len(platform.scores) >= 119 and not killed:
+                killed.extend([worker, *direct_children(worker)])
+                for pid in killed:
+                    os.kill(pid, signal.SIGKILL)
+                platform.serve(request)
+                return None, "", {}
         return None
 
-    moodle.intercept = kill
+    platform.intercept = kill
     return killed
 
 
-def test_a_term_without_files(new_page, site, moodle):
-    teacher = new_page()
-    register(new_page(), site, moodle)
-    connect_and_sync(teacher, moodle)
-    student = launch_from_a_frame(new_page(390), site, moodle)
-    moodle.people[moodle.ids["s001"]].is_suspended = True
+def test_a_term_without_files(new_page, site, platform):
+    teacher, name = new_page(), platform.name
+    register(new_page(), site, platform)
+    connect_and_sync(teacher, platform)
+    student, link = create_team(new_page(390), platform)
+    join_from_another_section(new_page(390), platform, link)
+    launch_everyone(site, platform)
     release(teacher)
     check(teacher, "preview")
 
-    killed = kill_the_worker_while_it_sends(site, moodle)
+    killed = kill_the_worker_while_it_sends(site, platform)
     follow(teacher, "Send grades")
-    expect(teacher.get_by_role("heading", level=1)).to_have_text("299 of 300 grades are in Moodle")
-    expect(teacher.get_by_role("row", name="Müller-s001")).to_contain_text("not an active student")
-    check(teacher, "sent")
+    expect(teacher.get_by_role("heading", level=1)).to_have_text(f"300 of 300 grades are in {name}")
     assert killed
-    assert moodle.grades(COLUMN) == {login: one for login, one in MARKS.items() if login != "s001"}
-    assert set(Counter(score["userId"] for score in moodle.scores).values()) == {1}
-    assert sum(r.path.endswith("/scores") for r in moodle.requests) == STUDENTS - 1
-    assert len(moodle.columns) == 2
+    for section in TITLES:
+        own = {login: mark for login, mark in MARKS.items() if SECTIONS[login] == section}
+        assert platform.grades_in(section, "Report") == own
+    assert Counter(one["userId"] for one in platform.scores) == dict.fromkeys(
+        platform.ids.values(), 1
+    )
+    assert sum(one.path.endswith("/scores") for one in platform.requests) == STUDENTS
+    assert len(platform.columns) == 3
 
-    moodle.edit(COLUMN, moodle.ids["s299"], 19, "Good oral exam")
+    platform.people[platform.ids["s001"]].is_suspended = True
+    [column] = platform.columns_of(SECTIONS["s299"])
+    platform.edit(column, platform.ids["s299"], 19, "Good oral exam")
     teacher.goto("/instructor/gradebook/")
     teacher.locator("summary", has_text="Columns and weights").click()
     check(teacher, "gradebook")
-    follow(teacher, "Send to Moodle", "link")
+    follow(teacher, f"Send to {name}", "link")
     expect(teacher.locator("main")).to_contain_text("Overwrites 19")
+    teacher.locator("summary", has_text="course total").click()
     check(teacher, "overwrite")
+    follow(teacher, "Send grades")
+    expect(teacher.get_by_role("heading", level=1)).to_have_text(f"298 of 300 grades are in {name}")
+    expect(teacher.get_by_role("row", name="Müller-s001")).to_contain_text("not an active student")
+    check(teacher, "sent")
+    follow(teacher, "Send again", "link")
+    follow(teacher, "Only the total", "link")
+    expect(teacher.locator("main")).to_contain_text("count twice")
+    check(teacher, "total")
     teacher.goto("/instructor/course/")
     check(teacher, "settings")
     student.goto("/my-team/grades/")

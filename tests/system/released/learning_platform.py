@@ -14,14 +14,8 @@ from django.db import connection, models
 from django.test import Client
 
 from tests.system.released.comparison import HOST, difference, stored_rows
-from tests.tournament.classroom.lti.fake_moodle import (
-    ACTIVITY,
-    CLIENT_ID,
-    TOOL,
-    Entry,
-    Moodle,
-    Person,
-)
+from tests.tournament.classroom.lti.fake_moodle import Moodle
+from tests.tournament.classroom.lti.fake_platform import CLIENT_ID, FIRST, TOOL, Entry, Person
 
 _STORED_URL = "http://127.0.0.1:8209"
 _SECOND_CLIENT = "second-client"
@@ -37,17 +31,17 @@ def running_platform(state: dict[str, Any]) -> Iterator[Moodle]:
             role = "teacher" if one["roles"][0].endswith("#Instructor") else "student"
             names, number = (one["given_name"], one["family_name"]), one["lis_person_sourcedid"]
             moodle.people[user_id] = Person(*names, "", number, role, email=one["email"])
-        services = f"{moodle.url}/mod/lti/services.php"
         urls = {}
         for at, column in enumerate(state["columns"]):
-            key = ACTIVITY + 1 + at
+            key = moodle.add_column(
+                {name: column[name] for name in ("label", "scoreMaximum", "tag")}
+            )
             urls[f"/columns/{at}"] = moodle.column_url(key)
-            moodle.columns[key] = {name: column[name] for name in ("label", "scoreMaximum", "tag")}
             for user_id, one in column["results"].items():
                 entry = Entry(one["resultScore"], one["comment"], one["resultMaximum"], 0)
                 moodle.entries[key, user_id] = entry
         urls |= dict(zip(("/auth", "/token", "/keys"), moodle.endpoints().values(), strict=True))
-        urls |= {"/columns": f"{services}/lineitems", "/members": f"{services}/memberships"}
+        urls |= {"/columns": moodle.columns_url(FIRST), "/members": moodle.members_url(FIRST)}
         _replace_stored_urls(urls | {"": moodle.url})
         yield moodle
 
@@ -80,7 +74,7 @@ def sent_grades(moodle: Moodle, expected: dict[str, Any]) -> Iterator[str]:
     )
     yield from difference("the grades in the platform", found, expected["lti_gradebook"])
     columns = len(expected["lti"]["platform"]["columns"])
-    yield from difference("new columns in the platform", len(moodle.columns) - 1 - columns, 0)
+    yield from difference("new columns in the platform", len(moodle.columns) - columns, 0)
 
 
 def launches(moodle: Moodle, expected: dict[str, Any]) -> Iterator[str]:

@@ -43,6 +43,7 @@ ENTRIES: Tables = {
 
 PEOPLE: Tables = {
     "lti.SentGrade": "transfer__connection__course",
+    "lti.SectionMember": "connection__course",
     "grades.OverrideEvent": "event__course",
     "grades.OverrideMember": "grading__course",
     "grades.Override": "grading__course",

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from decimal import Decimal
+from typing import NamedTuple
 
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import listed
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import Course, Enrolment
 
 from . import selectors
 from .gradebook.exports import TOTAL_TITLE, load_gradebook, total_grade
 from .gradebook.table import Gradebook
-from .gradebook.totals import PERCENT
+from .gradebook.totals import PERCENT, Total
+from .hundredths import from_hundredths, hundredths
 from .models import Grade, Grading
 from .platform_export.fill import EXCUSED_NOTE
 from .selectors import grade_warnings
@@ -30,6 +33,37 @@ class Released:
     warnings: list[str] = field(default_factory=list)
 
 
+class Value(NamedTuple):
+    value: Decimal
+    most: Decimal
+
+
+@dataclass
+class Values:
+    """The numbers of `Released` by enrolment ID, which are much cheaper than its explanations."""
+
+    grades: dict[int, Value] = field(default_factory=dict)
+    left_out: dict[int, str] = field(default_factory=dict)
+
+
+def column_values(course: int, schemes: Collection[int]) -> dict[int, Values]:
+    found, hidden = {pk: Values() for pk in schemes}, selectors.hidden(course)
+    grades = Grade.objects.filter(grading__in=schemes, most__gt=0)
+    fields = ("grading", "person", hundredths("value"), hundredths("most"), "is_excused")
+    for pk, person, value, most, is_excused in grades.values_list(*fields):
+        if reason := _withheld((pk, person) in hidden, is_excused):
+            found[pk].left_out[person] = reason
+        else:
+            found[pk].grades[person] = Value(from_hundredths(value), from_hundredths(most))
+    return found
+
+
+def total_values(course: Course, *, missing_as_zero: bool) -> Values:
+    """Raises Refusal if no released column has a weight."""
+    _, given, left_out = _totals(course, missing_as_zero)
+    return Values({one.pk: Value(total.value, total.most) for one, total in given}, left_out)
+
+
 def of_scheme(grading: Grading) -> Released:
     """Raises Refusal if no grade has been released."""
     grades = list(grading.grades.order_by("pk"))
@@ -39,10 +73,8 @@ def of_scheme(grading: Grading) -> Released:
         raise Refusal("This column has no marks.")
     found, hidden = Released(grading.name, grades[-1].most), selectors.hidden(grading.course_id)
     for grade in grades:
-        if (grading.pk, grade.person_id) in hidden:
-            found.left_out[grade.person_id] = "The grade would reveal results that are hidden."
-        elif grade.is_excused:
-            found.left_out[grade.person_id] = EXCUSED_NOTE
+        if reason := _withheld((grading.pk, grade.person_id) in hidden, grade.is_excused):
+            found.left_out[grade.person_id] = reason
         else:
             found.grades.append(grade)
     preview = selectors.preview_of(grading, with_users=False)
@@ -54,6 +86,21 @@ def of_scheme(grading: Grading) -> Released:
 
 def totals(course: Course, *, missing_as_zero: bool) -> Released:
     """Return the totals of the released columns. Raises Refusal if none of them has a weight."""
+    book, given, left_out = _totals(course, missing_as_zero)
+    found = Released(TOTAL_TITLE, PERCENT, [total_grade(*pair) for pair in given], left_out)
+    if book.pending:
+        found.warnings.append(
+            f"Not released yet: {listed([one.name for one in book.pending])}. The total covers"
+            f" only the other {format_number(book.counted_share)}% of the term, and is scaled to"
+            " the column's maximum."
+        )
+    found.warnings += grade_warnings(course.pk, found.grades)
+    return found
+
+
+def _totals(
+    course: Course, missing_as_zero: bool
+) -> tuple[Gradebook, list[tuple[Enrolment, Total]], dict[int, str]]:
     whole, rows = load_gradebook(course)
     hidden = selectors.hidden(course.pk)
     cells = {
@@ -63,24 +110,24 @@ def totals(course: Course, *, missing_as_zero: bool) -> Released:
     book = Gradebook(whole.schemes, cells, whole.graded & {pk for c in cells.values() for pk in c})
     if not book.counted:
         raise Refusal("There is no total yet, because no weighted column has been released.")
-    found = Released(TOTAL_TITLE, PERCENT)
+    given, left_out = [], {}
     for row in rows:
         total = book.total(cells.get(row.person.pk, {}))
         missing = total.missing if total else []
         if waiting := [one.name for one in missing if one.pk in row.cells]:
-            found.left_out[row.person.pk] = f"A grade is not released yet: {listed(waiting)}."
+            left_out[row.person.pk] = f"A grade is not released yet: {listed(waiting)}."
         elif missing and not missing_as_zero:
-            names = listed([one.name for one in missing])
-            found.left_out[row.person.pk] = f"A grade is missing: {names}."
+            left_out[row.person.pk] = (
+                f"A grade is missing: {listed([one.name for one in missing])}."
+            )
         elif total and total.most:
-            found.grades.append(total_grade(row.person, total))
+            given.append((row.person, total))
         else:
-            found.left_out[row.person.pk] = EXCUSED_NOTE
-    if book.pending:
-        found.warnings.append(
-            f"Not released yet: {listed([one.name for one in book.pending])}. The total covers"
-            f" only the other {format_number(book.counted_share)}% of the term, and is scaled to"
-            " the column's maximum."
-        )
-    found.warnings += grade_warnings(course.pk, found.grades)
-    return found
+            left_out[row.person.pk] = EXCUSED_NOTE
+    return book, given, left_out
+
+
+def _withheld(is_hidden: bool, is_excused: bool) -> str:
+    if is_hidden:
+        return "The grade would reveal results that are hidden."
+    return EXCUSED_NOTE if is_excused else ""

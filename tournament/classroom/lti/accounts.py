@@ -74,7 +74,8 @@ class Visitor:
 
     def may_have_account(self) -> bool:
         """Return True if there could be an account that `has_account` cannot find."""
-        return not self.entry() and (self.member.is_staff or not self.member.email)
+        is_unknown = not self.entry() and (self.member.is_staff or not self.member.email)
+        return is_unknown or self._has_namesake()
 
     def can_link(self, user: User) -> bool:
         """Return False if the account is known to belong to another user of the platform."""
@@ -102,10 +103,15 @@ class Visitor:
         emails = [member.email] if member.email and not self._is_email_taken() else []
         user = sso.create_account(emails, member.first_name, member.last_name)
         self._store_identity(user)
+        if member.role != Role.STUDENT:  # a site with one course enrols every new account
+            user.enrolments.all().delete()
         return user
 
-    def join(self, user: User) -> Enrolment:
-        """Return the account's enrolment, after claiming a roster entry or enrolling a student."""
+    def join(self, user: User) -> Enrolment | None:
+        """Return the account's enrolment, after claiming a roster entry or enrolling a student.
+
+        As in a sync, the platform's staff get an enrolment only from an instructor.
+        """
         own = self.course.enrolments.filter(user=user, has_left=False).first()
         if own and (own.lti_id == self.member.user_id or self.course.archived_at):
             return own
@@ -113,14 +119,16 @@ class Visitor:
             lock(self.course)
             return self._join(user)
 
-    def warning(self, person: Enrolment, *, is_new: bool) -> str:
+    def warning(self, user: User, person: Enrolment | None, *, is_new: bool) -> str:
         """Return a warning about the enrolment that `join` returned, or ""."""
+        if person is None:
+            return self._not_staff(user)
         if person.role != CourseRole.STUDENT:
             return ""
         entries = filter(None, [self.entry(), self._unmatched_entry()])
         is_invited = any(one.user.is_placeholder and one.role != person.role for one in entries)
         if self.member.is_staff or is_invited:
-            return self._not_staff(person.user)
+            return self._not_staff(user)
         if not is_new or self.member.email:
             return ""
         text = f"{self.platform} did not send your email address, so you will get no email."
@@ -131,10 +139,10 @@ class Visitor:
     def _not_staff(self, user: User) -> str:
         return (
             f"Your account, {user.username}, is not on the staff of {self.course}. Open your"
-            " invitation link, or ask an instructor to give you a role on the People tab."
+            " invitation link, or ask an instructor to sync the roster and tick your name."
         )
 
-    def _join(self, user: User) -> Enrolment:
+    def _join(self, user: User) -> Enrolment | None:
         own, entry = self.course.enrolments.filter(user=user).first(), self.entry()
         if own and own.has_left:
             raise Refusal(exclusion_reason(self.course, user))
@@ -143,7 +151,7 @@ class Visitor:
         elif own is None:
             self.check_admission()
             if self.member.role != Role.STUDENT:
-                raise Refusal(self._not_staff(user))
+                return None
         own, _ = Enrolment.objects.get_or_create(course=self.course, user=user)
         own.lti_id = self.member.user_id
         for field in () if own.on_roster else _DETAILS:
@@ -157,6 +165,15 @@ class Visitor:
         is_open = entry.user.is_placeholder and not entry.has_left
         return is_open and (entry.role == CourseRole.STUDENT or is_confirmed)
 
+    def _has_namesake(self) -> bool:
+        """Return True if a student of this name has signed up here, with other details."""
+        own = name_words(self.member)
+        strays = self.course.enrolments.filter(
+            lti_id="", role=CourseRole.STUDENT, has_left=False, user__is_active=True
+        )
+        names = (name_words(one.user) for one in strays.select_related("user"))
+        return any(own and name and (own <= name or name <= own) for name in names)
+
     def _is_email_taken(self) -> bool:
         return bool(self.member.email) and User.objects.filter(email=self.member.email).exists()
 
@@ -168,6 +185,13 @@ class Visitor:
 
 def owner_of(platform: Platform, member: Member) -> User | None:
     return sso.owner_of(Claims(_provider(platform), member.user_id))
+
+
+def has_only_platform_sign_in(user: User) -> bool:
+    """Return True if the user would be locked out once the platform closes their course."""
+    providers = list(user.identities.values_list("provider", flat=True))
+    is_platform = [one.startswith(IDENTITY_PREFIX) for one in providers]
+    return not user.has_usable_password() and bool(providers) and all(is_platform)
 
 
 def _provider(platform: Platform) -> str:

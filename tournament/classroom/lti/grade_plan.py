@@ -1,173 +1,129 @@
-"""Comparing released grades with a platform's column, to decide which of them to send."""
+"""The preview of a sending: where each released grade would go, and what it would replace."""
 
 from __future__ import annotations
 
 import hashlib
-from collections import Counter
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
 from typing import TYPE_CHECKING
 
 from tournament.classroom.grades import released
-from tournament.classroom.grades.feedback import combine
-from tournament.classroom.grades.models import Grade, Grading
-from tournament.classroom.grades.platform_export.fill import scaled
+from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.released import Released
-from tournament.classroom.marks.text import format_score, plain, rounded
+from tournament.classroom.marks.text import rounded
 from tournament.core.database.folding import fold
 from tournament.core.errors import Refusal
-from tournament.domain.courses.models import Enrolment
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
 from . import connections
-from .comments import read_comment
-from .messages import Column, Result, Role
+from .comparison import Comparison, Row
+from .messages import Column, Member, Role
 from .models import Connection, Transfer
+from .sections import MemberLists, Placement, explain, read_lists
 
 if TYPE_CHECKING:
     from .remote.services import Client
 
-NEW = "new"
+
+def choice_of(section: Connection, column: Column) -> str:
+    """Return the value with which a form chooses a column, even one that does not exist yet."""
+    return column.url or f"new-{section.pk}"
 
 
 @dataclass(frozen=True)
 class Selection:
     """The grades to send: one column of the gradebook, or the total if `grading` is None."""
 
-    connection: Connection
+    course: Course
     grading: Grading | None
     missing_as_zero: bool = False
 
     @property
+    def key(self) -> int | None:
+        return self.grading.pk if self.grading else None
+
+    @property
     def tag(self) -> str:
         """The mark of the column that is created for these grades."""
-        return f"pacman-{self.connection.course_id}-{self.grading.pk if self.grading else 'total'}"
+        return f"{self.tag_prefix}{self.key or 'total'}"
+
+    @property
+    def tag_prefix(self) -> str:
+        return f"pacman-{self.course.pk}-"
 
     def load(self) -> Released:
         if self.grading:
             return released.of_scheme(self.grading)
-        return released.totals(self.connection.course, missing_as_zero=self.missing_as_zero)
+        return released.totals(self.course, missing_as_zero=self.missing_as_zero)
 
-    def last_transfer(self) -> Transfer | None:
-        return self.connection.transfers.filter(grading=self.grading).first()
+    def overlaps(self, other: Grading | None) -> bool:
+        """Return True if another column, or the total, has some of the same marks."""
+        if self.grading and other:
+            return self.grading == other
+        part = self.grading or other
+        return part is None or bool(part.weight)
+
+
+@dataclass(frozen=True)
+class OtherColumn:
+    """Another of this site's columns in a section. `grading` is None for the total."""
+
+    column: Column
+    grading: Grading | None
+    transfer: Transfer | None
+
+
+@dataclass(frozen=True)
+class SectionPlan:
+    """`columns` are the choices, of which one without a URL would be created."""
+
+    columns: list[Column]
+    column: Column
+    comparison: Comparison
+    rows: list[Row]
+    last: Transfer | None
+    others: list[OtherColumn]
+    overlaps: list[OtherColumn]  # the `others` that have some of the same marks
+    abandoned: list[Column]  # those that were created for a column that has been deleted here
+    deleted: list[Transfer]  # those whose column has been deleted in the platform
+
+    @property
+    def section(self) -> Connection:
+        return self.comparison.section
+
+    @property
+    def maximum(self) -> Decimal:
+        return self.comparison.maximum
 
 
 @dataclass
-class Row:
-    """One student's grade and the platform's, both scaled to the column's maximum."""
-
-    person: Enrolment
-    old: Decimal | None
-    fingerprint: str  # changes with the platform's grade
-    stored: Decimal | None  # see `SentGrade`
-    value: Decimal | None = None
-    comment: str = ""
-    obstacle: str = ""  # why the grade cannot be sent
-    risk: str = ""  # why it is sent only if the instructor ticks it
-    is_current: bool = False
-
-
-@dataclass(frozen=True)
-class Comparison:
-    """The state of one column. `students` has the user IDs of active students, if it is known."""
-
-    platform: str
-    maximum: Decimal
-    results: Mapping[str, Result]
-    stored: Mapping[int, Decimal | None]
-    students: Collection[str] | None = None
-    is_maximum_known: bool = True
-
-    def rows(self, grades: Released, course: int) -> list[Row]:
-        people = Enrolment.objects.filter(course=course).select_related("user").in_bulk()
-        given = {one.person_id: one for one in grades.grades}
-        holders = Counter(
-            one.lti_id for pk, one in people.items() if pk in given or not one.has_left
-        )
-        # A grade that was sent and has since been withdrawn stays in the platform.
-        earlier = {pk for pk, value in self.stored.items() if value is not None}
-        rows = []
-        for pk in (given.keys() | grades.left_out.keys() | earlier) & people.keys():
-            row = self._row(people[pk])
-            if pk in given:
-                self._assign(row, given[pk], holders[row.person.lti_id])
-            elif pk in grades.left_out or row.old is not None:
-                row.obstacle = grades.left_out.get(pk, "This student no longer has a grade.")
-            else:
-                continue
-            if row.obstacle and row.old is not None:
-                row.obstacle += f" {self.platform} keeps {plain(row.old)}."
-            rows.append(row)
-        return sorted(rows, key=lambda row: (fold(str(row.person)), row.person.pk))
-
-    def grade_of(self, person: Enrolment) -> Decimal | None:
-        result = self.results.get(person.lti_id)
-        if result is None or result.score is None:
-            return None
-        return rounded(result.score * self.maximum / result.maximum)
-
-    def _row(self, person: Enrolment) -> Row:
-        result = self.results.get(person.lti_id)
-        fingerprint = f"{result.score}/{result.maximum}" if result else ""
-        return Row(person, self.grade_of(person), fingerprint, self.stored.get(person.pk))
-
-    def _assign(self, row: Row, grade: Grade, holders: int) -> None:
-        row.value, explanation = scaled(grade, self.maximum)
-        row.obstacle = self._obstacle(row.person, row.value, holders)
-        if row.obstacle:
-            return
-        result = self.results.get(row.person.lti_id)
-        existing, is_formatted = read_comment(result.comment if result else "", explanation)
-        row.comment = combine(existing.comment, explanation)
-        if result and row.old == row.value:
-            # After a change of the maximum, Moodle reports the old one but counts with the new one.
-            is_stale = self.is_maximum_known and rounded(result.maximum) != self.maximum
-            row.is_current = not (is_stale or existing.is_outdated)
-        if not row.is_current:
-            row.risk = " ".join(self._risks(row, row.value, result, is_formatted))
-
-    def _obstacle(self, person: Enrolment, value: Decimal, holders: int) -> str:
-        if not person.lti_id:
-            return f"This student is not matched to anyone in {self.platform}. Sync the roster."
-        if holders > 1:
-            return f"Two people here are the same {self.platform} user. Merge their accounts."
-        if self.students is not None and person.lti_id not in self.students:
-            return f"This person is not an active student in {self.platform}."
-        return "LTI cannot send a grade below 0." if value < 0 else ""
-
-    def _risks(
-        self, row: Row, value: Decimal, result: Result | None, is_formatted: bool
-    ) -> list[str]:
-        name, risks = self.platform, []
-        if row.old is not None and row.old not in (value, row.stored):
-            risks.append(f"Overwrites {plain(row.old)}, which was entered in {name}.")
-        elif result and row.old is None and not result.comment:
-            # Moodle reveals feedback only together with a grade.
-            risks.append(f"{name} has an entry without a grade. Any feedback in it will be lost.")
-        if is_formatted:
-            risks.append("The teacher's feedback will become plain text.")
-        if value > self.maximum:
-            score = format_score(value, self.maximum)
-            risks.append(f"{score} is above the maximum, so {name} may store less.")
-        return risks
-
-
-@dataclass(frozen=True)
 class Plan:
-    """A preview. `columns` are the choices, of which one without a URL would be created."""
+    """`failures` has the error of each section that cannot be read, and so gets no grades."""
 
     selection: Selection
     grades: Released
-    columns: list[Column]
-    column: Column
-    maximum: Decimal
-    rows: list[Row]
+    sections: list[SectionPlan] = field(default_factory=list)
+    failures: dict[Connection, str] = field(default_factory=dict)
+    notes: list[str] = field(default_factory=list)
+    unplaced: list[Row] = field(default_factory=list)  # students of none of the `sections`
+    ungraded: list[Enrolment] = field(default_factory=list)
+    unknown: list[Member] = field(default_factory=list)  # students who are not in the course here
+
+    @cached_property
+    def rows(self) -> list[Row]:
+        rows = [*(row for one in self.sections for row in one.rows), *self.unplaced]
+        return sorted(rows, key=lambda row: (fold(str(row.person)), row.person.pk))
 
     @cached_property
     def digest(self) -> str:
-        rows = [(r.person.pk, r.value, r.fingerprint, r.obstacle, r.risk) for r in self.rows]
-        return hashlib.sha256(repr((self.column, self.maximum, rows)).encode()).hexdigest()
+        columns = [
+            (one.section.pk, one.column, one.maximum, [other.column for other in one.overlaps])
+            for one in self.sections
+        ]
+        rows = [(r.key, r.value, r.fingerprint, r.obstacle, r.risk) for r in self.rows]
+        return hashlib.sha256(repr((columns, rows)).encode()).hexdigest()
 
     @property
     def left_out(self) -> list[Row]:
@@ -175,7 +131,11 @@ class Plan:
 
     @property
     def risky(self) -> list[Row]:
-        return [row for row in self.rows if row.risk]
+        return [row for row in self.rows if row.risk and not row.was_declined]
+
+    @property
+    def declined(self) -> list[Row]:
+        return [row for row in self.rows if row.was_declined]
 
     @property
     def current(self) -> list[Row]:
@@ -183,30 +143,111 @@ class Plan:
 
     @property
     def ready(self) -> list[Row]:
-        return [row for row in self.rows if not (row.obstacle or row.risk or row.is_current)]
+        return [row for row in self.rows if row.is_ready]
 
     @property
     def updates(self) -> list[Row]:
         """The rows that replace a grade that this site sent earlier."""
         return [row for row in self.ready if row.old not in (None, row.value)]
 
+    @property
+    def overlaps(self) -> list[str]:
+        """The names of the platform's other columns that have some of the same marks."""
+        found = (other.column.label for one in self.sections for other in one.overlaps)
+        return list(dict.fromkeys(found))
 
-def preview(selection: Selection, column_url: str = "") -> Plan:
-    """Read the platform's grades, and plan a transfer. `column_url` can also be `NEW`."""
-    connection, grades, last = selection.connection, selection.load(), selection.last_transfer()
-    with connections.client(connection) as client:
-        columns = _choices(client, selection, grades)
-        column = _choose(columns, column_url, last, selection.tag, grades.title)
-        results = client.results(column.url) if column.url else {}
-        students = None
-        if connection.members_url:  # Moodle accepts the grade of a suspended student
-            students = {one.user_id for one in client.members() if one.role == Role.STUDENT}
-    is_same = last and column.url and last.column_url == column.url
-    stored = dict(last.grades.values_list("person", "stored")) if last and is_same else {}
-    maximum, name = rounded(column.maximum or grades.most), connection.platform.name
-    comparison = Comparison(name, maximum, results, stored, students, bool(column.maximum))
-    rows = comparison.rows(grades, connection.course_id)
-    return Plan(selection, grades, columns, column, maximum, rows)
+    @property
+    def was_overlap_allowed(self) -> bool:
+        return all(
+            one.last and one.last.allows_overlap and one.last.column_url == one.column.url
+            for one in self.sections
+            if one.overlaps
+        )
+
+
+def preview(selection: Selection, choices: Collection[str] = ()) -> Plan:
+    """Read the grades in every section, and plan a sending. `choices` are from `choice_of`.
+
+    Raises Refusal if no section can be read.
+    """
+    course, plan = selection.course, Plan(selection, selection.load())
+    people = list(course.enrolments.select_related("user"))
+    with connections.clients(connections.of_course(course)) as clients:
+        lists = read_lists(clients)  # Moodle would accept the grade of a suspended student
+        placement, plan.failures = Placement(course), dict(lists.failures)
+        for client in (one for one in clients if one.connection not in lists.failures):
+            own = [one for one in people if client.connection in placement.sections_of(one.lti_id)]
+            try:
+                plan.sections.append(_plan_section(client, plan, own, choices))
+            except Refusal as error:
+                plan.failures[client.connection] = explain(error)
+    if not plan.sections:
+        raise Refusal(" ".join(dict.fromkeys(plan.failures.values())))
+    _add_everyone_else(plan, people, placement, lists)
+    return plan
+
+
+def _add_everyone_else(
+    plan: Plan, people: Sequence[Enrolment], placement: Placement, lists: MemberLists
+) -> None:
+    graded = {one.person_id for one in plan.grades.grades} | plan.grades.left_out.keys()
+    for person in people:
+        sections = placement.sections_of(person.lti_id)
+        if person.pk not in graded:
+            if person.role == CourseRole.STUDENT and not person.has_left:
+                plan.ungraded.append(person)
+        elif not (sections or person.has_left):
+            plan.unplaced.append(Row(person, obstacle=placement.obstacle(person.lti_id)))
+        else:
+            plan.unplaced.extend(
+                Row(person, one, obstacle=f"“{one.title}” could not be read.")
+                for one in sections
+                if one in plan.failures
+            )
+    plan.ungraded.sort(key=lambda one: fold(str(one)))
+    known, plan.notes = {one.lti_id for one in people}, lists.notes
+    students = (one for one in lists.everyone if one.role == Role.STUDENT)
+    plan.unknown = [one for one in students if one.user_id not in known]
+
+
+def _plan_section(
+    client: Client, plan: Plan, people: Sequence[Enrolment], choices: Collection[str]
+) -> SectionPlan:
+    section, selection, grades = client.connection, plan.selection, plan.grades
+    # The database is read before the platform, so that a worker's changes never look like losses.
+    transfers = list(section.transfers.select_related("grading"))
+    last = next((one for one in transfers if one.grading_id == selection.key), None)
+    columns = _choices(client, selection, grades)
+
+    def preference(one: Column) -> tuple[bool, ...]:
+        """The requested column, then the one used last, then this site's, then a namesake."""
+        is_last = last is not None and one.url == last.column_url
+        reasons = (is_last, one.tag == selection.tag, fold(one.label) == fold(grades.title))
+        return (choice_of(section, one) in choices, *(bool(one.url) and why for why in reasons))
+
+    column = max(columns, key=preference)
+    is_same = column.url and last and last.column_url == column.url
+    earlier = {one.person_id: one for one in last.grades.all()} if last and is_same else {}
+    comparison = Comparison(
+        section,
+        rounded(column.maximum or grades.most),
+        client.results(column.url) if column.url else {},
+        is_maximum_known=bool(column.maximum),
+        earlier=earlier,
+    )
+    existing = {one.url: one for one in columns if one.url}
+    others, abandoned = _other_columns(selection, existing, transfers, column)
+    return SectionPlan(
+        columns,
+        column,
+        comparison,
+        comparison.rows(grades, people),
+        last,
+        others,
+        overlaps=[one for one in others if selection.overlaps(one.grading)],
+        abandoned=abandoned,
+        deleted=[one for one in transfers if one.column_url and one.column_url not in existing],
+    )
 
 
 def _choices(client: Client, selection: Selection, grades: Released) -> list[Column]:
@@ -217,19 +258,29 @@ def _choices(client: Client, selection: Selection, grades: Released) -> list[Col
         columns.insert(0, Column("", grades.title, grades.most, selection.tag))
     if not columns:
         raise Refusal(
-            f"{selection.connection.platform} does not accept grades from this site. Ask its"
+            f"{client.connection.platform} does not accept grades from this site. Ask its"
             " administrator to allow grade sync and column management for this tool. Then open the"
             " link there again."
         )
     return columns
 
 
-def _choose(columns: list[Column], url: str, last: Transfer | None, tag: str, title: str) -> Column:
-    """Prefer the requested column, then the one used last, then this site's, then a namesake."""
-
-    def preference(one: Column) -> tuple[bool, ...]:
-        is_last = last is not None and one.url == last.column_url
-        reasons = (is_last, one.tag == tag, fold(one.label) == fold(title))
-        return ((one.url or NEW) == url, *(bool(one.url) and reason for reason in reasons))
-
-    return max(columns, key=preference)
+def _other_columns(
+    selection: Selection, existing: dict[str, Column], transfers: list[Transfer], chosen: Column
+) -> tuple[list[OtherColumn], list[Column]]:
+    """Return this site's other columns, including queued ones, and the abandoned ones apart."""
+    course = selection.course
+    by_tag = {Selection(course, one).tag: one for one in (None, *course.gradings.all())}
+    by_url = {one.column_url: one for one in sorted(transfers, key=lambda one: one.pk)}
+    others, abandoned = [], []
+    for column in (one for one in existing.values() if one != chosen):
+        if transfer := by_url.get(column.url):
+            others.append(OtherColumn(column, transfer.grading, transfer))
+        elif column.tag in by_tag:
+            others.append(OtherColumn(column, by_tag[column.tag], None))
+        elif column.tag.startswith(selection.tag_prefix):
+            abandoned.append(column)
+    for one in transfers:
+        if not (one.column_url or one.is_over or one.grading_id == selection.key):
+            others.append(OtherColumn(Column("", one.column_label, one.maximum), one.grading, one))
+    return others, abandoned

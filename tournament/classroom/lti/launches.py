@@ -30,6 +30,7 @@ CLOCK_TOLERANCE = 60
 LIFETIME = timedelta(minutes=10)
 LOGIN_FIELDS = ("iss", "client_id", "login_hint", "lti_message_hint")
 EXPIRED = "This link has expired or has already been used. Open it again in your learning platform."
+OPEN_LINK = "To sign in, open this site's link in your learning platform."
 _STATE = re.compile(r"([0-9]{1,9})-[0-9a-f]{32}")
 _MAX_TOKEN_AGE = 86_400
 
@@ -37,7 +38,7 @@ _MAX_TOKEN_AGE = 86_400
 def find_platform(fields: Mapping[str, str]) -> Platform:
     """Return the platform that starts a login. The client ID is optional if it is unambiguous."""
     if not (fields.get("iss") and fields.get("login_hint")):
-        raise Refusal("To sign in, open this site's link in your learning platform.")
+        raise Refusal(OPEN_LINK)
     found = Platform.objects.filter(issuer=fields["iss"])
     if client_id := fields.get("client_id"):
         found = found.filter(client_id=client_id)

@@ -89,6 +89,7 @@ def read_launch(platform_id: int, claims: Mapping[str, Any]) -> Launch:
     context, grades = _object(claims, CLAIM + "context"), _object(claims, _GRADES_CLAIM)
     details = {
         "title": _text(context.get("title")) or _text(context.get("label")) or "Untitled course",
+        "link_id": _text(_object(claims, CLAIM + "resource_link").get("id")),
         "members_url": _string(_object(claims, _MEMBERS_CLAIM).get("context_memberships_url")),
         "columns_url": _string(grades.get("lineitems")),
         "link_column_url": _string(grades.get("lineitem")),
@@ -120,8 +121,15 @@ def read_member(data: Mapping[str, Any]) -> Member:
 
 
 def is_active(member: Mapping[str, Any]) -> bool:
-    is_test_student = any(role.endswith("#TestUser") for role in _strings(member.get("roles")))
+    is_test_student = _is_test_student(_strings(member.get("roles")))
     return (member.get("status") or "Active") == "Active" and not is_test_student
+
+
+def read_error(data: object) -> str:
+    """Return the reason in the body of one of Canvas's errors, or ""."""
+    errors = data.get("errors") if isinstance(data, dict) else None
+    first = errors[0] if isinstance(errors, list) and errors else errors
+    return _text(first.get("message")) if isinstance(first, dict) else ""
 
 
 def read_column(data: Mapping[str, Any]) -> Column:
@@ -148,6 +156,8 @@ def identifier(value: object) -> str:
 
 def _role(roles: list[str]) -> Role:
     """Only roles in the course count, because a student can be an instructor elsewhere."""
+    if _is_test_student(roles):
+        return Role.GUEST
     found = filter(None, map(_COURSE_ROLE.fullmatch, roles))
     names = {name for one in found for name in one[1].split("#")}
     if "TeachingAssistant" in names:
@@ -158,6 +168,10 @@ def _role(roles: list[str]) -> Role:
         return Role.STUDENT
     is_administrator = any(role.endswith("person#Administrator") for role in roles)
     return Role.INSTRUCTOR if is_administrator else Role.GUEST
+
+
+def _is_test_student(roles: list[str]) -> bool:
+    return any(role.endswith("#TestUser") for role in roles)
 
 
 def _object(data: Mapping[str, Any], name: str) -> Mapping[str, Any]:

@@ -1,6 +1,9 @@
-"""Models for learning platforms, connected courses and the grades that are sent to them."""
+"""Models for learning platforms, connected sections and the grades that are sent to them."""
 
 from __future__ import annotations
+
+from enum import StrEnum
+from urllib.parse import urlsplit
 
 from django.db import models
 from django.utils import timezone
@@ -13,6 +16,12 @@ IDENTITY_PREFIX = "lti:"
 MAX_ISSUER = 250
 
 
+class Product(StrEnum):
+    MOODLE = "Moodle"
+    CANVAS = "Canvas"
+    OTHER = ""
+
+
 class Platform(models.Model):
     """One registration of this site in a learning platform."""
 
@@ -22,6 +31,7 @@ class Platform(models.Model):
     deployment_ids = models.JSONField(default=list)
     auth_url = models.TextField()
     token_url = models.TextField()
+    token_audience = models.TextField(blank=True, default="")  # empty means `token_url`
     key_set_url = models.TextField()
     origins = models.JSONField(default=list)  # the only ones that the site may contact
 
@@ -33,6 +43,14 @@ class Platform(models.Model):
 
     def __str__(self) -> str:
         return self.name
+
+    @property
+    def product(self) -> Product:
+        """Recognised by the login path, which is fixed, whereas the operator chooses the name."""
+        path = urlsplit(self.auth_url).path
+        if "/mod/lti/" in path:
+            return Product.MOODLE
+        return Product.CANVAS if path.startswith("/api/lti/authorize") else Product.OTHER
 
 
 class OneTimeToken(models.Model):
@@ -47,14 +65,20 @@ class OneTimeToken(models.Model):
 
 
 class Connection(models.Model):
-    """The platform's course, or context, that belongs to a course on this site."""
+    """A section: one of the platform's courses, or contexts, that belongs to a course on this site.
 
-    course = models.OneToOneField("courses.Course", on_delete=models.PROTECT, related_name="+")
+    All sections of a course have one issuer, so `Enrolment.lti_id` is valid in each of them. A
+    disconnected section keeps its members and transfers, in case it is connected again.
+    """
+
+    course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")
     platform = models.ForeignKey(Platform, on_delete=models.PROTECT, related_name="connections")
     deployment_id = ExactField(max_length=255)
     context_id = ExactField(max_length=255)
+    is_connected = models.BooleanField(default=True, db_default=True)
     # The remaining fields come from the latest launch.
     title = models.CharField(max_length=150)
+    link_id = ExactField(max_length=255, blank=True, default="", db_default="")
     members_url = models.TextField(blank=True)
     columns_url = models.TextField(blank=True)
     link_column_url = models.TextField(blank=True)
@@ -71,14 +95,36 @@ class Connection(models.Model):
         return f"“{self.title}” in {self.platform}"
 
 
+class SectionMember(models.Model):
+    """A platform's user who was in a section at the last launch or reading of its member list.
+
+    The user need not be in the course on this site.
+    """
+
+    connection = models.ForeignKey(Connection, on_delete=models.CASCADE, related_name="members")
+    user_id = ExactField(max_length=255)
+    # Set by a launch, because Moodle's member list calls a non-editing teacher a student.
+    is_staff = models.BooleanField(default=False)
+
+    class Meta:
+        constraints = [
+            models.UniqueConstraint(fields=["connection", "user_id"], name="in_section_once")
+        ]
+
+    def __str__(self) -> str:
+        return f"user {self.user_id}"
+
+
 class Transfer(Work):
-    """The latest sending of one column of the gradebook, or of the total if `grading` is None."""
+    """The latest sending to a section of one column, or of the total if `grading` is None."""
 
     connection = models.ForeignKey(Connection, on_delete=models.CASCADE, related_name="transfers")
     grading = models.ForeignKey(
         "grades.Grading", on_delete=models.CASCADE, null=True, related_name="+"
     )
     missing_as_zero = models.BooleanField(default=False)
+    # The instructor has confirmed that other columns with the same marks do not count twice.
+    allows_overlap = models.BooleanField(default=False, db_default=False)
     column_url = models.TextField(blank=True)  # empty until a new column has been created
     column_label = models.CharField(max_length=150)
     maximum = models.DecimalField(max_digits=12, decimal_places=2)
@@ -93,6 +139,15 @@ class Transfer(Work):
         return self.retry_at is None or self.retry_at <= timezone.now()
 
 
+class SentGradeQuerySet(models.QuerySet["SentGrade"]):
+    def withdraw(self, reason: str) -> None:
+        """Stop counting the confirmed grades as being in the platform. Lock the course first."""
+        keys = list(self.filter(state=SentGrade.State.CONFIRMED).values_list("pk", flat=True))
+        for start in range(0, len(keys), 500):  # by key, so that no joined table is locked
+            rows = SentGrade.objects.filter(pk__in=keys[start : start + 500])
+            rows.update(state=SentGrade.State.LEFT_OUT, reason=reason)
+
+
 class SentGrade(models.Model):
     """One student's grade in a transfer. Its numbers are scaled to the transfer's maximum."""
 
@@ -100,6 +155,7 @@ class SentGrade(models.Model):
         WAITING = "waiting"
         CONFIRMED = "confirmed"
         LEFT_OUT = "left out"
+        DECLINED = "declined"  # not ticked in the preview
 
     transfer = models.ForeignKey(Transfer, on_delete=models.CASCADE, related_name="grades")
     person = models.ForeignKey("courses.Enrolment", on_delete=models.CASCADE, related_name="+")
@@ -110,7 +166,11 @@ class SentGrade(models.Model):
     previewed = models.CharField(max_length=60, blank=True)
     # The last grade that the platform stored for this site. Any other grade is a teacher's.
     stored = models.DecimalField(max_digits=14, decimal_places=2, null=True)
+    # The grade that the platform last returned, whoever entered it.
+    seen = models.DecimalField(max_digits=14, decimal_places=2, null=True)
     failures = models.PositiveIntegerField(default=0)
+
+    objects = SentGradeQuerySet.as_manager()
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["transfer", "person"], name="sent_once")]

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from datetime import timedelta
 from ipaddress import ip_address
-from urllib.parse import urlsplit
+from urllib.parse import urlencode, urlsplit
 
 from django.conf import settings
 from django.db import transaction
@@ -16,7 +17,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
 
 from . import connections, tokens
-from .models import MAX_ISSUER, Platform
+from .models import MAX_ISSUER, Connection, Platform, Product
 
 REGISTRATION = "registration"
 LINK_LIFETIME = timedelta(days=7)
@@ -49,6 +50,22 @@ def checked_origin(url: str) -> str:
     return origin
 
 
+def launch_page(connection: Connection) -> str:
+    """Return the platform's page that is closest to a launch, which LTI lets no tool start."""
+    platform = connection.platform
+    if platform.product == Product.MOODLE:
+        root = platform.auth_url.partition("/mod/lti/")[0]
+        if connection.link_id.isdecimal():
+            return f"{root}/mod/lti/view.php?l={connection.link_id}"
+        return f"{root}/course/view.php?{urlencode({'id': connection.context_id})}"
+    # Canvas has its login on a shared host, and its services on the institution's.
+    url = connection.members_url or connection.columns_url
+    if origin_of(url) not in platform.origins:
+        return origin_of(platform.auth_url)
+    course = re.match(r"/api/lti(/courses/[0-9]+)/", urlsplit(url).path)
+    return origin_of(url) + (course[1] if course else "")
+
+
 def create_link(urls: Iterable[str]) -> str:
     """Return a one-time link for the dynamic registration of the platform at these URLs."""
     origins = [checked_origin(url if "://" in url else f"https://{url}") for url in urls]
@@ -64,6 +81,7 @@ def save(
     deployment_ids: Iterable[str] = (),
     urls: Iterable[str] = (),
     name: str = "",
+    token_audience: str = "",
     **endpoints: str,
 ) -> Platform:
     """Register a platform, or update it. Deployments and the origins of `urls` are only added."""
@@ -79,7 +97,9 @@ def save(
     origins = map(checked_origin, [*known, *urls])
     platform.origins = list(dict.fromkeys([*platform.origins, *origins]))
     platform.deployment_ids = list(dict.fromkeys([*platform.deployment_ids, *deployment_ids]))
-    platform.name = (name or platform.name or _default_name(platform.auth_url))[:60]
+    platform.token_audience = token_audience or platform.token_audience
+    host = urlsplit(platform.auth_url).hostname or ""
+    platform.name = (name or platform.name or platform.product.value or host)[:60]
     platform.save()
     return platform
 
@@ -91,13 +111,6 @@ def remove(platform: Platform) -> None:
     lock_rows(Platform.objects.filter(pk=platform.pk))
     connections.delete(platform.connections.all())
     platform.delete()
-
-
-def _default_name(auth_url: str) -> str:
-    parts = urlsplit(auth_url)
-    if "/mod/lti/" in parts.path:
-        return "Moodle"
-    return "Canvas" if parts.path.startswith("/api/lti/authorize") else parts.hostname or ""
 
 
 def _is_loopback(origin: str) -> bool:

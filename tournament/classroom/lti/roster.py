@@ -1,14 +1,20 @@
-"""A platform's member list as a table for the roster import."""
+"""The member lists of a course's sections as one table for the roster import."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from typing import NamedTuple
+
 from tournament.classroom.rosters.headings import Meaning
+from tournament.classroom.rosters.import_plan import Sync
 from tournament.classroom.rosters.table_reader import MAX_LINES, Table
-from tournament.core.database.folding import fold
 from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import Identity
+from tournament.domain.courses.models import Course
 
 from . import connections
-from .models import Connection
+from .models import IDENTITY_PREFIX, Connection, Product
+from .sections import Placement, read_lists
 
 COLUMNS = {
     Meaning.FIRST: "first_name",
@@ -20,24 +26,54 @@ COLUMNS = {
 }
 
 
-def fetch(connection: Connection) -> tuple[Table, list[str]]:
-    """Return the table, and the platform's user ID for each of its rows."""
-    name = connection.platform.name
-    if not connection.members_url:
-        raise Refusal(
-            f"{name} does not share this course's member list. Ask its administrator to allow"
-            " “Names and Role Provisioning” for this tool. Then open the link there again."
-        )
-    with connections.client(connection) as client:
-        members = client.members()
-    if not 0 < len(members) <= MAX_LINES:
-        raise Refusal(f"{name} lists {len(members)} people. A roster can have 1 to {MAX_LINES}.")
-    members.sort(key=lambda one: (fold(one.last_name), fold(one.first_name), one.user_id))
+class Origin(NamedTuple):
+    """The source of a table. `user_ids` has the platform's user ID for each row."""
+
+    issuer: str
+    user_ids: list[str]
+    is_complete: bool  # every connected section was read
+    hides_staff: bool
+
+
+def fetch(sections: Sequence[Connection]) -> tuple[Table, Origin]:
+    """Raises Refusal if no section can be read."""
+    platform = sections[0].platform
+    with connections.clients(sections) as clients:
+        lists = read_lists(clients)
+    not_shared = (
+        f"{platform} does not share this course's member list. Ask its administrator to allow"
+        " “Names and Role Provisioning” for this tool. Then open the link there again."
+    )
+    unread = {
+        one: lists.failures.get(one, not_shared) for one in sections if one not in lists.members
+    }
+    if not (members := lists.everyone):
+        raise Refusal(" ".join(dict.fromkeys(unread.values())))
+    if len(members) > MAX_LINES:
+        raise Refusal(f"{platform} lists {len(members)} people. A roster can have {MAX_LINES}.")
     rows = [[getattr(one, field) for field in COLUMNS.values()] for one in members]
     table = Table([str(one.label) for one in COLUMNS], list(enumerate(rows, start=1)))
-    if name == "Moodle":
+    table.notes.extend(
+        f"“{section.title}” could not be read, so this sync removes nobody. {error}"
+        for section, error in unread.items()
+    )
+    table.notes.extend(lists.notes)
+    if not any(one.last_name for one in members):
         table.notes.append(
-            "Moodle lists non-editing teachers as students. After the import, you can change"
-            " their role on the People tab."
+            f"{platform} withholds all names. Ask its administrator to share names and email"
+            " addresses with this tool."
         )
-    return table, [one.user_id for one in members]
+    ids = [one.user_id for one in members]
+    return table, Origin(platform.issuer, ids, not unread, platform.product == Product.MOODLE)
+
+
+def sync_of(course: Course, origin: Origin) -> Sync:
+    identities = Identity.objects.filter(
+        provider=IDENTITY_PREFIX + origin.issuer, user__enrolments__course=course
+    )
+    return Sync(
+        is_complete=origin.is_complete,
+        in_sections=Placement(course).user_ids,
+        accounts=dict(identities.values_list("uid", "user")),
+        hides_staff=origin.hides_staff,
+    )

@@ -22,10 +22,12 @@ from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
 
 from . import connections
+from .comparison import Comparison, Row
 from .errors import PlatformError, PlatformUnavailable
-from .grade_plan import Comparison, Row, Selection
-from .models import Connection, SentGrade, Transfer
-from .transfers import KIND, State, notify_if_incomplete
+from .grade_plan import Selection
+from .models import Connection, Product, SentGrade, Transfer
+from .status import notify_if_incomplete
+from .transfers import KIND, State
 
 if TYPE_CHECKING:
     from .remote.services import Client
@@ -36,14 +38,16 @@ CLIENT_SECONDS = 120.0
 """The time for all requests of a batch, which must end within Celery's time limit."""
 MIN_DELAY, MAX_DELAY = timedelta(seconds=5), timedelta(minutes=5)
 GIVE_UP_AFTER = timedelta(days=1)
-# Moodle answers 409 until its clock has passed the last change, and 500 for a locked grade.
-_ATTEMPTS = {400: 1, 404: 1, 422: 1, 409: 5}
-_DEFAULT_ATTEMPTS = 3
-_HINTS = {
-    400: "The person may not be a student there.",
-    409: "It has a newer grade, or its clock is ahead.",
-    500: "The column or this grade may be locked.",
+# The attempts and the hint for the status with which a platform rejects one grade. A grade that is
+# too old is accepted once the platform's clock has passed the last change.
+_TOO_OLD = (5, "It has a newer grade, or its clock is ahead.")
+_REJECTIONS = {400: (1, ""), 404: (1, ""), 409: _TOO_OLD, 422: (1, "")}
+_PRODUCT_REJECTIONS = {
+    (Product.MOODLE, 400): (1, "The person may not be a student there."),
+    (Product.MOODLE, 500): (3, "The column or this grade may be locked."),
+    (Product.CANVAS, 400): _TOO_OLD,
 }
+_OTHER_REJECTION = (3, "")
 
 
 def due(waiting: QuerySet[Any]) -> QuerySet[Any]:
@@ -80,8 +84,9 @@ def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -
     lock_rows(Course.objects.filter(pk__in=list(course)))
     changed = [one for one in grades if one.state != State.WAITING or one.failures]
     SentGrade.objects.bulk_update(
-        changed, ["state", "reason", "stored", "failures"], batch_size=100
+        changed, ["state", "reason", "stored", "seen", "failures"], batch_size=100
     )
+    _withdraw_overwritten(transfer, [one.person_id for one in changed if one.stored is not None])
     failures = [one.failures for one in grades if one.state == State.WAITING]
     if not failures:
         notify_if_incomplete(transfer)
@@ -93,15 +98,28 @@ def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -
     transaction.on_commit(lambda: work.wake(KIND, transfer.pk))
 
 
+def _withdraw_overwritten(transfer: Transfer, people: list[int]) -> None:
+    """A platform that lets no tool create columns has one column for everything that is sent."""
+    same = Transfer.objects.filter(
+        connection=transfer.connection_id, column_url=transfer.column_url
+    )
+    theirs = SentGrade.objects.filter(transfer__in=same.exclude(pk=transfer.pk), person__in=people)
+    theirs.withdraw("Other grades have since been sent to the same column.")
+
+
 def _send_batch(transfer: Transfer, grades: list[SentGrade]) -> None:
-    connection, name = transfer.connection, transfer.connection.platform.name
-    selection = Selection(connection, transfer.grading, transfer.missing_as_zero)
+    section, name = transfer.connection, transfer.connection.platform.name
+    if not section.is_connected:
+        raise Refusal("The section was disconnected. Send the grades again.")
+    selection = Selection(section.course, transfer.grading, transfer.missing_as_zero)
     started, released = time.monotonic(), selection.load()
-    with connections.client(connection, CLIENT_SECONDS) as client:
+    students = section.members.filter(is_staff=False).values("user_id")
+    people = list(section.course.enrolments.filter(lti_id__in=students))
+    with connections.clients([section], CLIENT_SECONDS) as (client,):
         is_maximum_known = _prepare_column(client, transfer, selection.tag)
         results = client.results(transfer.column_url)
-        before = Comparison(name, transfer.maximum, results, {}, None, is_maximum_known)
-        rows = {row.person.pk: row for row in before.rows(released, connection.course_id)}
+        before = Comparison(section, transfer.maximum, results, is_maximum_known)
+        rows = {row.person.pk: row for row in before.rows(released, people)}
         unsent = [one for one in grades if _needs_sending(one, rows.get(one.person_id), name)]
         # A large course gets longer batches, so that reading stays a fixed share of the time.
         reading = time.monotonic() - started
@@ -115,14 +133,15 @@ def _send_batch(transfer: Transfer, grades: list[SentGrade]) -> None:
 
 def _prepare_column(client: Client, transfer: Transfer, tag: str) -> bool:
     """Create the column if necessary, and return whether the platform reveals its maximum."""
-    if not transfer.column_url:
-        url = client.create_column(transfer.column_label, transfer.maximum, tag)
-        work.renew_lease(transfer, column_url=url)
     try:
+        if not transfer.column_url:
+            url = client.create_column(transfer.column_label, transfer.maximum, tag)
+            work.renew_lease(transfer, column_url=url)
         maximum = client.column(transfer.column_url).maximum
     except PlatformError as error:
         if error.status in (403, 404):
-            raise Refusal(f"{error} The column may have been deleted there.") from None
+            hint = "The column may have been deleted there, or the course may have ended."
+            raise Refusal(f"{error} {hint}") from None
         raise
     if maximum and rounded(maximum) != transfer.maximum:
         raise Refusal("The column's maximum changed after the preview. Send the grades again.")
@@ -131,8 +150,9 @@ def _prepare_column(client: Client, transfer: Transfer, tag: str) -> bool:
 
 def _needs_sending(grade: SentGrade, row: Row | None, platform: str) -> bool:
     """Return True if both sides are still as in the preview. Otherwise settle the grade."""
+    grade.seen = row.old if row else None
     if row is None or row.obstacle or row.value != grade.value:
-        _leave_out(grade, "The grade changed here after the preview. Send it again.")
+        _leave_out(grade, "The grade or the section changed after the preview. Send it again.")
     elif row.is_current or (row.fingerprint != grade.previewed and row.old == grade.value):
         _confirm(grade)
     elif row.fingerprint != grade.previewed:
@@ -166,13 +186,16 @@ def _send(
 
 
 def _record(grade: SentGrade, row: Row, after: Comparison, error: PlatformError | None) -> None:
-    name, now = after.platform, after.grade_of(row.person)
+    name, now = after.section.platform, after.grade_of(row.person)
+    grade.seen = now
     if now == grade.value and (error is None or now != row.old):
         _confirm(grade)
     elif error:
         grade.failures += 1
-        if grade.failures >= _ATTEMPTS.get(error.status, _DEFAULT_ATTEMPTS):
-            _leave_out(grade, f"{error} {_HINTS.get(error.status, '')}".strip())
+        usual = _REJECTIONS.get(error.status, _OTHER_REJECTION)
+        attempts, hint = _PRODUCT_REJECTIONS.get((name.product, error.status), usual)
+        if grade.failures >= attempts:
+            _leave_out(grade, f"{error} {hint}".strip())
     elif now is None:
         _leave_out(grade, f"{name} accepted the grade, but does not show it.")
     elif now == row.old and now != after.maximum:

@@ -110,7 +110,7 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
     plan.duplicate.override_events.update(person=plan.kept)
     plan.duplicate.accommodations.update(person=plan.kept)
     CalculatedGrade.objects.filter(person=plan.duplicate).delete()
-    SentGrade.objects.filter(person=plan.duplicate).delete()
+    _merge_sent_grades(plan, sides.get(ROSTER, Side.KEPT))
     _move_import_matches(course, plan)
     InvitationMail.objects.filter(enrolment=plan.duplicate).delete()
     plan.duplicate.staff_mails.update(enrolment=plan.kept)
@@ -182,6 +182,14 @@ def _merge_rows(plan: Plan, item: Item, side: Side) -> None:
         model = type(item.rows[0])
         model.objects.filter(pk__in=keys, person=dropped).delete()
         model.objects.filter(pk__in=keys).update(person=plan.kept)
+
+
+def _merge_sent_grades(plan: Plan, side: Side) -> None:
+    """Keep the record of the grades that went to the platform's user whom the student remains."""
+    chosen, other = (plan.kept, plan.duplicate)[:: 1 if side == Side.KEPT else -1]
+    recipient, dropped = (chosen, other) if chosen.lti_id else (other, chosen)
+    SentGrade.objects.filter(person=dropped).delete()
+    SentGrade.objects.filter(person=recipient).update(person=plan.kept)
 
 
 def _move_import_matches(course: Course, plan: Plan) -> None:

@@ -14,6 +14,7 @@ from django.utils import timezone
 
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.override_services import erase_overrides
+from tournament.classroom.lti import sections
 from tournament.classroom.submission_import import staging
 from tournament.classroom.teams.membership import assign_missing_leads, renew_join_links
 from tournament.core.database.locks import lock_rows
@@ -105,6 +106,8 @@ def _delete(pk: int) -> str:
         Q(invitee=user) | Q(email__in=addresses) | Q(team__in=renamed)
     ).delete()
     user.merges.update(user=None)
+    for person in user.enrolments.exclude(lti_id=""):
+        sections.forget(person)
     user.enrolments.all().delete()
     StaffMessage.objects.filter(mails=None).delete()  # their last recipient is gone
     user.notices.all().delete()

@@ -7,12 +7,12 @@ import zipfile
 from typing import Any, BinaryIO
 
 from django.core.serializers.json import DjangoJSONEncoder
-from django.db.models import Case, Q, QuerySet, When
+from django.db.models import Case, F, Q, QuerySet, When
 
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.overrides import published_overrides
 from tournament.classroom.grades.selectors import own_grades
-from tournament.classroom.lti.models import SentGrade
+from tournament.classroom.lti.models import SectionMember, SentGrade
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Choice, CourseEvent, Invitation, MergedAccount
@@ -76,6 +76,13 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         "grades": (
             Grade.objects.filter(pk__in=grades),
             "grading__name value most is_excused reason",
+        ),
+        "sections": (
+            SectionMember.objects.filter(
+                connection__course__enrolments__user=user,
+                connection__course__enrolments__lti_id=F("user_id"),
+            ),
+            "connection__title is_staff",
         ),
         "sent_grades": (
             SentGrade.objects.filter(person__user=user).exclude(stored=None),

@@ -25,6 +25,16 @@ FIELD_LABELS["lti_id"] = "user ID in the learning platform"
 
 
 @dataclass(frozen=True)
+class Sync:
+    """What is known about a roster that comes from a learning platform, by its user IDs."""
+
+    is_complete: bool  # if not, anyone who is not listed may be in the missing part
+    in_sections: Collection[str]  # includes the sections that are not listed
+    accounts: Mapping[str, int]  # the ID of the account that each user's launch opens
+    hides_staff: bool  # the list calls some staff students
+
+
+@dataclass(frozen=True)
 class Step:
     """The planned change for one person in an imported roster.
 
@@ -36,6 +46,8 @@ class Step:
     person: Enrolment | None
     team: str
     changes: dict[str, str]
+    can_be_promoted: bool = False  # a student whom a tick would make a teaching assistant
+    is_promoted: bool = False
 
     @property
     def makes_assistant(self) -> bool:
@@ -77,6 +89,7 @@ class Plan:
     - `teams` has the existing teams by normalised name.
     - `staff` has the new people whom the roster lists as staff. Such a person is also in `steps`
       only if the instructor has confirmed the role.
+    - `unmatched` has the students whom a sync cannot match to any user of the platform.
     """
 
     lines: Sequence[Line]
@@ -86,6 +99,7 @@ class Plan:
     staff: list[Step]
     questions: list[Question]
     abandoned: list[Team]  # teams with submissions that would lose all their members
+    unmatched: Sequence[Enrolment] = ()
 
     @property
     def new(self) -> list[Step]:
@@ -126,6 +140,7 @@ def plan_import(
     meanings: Sequence[Meaning],
     questions: Questions,
     assistants: Collection[str] = (),
+    sync: Sync | None = None,
 ) -> Plan:
     """Plan the import of roster lines into a course.
 
@@ -150,24 +165,48 @@ def plan_import(
         else step
         for step in steps
     ]
+    steps = [_with_role(step, assistants, sync) for step in steps]
     for step in steps:
         if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
             step.line.notes.append(f"{team} already exists and keeps its members and submissions")
-    # A platform's list also covers the students who joined through its link.
     ids = {line.lti_id for line in lines} - {""}
     listed = {*known.values(), *ambiguous, *(one for one in state.people if one.lti_id in ids)}
-    expected = [one for one in state.people if one.on_roster or (ids and one.lti_id)]
-    students = [one for one in expected if one.role == CourseRole.STUDENT]
+    students = (one for one in state.people if one.role == CourseRole.STUDENT)
+    absent = [one for one in students if not one.has_left and one not in listed]
     _note_duplicates(known, index, listed)
     return Plan(
         lines=lines,
         steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
-        missing=[one for one in students if not one.has_left and one not in listed],
+        missing=[one for one in absent if _has_dropped_out(one, sync)],
         teams=state.teams,
         staff=[step for step in steps if step.makes_assistant],
         questions=questions.asked,
         abandoned=_abandoned(state, steps),
+        unmatched=[one for one in absent if sync and not one.lti_id],
     )
+
+
+def _has_dropped_out(absent: Enrolment, sync: Sync | None) -> bool:
+    """A student whom no section has ever listed may belong to one that is not connected yet."""
+    if sync is None:
+        return absent.on_roster
+    return sync.is_complete and bool(absent.lti_id) and absent.lti_id not in sync.in_sections
+
+
+def _with_role(step: Step, assistants: Collection[str], sync: Sync | None) -> Step:
+    """Offer to promote a student, unless only an unverified address links line and account."""
+    line, person = step.line, step.person
+    if step.makes_assistant or (person and person.role != CourseRole.STUDENT):
+        return step
+    if sync and (line.is_staff or sync.hides_staff):
+        account = person.user if person else None
+        if not account or account.is_placeholder or sync.accounts.get(line.lti_id) == account.pk:
+            return replace(step, can_be_promoted=True, is_promoted=line.id in assistants)
+    if line.is_staff:
+        line.notes.append(
+            "an import does not change existing roles; you can change the role on the person's page"
+        )
+    return step
 
 
 def _note_duplicates(
@@ -231,10 +270,6 @@ def _step(line: Line, person: Enrolment | None, team: str) -> Step:
     changes = {name: value for name, value in given.items() if value != getattr(current, name)}
     if team and (current.has_left or same_name_key(team) != same_name_key(current.roster_team)):
         changes["roster_team"] = team
-    if person and line.is_staff and person.role == CourseRole.STUDENT:
-        line.notes.append(
-            "an import does not change existing roles; you can change the role on the person's page"
-        )
     if not (line.email or line.lti_id or (person and person.address)):
         line.notes.append("no email address, so no invitation can be sent")
     return Step(line, person, team, changes)

@@ -77,6 +77,8 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
     for step in plan.steps:
         if step.person and step.description:
             _update_enrolment(step.person, step.changes)
+        if step.person and step.is_promoted:
+            Enrolment.objects.filter(pk=step.person.pk).update(role=CourseRole.ASSISTANT)
     return [user for user, _ in everybody]
 
 
@@ -92,7 +94,7 @@ def _create_placeholders(number: int) -> list[User]:
 
 
 def _new_enrolment(course: Course, user: User, step: Step, by: User) -> Enrolment:
-    role = CourseRole.ASSISTANT if step.line.is_staff else CourseRole.STUDENT
+    role = CourseRole.ASSISTANT if step.line.is_staff or step.is_promoted else CourseRole.STUDENT
     return Enrolment(
         course=course,
         user=user,

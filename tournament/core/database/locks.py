@@ -99,6 +99,7 @@ GUARDED = {
     "grades.CalculatedGrade": "courses.Course",
     "similarity.StarterCode": "courses.Course",
     "lti.Connection": "courses.Course",
+    "lti.SectionMember": "courses.Course",
     "lti.SentGrade": "courses.Course",
     "tournaments.Extension": "tournaments.Tournament",
     "tournaments.Accommodation": "courses.Course",

@@ -160,6 +160,12 @@ class Enrolment(models.Model):
         return self.email or self.user.address
 
     @property
+    def identifier(self) -> str:
+        """A short text that tells this person from a namesake."""
+        username = "" if self.user.is_placeholder else self.user.username
+        return self.login or self.number or self.address or username
+
+    @property
     def link(self) -> str:
         """The personal invitation URL. The first user who opens it can claim this roster entry."""
         return settings.SITE_URL + reverse("courses:join", args=[self.token])

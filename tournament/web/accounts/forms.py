@@ -14,7 +14,7 @@ from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
 from django.db.models import Q
 from django.http import HttpRequest
 
-from tournament.classroom.password_reset import send_password_reset
+from tournament.classroom.password_reset import can_reset_password, send_password_reset
 from tournament.core.background.smtp import mail_connection
 from tournament.domain.accounts import throttle
 from tournament.domain.accounts.models import MAX_SHOWN_NAME, User
@@ -200,7 +200,9 @@ class ThrottledPasswordResetForm(PasswordResetForm):
         return email
 
     def save(self, *args: Any, **kwargs: Any) -> None:
-        for user in self.get_users(self.cleaned_data["email"]):
+        for user in filter(
+            can_reset_password, User.objects.filter(email=self.cleaned_data["email"])
+        ):
             send_password_reset(user)
 
 

@@ -6,6 +6,7 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
+from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth import login, update_session_auth_hash
 from django.contrib.auth import views as auth
@@ -20,6 +21,7 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom import accounts
 from tournament.classroom.lti.models import IDENTITY_PREFIX
+from tournament.classroom.password_reset import can_reset_password
 from tournament.core.errors import Refusal
 from tournament.domain.accounts import throttle
 from tournament.domain.accounts.models import Identity
@@ -28,6 +30,7 @@ from tournament.domain.permissions import Resource
 from tournament.web.agents.offers import Offer, offer_at, welcome
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason_for
 from tournament.web.common.landing import landing_url
+from tournament.web.common.platform_sign_in import platform_sign_in
 
 from .forms import EmailForm, NameForm, SignInForm, SignUpForm, ThrottledPasswordResetForm
 
@@ -49,9 +52,10 @@ def _next_url(request: HttpRequest) -> str:
     return target if is_safe else ""
 
 
-def _next_page_context(target: str, offer: Offer | None) -> dict[str, Any]:
+def _next_page_context(request: HttpRequest, target: str, offer: Offer | None) -> dict[str, Any]:
     purpose = offer.text if offer else sign_in_reason_for(target)
-    return {"next": target, "offer": offer, "purpose": purpose}
+    platform = platform_sign_in(request, target, offer.team.course if offer else None)
+    return {"next": target, "offer": offer, "purpose": purpose, "platform": platform}
 
 
 def _continue(request: HttpRequest, target: str, offer: Offer | None) -> HttpResponse:
@@ -79,16 +83,18 @@ def sign_up(request: HttpRequest) -> HttpResponse:
         throttle.record_attempt(throttle_key)
         login(request, form.save())
         return _continue(request, target, offer)
-    context = {"form": form, **_next_page_context(target, offer)}
+    context = {"form": form, **_next_page_context(request, target, offer)}
     return render(request, "accounts/sign_up.html", context, status=_status(form))
 
 
 @requires(Resource.ACCOUNT, SIGN_IN_REASON)
 @require_safe
-def account(request: HttpRequest) -> HttpResponse:
+def account(request: SignedInRequest) -> HttpResponse:
     identities = Identity.objects.filter(user=request.user.pk)
     single_sign_on = identities.exclude(provider__startswith=IDENTITY_PREFIX)
-    return render(request, "accounts/account.html", {"single_sign_on": single_sign_on})
+    can_set_password = bool(settings.EMAIL_HOST) and can_reset_password(request.user)
+    context = {"single_sign_on": single_sign_on, "can_set_password": can_set_password}
+    return render(request, "accounts/account.html", context)
 
 
 @requires(Resource.ACCOUNT, SIGN_IN_REASON)
@@ -156,7 +162,7 @@ class SignIn(auth.LoginView):
 
     def get_context_data(self, **more: Any) -> dict[str, Any]:
         context = super().get_context_data(**more)
-        return {**context, **_next_page_context(context["next"], self.offer)}
+        return {**context, **_next_page_context(self.request, context["next"], self.offer)}
 
     def form_valid(self, form: Any) -> HttpResponse:
         super().form_valid(form)

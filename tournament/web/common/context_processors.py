@@ -20,7 +20,7 @@ from tournament.results.notices.selectors import unread
 from tournament.volunteers.models import Host
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
-from tournament.web.common.learning_platform import connection_of, platform_names
+from tournament.web.common.learning_platform import platform_names, platform_of
 
 MAX_UNREAD_SHOWN = 9
 
@@ -175,13 +175,13 @@ def frame(request: HttpRequest) -> dict[str, Any]:
 
     `frame` has the data that `base.html` shows around the content. `here` is the user's
     `CourseAccess` for the current course, and `may` maps each `Resource` to whether the user may
-    access it. `lti` is the current course's connection to a learning platform, or None.
+    access it. `lti` is the current course's learning platform, or None.
     """
     return {
         "frame": Frame(request),
         "here": SimpleLazyObject(lambda: current_access(request)),
         "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
-        "lti": SimpleLazyObject(lambda: connection_of(request)),
+        "lti": SimpleLazyObject(lambda: platform_of(request)),
     }
 
 

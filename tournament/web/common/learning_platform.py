@@ -3,29 +3,46 @@
 from __future__ import annotations
 
 from django.http import Http404, HttpRequest
+from django.urls import reverse
 
-from tournament.classroom.lti import connections, transfers
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.lti import connections, status
 from tournament.classroom.lti.models import Connection, Platform
 
 from .current_course import course_of
 
 
-def connection_of(request: HttpRequest) -> Connection | None:
-    if "_connection" not in vars(request):
-        vars(request)["_connection"] = connections.of_course(course_of(request))
-    found: Connection | None = vars(request)["_connection"]
+def sections_of(request: HttpRequest) -> list[Connection]:
+    if "_sections" not in vars(request):
+        vars(request)["_sections"] = connections.of_course(course_of(request))
+    found: list[Connection] = vars(request)["_sections"]
     return found
 
 
-def get_connection(request: HttpRequest) -> Connection:
-    if not (connection := connection_of(request)):
+def platform_of(request: HttpRequest) -> Platform | None:
+    sections = sections_of(request)
+    return sections[0].platform if sections else None
+
+
+def get_platform(request: HttpRequest) -> Platform:
+    if not (platform := platform_of(request)):
         raise Http404("This course is not connected to a learning platform.")
-    return connection
+    return platform
 
 
-def sent_grades(request: HttpRequest) -> dict[int | None, transfers.Progress]:
-    connection = connection_of(request)
-    return transfers.progress(connection) if connection else {}
+def sent_grades(request: HttpRequest, *keys: int | None) -> dict[int | None, status.Progress]:
+    """Return the state of the columns with these IDs, or else of everything that has been sent."""
+    return status.progress(course_of(request), keys or None) if sections_of(request) else {}
+
+
+def is_sent_in_total(request: HttpRequest, grading: Grading) -> bool:
+    sent = status.sent_columns(course_of(request)) if sections_of(request) else ()
+    return status.is_sent_in_total(grading, sent)
+
+
+def send_url(request: HttpRequest, grading: Grading) -> str:
+    """Return the preview that passes on a column's grades, on their own or in the total."""
+    return reverse("grades:send", args=[] if is_sent_in_total(request, grading) else [grading.pk])
 
 
 def platform_names() -> str:

@@ -17,6 +17,7 @@ from tournament.domain.agents.enrolled_people import unclaimed_entries_for
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.web.accounts.forms import SignInForm
 from tournament.web.common.current_course import course_of, current_access, resolved_access
+from tournament.web.common.platform_sign_in import platform_sign_in
 from tournament.web.common.sign_in import ask_to_sign_in
 
 _SITE_NAMESPACES = {"accounts", "guide", "api_reference", "lti", "boinc", "boinc_at_the_top"}
@@ -99,7 +100,9 @@ def private_course_page(request: HttpRequest) -> HttpResponse:
         is_invited = any(one.course_id == course.pk for one in unclaimed_entries_for(user))
         context = {"closed": closed, "is_invited": is_invited}
     elif request.method in ("GET", "HEAD"):
-        context = {"form": SignInForm(request), "next": request.get_full_path()}
+        target = request.get_full_path()
+        platform = platform_sign_in(request, target, course)
+        context = {"form": SignInForm(request), "next": target, "platform": platform}
     else:
         return ask_to_sign_in(request)
     if is_home:

@@ -12,6 +12,7 @@ from django.urls import reverse
 
 from tournament.domain.permissions import SignInNeeded
 from tournament.web.common.current_course import split_course_prefix
+from tournament.web.common.platform_sign_in import remember_wanted_page
 
 MY_TEAM_PATH = "/my-team/"
 
@@ -23,7 +24,9 @@ class SignInMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
-        return self.get_response(request)
+        response = self.get_response(request)
+        remember_wanted_page(request, response)
+        return response
 
     def process_exception(self, request: HttpRequest, error: Exception) -> HttpResponse | None:
         return ask_to_sign_in(request) if isinstance(error, SignInNeeded) else None

@@ -8,6 +8,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 
 from tournament.classroom.archive_warnings import archive_warnings
+from tournament.classroom.lti import connections
 from tournament.domain.agents.models import BY_STRENGTH
 from tournament.domain.agents.selectors import team_rows
 from tournament.domain.games.labels import game_summary
@@ -38,6 +39,7 @@ def render_settings(
         "baseline_form": baseline_form,
         "is_baseline_form_open": bool(baseline_form.errors) or not lines,
         "lines": baseline_rows(lines),
+        "sections": connections.of_course(course, even_disconnected=True),
         "failing": failing_ids(one.latest for one in lines if one.latest),
     }
     if may(request, Resource.OWN_COURSE) and not course.archived_at:

@@ -13,7 +13,7 @@ from tournament.classroom.grades.overview import Overview
 from tournament.classroom.marks.text import plain, rounded
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import AuditEvent
-from tournament.web.common.learning_platform import sent_grades
+from tournament.web.common.learning_platform import is_sent_in_total, sent_grades
 
 MAX_NAMED, MAX_CAUSES = 30, 10
 
@@ -78,11 +78,13 @@ def status_context(request: HttpRequest, overview: Overview) -> dict[str, Any]:
     """Return the context of `grades/_status.html`, `_ungraded.html` and `_exports.html`."""
     grading = overview.grading
     ungraded = overview.ungraded() if overview.people or grading.is_manual else []
+    key = None if is_sent_in_total(request, grading) else grading.pk
     named = grading.course.enrolments.filter(pk__in=ungraded[:MAX_NAMED]).select_related("user")
     return {
         "overview": overview,
         "status": ColumnStatus(overview),
-        "sent": sent_grades(request).get(grading.pk),
+        "sent": sent_grades(request, key).get(key),
+        "is_sent_in_total": key is None,
         "ungraded": len(ungraded),
         "named": named,
     }

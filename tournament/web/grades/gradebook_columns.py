@@ -14,7 +14,7 @@ from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.gradebook.totals import share_of
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.lti.transfers import Progress
+from tournament.classroom.lti.status import Progress, is_sent_in_total
 from tournament.core.number_parsing import format_number
 
 from .gradebook_cells import url_pattern
@@ -46,10 +46,15 @@ class TotalColumn:
 
 
 class ColumnLinks:
-    """Builds the links of all columns. `platform` names the connected learning platform, if any."""
+    """Builds the links of all columns.
 
-    def __init__(self, *, may_manage: bool, platform: str) -> None:
-        self._may_manage, self._platform = may_manage, platform
+    `platform` names the connected learning platform, if any, and `sent` has what it has been sent.
+    """
+
+    def __init__(
+        self, *, may_manage: bool, platform: str, sent: Collection[int | None] = ()
+    ) -> None:
+        self._may_manage, self._platform, self._sent = may_manage, platform, sent
         names = ("detail", "publish", "send", "fill", "column")
         self._urls = {name: url_pattern(f"grades:{name}") for name in names}
 
@@ -67,7 +72,8 @@ class ColumnLinks:
         def add(name: str, text: str, separator: str = " ") -> None:
             links.append(Link(self.url(name, scheme), text, f"{text}{separator}{scheme.name}"))
 
-        if self._may_manage and scheme.published_at and self._platform:
+        is_sendable = self._platform and not is_sent_in_total(scheme, self._sent)
+        if self._may_manage and scheme.published_at and is_sendable:
             add("send", f"Send to {self._platform}", ": ")
         if column.cells:
             add("fill", "Export")

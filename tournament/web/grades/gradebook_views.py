@@ -13,12 +13,12 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing, weights
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.table import load_rows
-from tournament.classroom.lti.transfers import Progress
+from tournament.classroom.lti.status import Progress
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.learning_platform import connection_of, sent_grades
+from tournament.web.common.learning_platform import platform_of, sent_grades
 
 from . import gradebook_display as display
 from .gradebook_chart import chart_of
@@ -80,6 +80,7 @@ def _gradebook(
     page = Paginator(people, per_page).get_page(request.GET.get("page"))
     missing = listing.with_missing_grades(everyone, book)
     sent = sent_grades(request)
+    sends_columns = None not in sent and any(one.weight and one.pk in sent for one in schemes)
     headings = _columns(request, summary, options, sent, refused)
     total = TotalColumn(book, options.heading(listing.TOTAL)) if book.weight_sum else None
     rows = load_rows(columns, book, list(page), has_left=has_left)
@@ -88,7 +89,8 @@ def _gradebook(
         "filters": options.filters(everyone=len(everyone), missing=len(missing)),
         "name_heading": options.heading(listing.NAME),
         "total": total,
-        "can_send_total": bool(total and connection_of(request)),
+        "can_send_total": bool(total and platform_of(request) and not sends_columns),
+        "outdated": [one for one in sent.values() if one.outdated],
         "columns": headings,
         "sent": sent.get(None),
         "rows": rows,
@@ -110,10 +112,11 @@ def _columns(
     sent: dict[int | None, Progress],
     refused: WeightsForm | None,
 ) -> list[Column]:
-    pending, connection = calculated.pending_schemes(course_of(request).pk), connection_of(request)
+    pending = calculated.pending_schemes(course_of(request).pk)
     links = ColumnLinks(
         may_manage=may(request, Resource.MANAGE),
-        platform=str(connection.platform) if connection else "",
+        platform=str(platform_of(request) or ""),
+        sent=sent,
     )
     return [
         Column(

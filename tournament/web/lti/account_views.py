@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from tournament.classroom.lti import connections
+from tournament.classroom.lti import connections, sections
 from tournament.classroom.lti.accounts import Visitor, owner_of
 from tournament.classroom.lti.messages import Launch
 from tournament.classroom.lti.models import Platform
@@ -18,12 +18,17 @@ from tournament.domain.courses.models import CourseRole
 from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import SignedInRequest, sign_in_reason
 from tournament.web.common.current_course import urlconf_of
+from tournament.web.common.platform_sign_in import forget_wanted_page, wanted_page
 
 from .common import end_launch, keep_launch, launch_step, sign_in, sign_out, waiting_launch
 
 NOT_CONNECTED = (
     "This link is not connected to a course yet. Ask your instructor to open it once, and then try"
     " again."
+)
+DISCONNECTED = (
+    "This link has been disconnected from its course. Your account and your team are unchanged. Ask"
+    " your instructor to open the link once, and then try again."
 )
 
 
@@ -33,9 +38,10 @@ def enter(request: HttpRequest) -> HttpResponse:
     """Open the user's account, or create one. A POST answers that the user has none."""
     launch, platform = waiting_launch(request)
     connection, owner = connections.of_launch(launch), owner_of(platform, launch.member)
-    if launch.member.is_staff and (not connection or connection.course.archived_at):
+    if launch.member.is_staff and connections.is_free(connection):
         user = request.user if isinstance(request.user, User) else owner
-        if not connection or user is None or connections.connectable(user).exists():
+        is_archived = connection and connection.is_connected
+        if not is_archived or user is None or connections.connectable(user, platform).exists():
             return _go_to_connect(request, launch, owner)
     visitor = _visitor(launch, platform)
     if user := visitor.account():
@@ -73,7 +79,10 @@ def link(request: SignedInRequest) -> HttpResponse:
 def _visitor(launch: Launch, platform: Platform) -> Visitor:
     if not (connection := connections.of_launch(launch)):
         raise Refusal(NOT_CONNECTED)
+    if not connection.is_connected:
+        raise Refusal(DISCONNECTED)
     connections.update(connection, launch)
+    sections.record_launch(connection, launch.member)
     return Visitor(platform, launch.member, connection.course)
 
 
@@ -89,7 +98,11 @@ def _open_course(request: HttpRequest, visitor: Visitor, user: User) -> HttpResp
     sign_in(request, user)
     end_launch(request)
     person = visitor.join(user)
-    if warning := visitor.warning(person, is_new=is_new):
+    if warning := visitor.warning(user, person, is_new=is_new):
         messages.warning(request, warning)
-    page = "agents:my_team" if person.role == CourseRole.STUDENT else "agents:instructor"
-    return redirect(reverse(page, urlconf_of(course.slug)))
+    page = "home"
+    if person:
+        page = "agents:my_team" if person.role == CourseRole.STUDENT else "agents:instructor"
+    response = HttpResponseRedirect(wanted_page(request) or reverse(page, urlconf_of(course.slug)))
+    forget_wanted_page(response)
+    return response

@@ -1,8 +1,9 @@
-"""Connecting a course after an instructor's launch, and disconnecting it."""
+"""Connecting a section after an instructor's launch, and disconnecting it."""
 
 from __future__ import annotations
 
 from contextlib import suppress
+from typing import Any, NamedTuple
 
 from django.contrib import messages
 from django.http import HttpResponse
@@ -12,7 +13,10 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.lti import connections
 from tournament.classroom.lti.accounts import Visitor
+from tournament.classroom.lti.messages import Launch
 from tournament.core.errors import Refusal
+from tournament.core.plurals import listed
+from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, urlconf_of
@@ -20,6 +24,12 @@ from tournament.web.common.flash_messages import flash_result
 
 from .account_views import NOT_CONNECTED
 from .common import end_launch, launch_step, sign_out, waiting_launch
+
+
+class CourseChoice(NamedTuple):
+    course: Course
+    sections: str  # those that it already has
+    is_checked: bool
 
 
 @require_http_methods(["GET", "POST"])
@@ -33,11 +43,10 @@ def connect(request: SignedInRequest) -> HttpResponse:
     if "other" in request.POST:
         sign_out(request, launch)
         return redirect("lti:connect")
-    courses = list(connections.connectable(request.user))
+    courses = list(connections.connectable(request.user, platform))
     chosen = next((one for one in courses if str(one.pk) == request.POST.get("course")), None)
     if chosen is None:
-        former = connections.of_launch(launch)
-        context = {"launch": launch, "platform": platform, "courses": courses, "former": former}
+        context = {"platform": platform, **_choice_context(launch, courses)}
         return render(request, "lti/connect.html", context)
     connection = connections.connect(launch=launch, course=chosen, by=request.user)
     end_launch(request)
@@ -50,9 +59,35 @@ def connect(request: SignedInRequest) -> HttpResponse:
     return redirect(reverse(page, urlconf_of(chosen.slug)))
 
 
+def _choice_context(launch: Launch, courses: list[Course]) -> dict[str, Any]:
+    former = connections.of_launch(launch)
+    choices = [
+        CourseChoice(
+            one,
+            listed([f"“{section.title}”" for section in connections.of_course(one)]),
+            len(courses) == 1 or (former is not None and former.course_id == one.pk),
+        )
+        for one in courses
+    ]
+    return {"launch": launch, "courses": courses, "choices": choices, "former": former}
+
+
 @require_POST
 @requires(Resource.MANAGE)
 def disconnect(request: SignedInRequest) -> HttpResponse:
-    with flash_result(request, "The course has been disconnected."):
-        connections.disconnect(course=course_of(request), by=request.user)
+    """Disconnect the posted `section`, or remove the one in `remove`, or else disconnect all."""
+    course, removed, section = course_of(request), *map(request.POST.get, ("remove", "section"))
+    if removed is not None:
+        with flash_result(request, "The section has been removed."):
+            connections.remove(course=course, by=request.user, section=_key(removed))
+    else:
+        with flash_result(request, "Disconnected. To undo this, open the link there again."):
+            key = None if section is None else _key(section)
+            connections.disconnect(course=course, by=request.user, section=key)
     return redirect("course:settings")
+
+
+def _key(text: str) -> int:
+    if not (text.isascii() and text.isdecimal() and len(text) < 19):
+        raise Refusal("This section does not exist.")
+    return int(text)

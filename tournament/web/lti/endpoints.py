@@ -48,6 +48,8 @@ def login(request: HttpRequest) -> HttpResponse:
 @require_http_methods(["GET", "POST"])
 @launch_step
 def launch(request: HttpRequest) -> HttpResponse:
+    if request.method == "GET":  # Moodle requests this URL whenever the tool's settings are saved
+        return framed_page("Pacman Tournament", launches.OPEN_LINK)
     token = launches.verify(request.POST.get("state", ""), request.POST.get("id_token", ""))
     return HttpResponseRedirect(f"{reverse('lti:finish')}?launch={token}", status=303)
 
@@ -92,4 +94,9 @@ def register(request: HttpRequest) -> HttpResponse:
         given["link"], given.get("openid_configuration", ""), given.get("registration_token")
     )
     text = f"Activate the tool in {platform}. Instructors can then add it to their courses."
+    if not platform.deployment_ids:
+        text += (
+            " No link works until the site's operator has added the installed app's deployment ID,"
+            " so please pass that on."
+        )
     return framed_page("Pacman Tournament is registered", text, is_registered=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django.core.paginator import Paginator
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
@@ -13,14 +13,16 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.grades.gradebook.exports import TOTAL_TITLE
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.lti import grade_plan, transfers
+from tournament.classroom.lti import grade_plan, status, transfers
 from tournament.classroom.lti.grade_plan import Selection
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
-from tournament.web.common.learning_platform import get_connection
+from tournament.web.common.learning_platform import get_platform, sent_grades
 
+from .course_total_card import CourseTotalCard
 from .send_preview import MAX_ROWS, SendPreview
 from .transfer_card import TransferCard
 
@@ -32,47 +34,55 @@ REFRESH_SECONDS = 3
 @requires(Resource.MANAGE)
 def send(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
     given = request.POST or request.GET
-    selection = _selection(request, pk, given.get("missing") == "zero")
+    selection = _selection(request, pk, given)
     context = _context(selection)
     try:
-        plan = grade_plan.preview(selection, given.get("column", ""))
+        plan = grade_plan.preview(selection, given.getlist("column"))
     except Refusal as refusal:
         return render(request, "lti/send.html", context | {"obstacle": str(refusal)})
     if request.method == "POST":
         with flash_result(request):
-            seen, ticked = request.POST.get("seen", ""), request.POST.getlist("tick")
-            transfers.start(plan=plan, seen=seen, ticked=ticked, by=request.user)
+            transfers.start(
+                plan=plan,
+                seen=request.POST.get("seen", ""),
+                ticked=request.POST.getlist("tick"),
+                allows_overlap="overlap" in request.POST,
+                by=request.user,
+            )
             return redirect(context["sent_url"])
-    context |= {"plan": plan, "preview": SendPreview(plan), "obstacle": ""}
-    return render(request, "lti/send.html", context, status=422 if request.POST else 200)
+    status.record_preview(plan)
+    context |= {"plan": plan, "preview": SendPreview(plan), "totals": CourseTotalCard(plan)}
+    code = 422 if request.POST else 200
+    return render(request, "lti/send.html", context | {"obstacle": ""}, status=code)
 
 
 @never_cache
 @require_safe
 @requires(Resource.STAFF)
 def sent(request: HttpRequest, pk: int | None = None) -> HttpResponse:
-    selection = _selection(request, pk)
+    selection = _selection(request, pk, QueryDict())
     context = _context(selection)
-    if not (progress := transfers.progress(selection.connection).get(pk)):
+    if not (progress := sent_grades(request, pk).get(pk)):
         return redirect(context["up_url"])
-    transfer = progress.transfer
-    others = transfer.grades.exclude(state=transfers.State.CONFIRMED)
-    others = others if transfer.is_over else others.filter(state=transfers.State.LEFT_OUT)
-    page = Paginator(others.select_related("person__user").order_by("pk"), MAX_ROWS)
-    context |= {
-        "sent": progress,
-        "card": TransferCard(progress, context["send_url"]),
-        "page": page.get_page(request.GET.get("page")),
-    }
+    card = TransferCard(progress)
+    page = Paginator(card.gaps, MAX_ROWS).get_page(request.GET.get("page"))
+    people = selection.course.enrolments.select_related("user").in_bulk([g.person for g in page])
+    rows = [(people[gap.person], gap) for gap in page if gap.person in people]
+    context |= {"sent": progress, "card": card, "page": page, "gaps": rows}
     response = render(request, "lti/sent.html", context)
-    if not (transfer.is_over or transfer.failing_since):
+    if card.is_advancing:
         response["Refresh"] = REFRESH_SECONDS
     return response
 
 
-def _selection(request: HttpRequest, pk: int | None, missing_as_zero: bool = False) -> Selection:
+def _selection(request: HttpRequest, pk: int | None, given: QueryDict) -> Selection:
+    """Missing grades count as they did last time, unless the request says otherwise."""
     grading = None if pk is None else get_object_or_404(Grading, pk=pk)
-    return Selection(get_connection(request), grading, missing_as_zero)
+    get_platform(request)
+    course = course_of(request)
+    if "missing" in given:
+        return Selection(course, grading, given["missing"] == "zero")
+    return Selection(course, grading, not grading and status.counted_missing_as_zero(course))
 
 
 def _context(selection: Selection) -> dict[str, Any]:

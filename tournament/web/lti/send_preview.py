@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from decimal import Decimal
 from functools import cached_property
 from typing import NamedTuple
 
 from django.template.defaultfilters import floatformat
 
-from tournament.classroom.lti.grade_plan import Plan, Row
+from tournament.classroom.lti.comparison import Row
+from tournament.classroom.lti.grade_plan import Plan, SectionPlan, choice_of
+from tournament.classroom.lti.transfers import ALL, ALL_DECLINED
+from tournament.core.plurals import listed
+from tournament.domain.courses.models import Enrolment
 from tournament.web.common.excerpt import Excerpt
 
 MAX_ROWS = 50  # for each list, which keeps the page under 150 kB
-NEW_COLUMN = "new"
 
 
 class ColumnChoice(NamedTuple):
@@ -22,51 +26,99 @@ class ColumnChoice(NamedTuple):
 
 
 @dataclass(frozen=True)
-class SendPreview:
-    plan: Plan
+class Destination:
+    """The column in one section. `most` is the maximum of the grades here."""
+
+    part: SectionPlan
+    most: Decimal
 
     @property
-    def destination(self) -> str:
+    def kind(self) -> str:
         """The words before the column's name."""
-        return "the column" if self.plan.column.url else "a new column,"
+        return "the column" if self.part.column.url else "a new column,"
 
     @property
     def scale(self) -> str:
-        maximum, own = self.plan.maximum, self.plan.grades.most
-        text = f"out of {floatformat(maximum, -2)}"
-        if maximum == own:
+        text = f"out of {floatformat(self.part.maximum, -2)}"
+        if self.part.maximum == self.most:
             return text
-        return f"{text} instead of {floatformat(own, -2)}, so they are scaled"
+        return f"{text} instead of {floatformat(self.most, -2)}, so they are scaled"
+
+    @property
+    def value(self) -> str:
+        return choice_of(self.part.section, self.part.column)
+
+    @property
+    def choices(self) -> list[ColumnChoice]:
+        return [
+            ColumnChoice(
+                choice_of(self.part.section, one),
+                one.label if one.url else f"New column: {one.label}",
+                one == self.part.column,
+            )
+            for one in self.part.columns
+        ]
+
+
+@dataclass(frozen=True)
+class TickList:
+    """Grades that are sent only if ticked. `value` is that of the box that ticks them all."""
+
+    rows: Excerpt[Row]
+    value: str
+
+    @property
+    def label(self) -> str:
+        """The label of that box, or "" if there is only one grade."""
+        rows = self.rows
+        if rows.omitted:
+            return f"Send all {rows.total}, of which the first {len(rows)} are listed"
+        return f"Send all {rows.total}" if rows.total > 1 else ""
+
+
+@dataclass(frozen=True)
+class SendPreview:
+    plan: Plan
+
+    @cached_property
+    def destinations(self) -> list[Destination]:
+        return [Destination(one, self.plan.grades.most) for one in self.plan.sections]
+
+    @property
+    def has_sections(self) -> bool:
+        return len(self.plan.sections) + len(self.plan.failures) > 1
+
+    @property
+    def warnings(self) -> list[str]:
+        failures = [
+            f"“{section.title}” gets no grades this time. {error} Send the grades again later."
+            for section, error in self.plan.failures.items()
+        ]
+        return [*failures, *self.plan.notes, *self.plan.grades.warnings]
 
     @property
     def is_total(self) -> bool:
         return self.plan.selection.grading is None
 
     @property
+    def missing(self) -> str:
+        return "zero" if self.plan.selection.missing_as_zero else ""
+
+    @property
     def options_label(self) -> str:
         """The label of the form that changes the preview, or "" if there is nothing to choose."""
         if self.is_total:
             return "Options"
-        return "Choose another column" if len(self.plan.columns) > 1 else ""
-
-    @property
-    def column_value(self) -> str:
-        return self.plan.column.url or NEW_COLUMN
-
-    @property
-    def column_choices(self) -> list[ColumnChoice]:
-        return [
-            ColumnChoice(
-                one.url or NEW_COLUMN,
-                one.label if one.url else f"New column: {one.label}",
-                one == self.plan.column,
-            )
-            for one in self.plan.columns
-        ]
+        has_choice = any(len(one.columns) > 1 for one in self.plan.sections)
+        return "Choose another column" if has_choice else ""
 
     @cached_property
-    def risky(self) -> Excerpt[Row]:
-        return Excerpt(self.plan.risky, MAX_ROWS)
+    def risky(self) -> TickList:
+        return TickList(Excerpt(self.plan.risky, MAX_ROWS), ALL)
+
+    @cached_property
+    def declined(self) -> TickList:
+        return TickList(Excerpt(self.plan.declined, MAX_ROWS), ALL_DECLINED)
 
     @cached_property
     def updates(self) -> Excerpt[Row]:
@@ -76,17 +128,21 @@ class SendPreview:
     def left_out(self) -> Excerpt[Row]:
         return Excerpt(self.plan.left_out, MAX_ROWS)
 
+    @cached_property
+    def ungraded(self) -> Excerpt[Enrolment]:
+        return Excerpt(self.plan.ungraded, MAX_ROWS)
+
     @property
-    def tick_all_label(self) -> str:
-        """The label of the box that ticks all `risky` grades, or "" if there is only one."""
-        risky = self.risky
-        if risky.omitted:
-            return f"Send all {risky.total}, of which the first {len(risky)} are listed"
-        return f"Send all {risky.total}" if risky.total > 1 else ""
+    def unknown(self) -> str:
+        return listed([str(one) for one in self.plan.unknown], MAX_ROWS)
+
+    @property
+    def offers_sync(self) -> bool:
+        return any(one.section.members_url for one in self.plan.sections)
 
     @property
     def submit_label(self) -> str:
         """The button's label, or "" if no grade can be sent."""
-        if self.plan.ready or self.risky:
+        if self.plan.ready or self.plan.risky or self.plan.declined:
             return "Send grades"
         return "Update status" if self.plan.current else ""

@@ -1,29 +1,38 @@
-"""The card that reports on the last transfer of grades to a learning platform."""
+"""The card that reports on the last sending of grades to a learning platform."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
-from tournament.classroom.lti.transfers import Progress
+from tournament.classroom.lti.status import Gap, Progress
 from tournament.core.background.work import WorkState
+from tournament.core.plurals import counted
 
 
 @dataclass(frozen=True)
 class TransferCard:
     progress: Progress
-    send_url: str
 
     @property
     def warnings(self) -> list[str]:
-        transfer, warnings = self.progress.transfer, []
-        if transfer.state == WorkState.FAILED:
-            warnings.append("An error on this site interrupted the sending. Send the grades again.")
-        elif transfer.failing_since and not transfer.is_over:
-            warnings.append(f"{transfer.error} The site keeps trying for a day.")
-        if self.progress.is_outdated:
-            warnings.append("Grades have been released since then. Send them again.")
+        transfers, warnings = self.progress.transfers, []
+        for one in transfers:
+            section = f"“{one.connection.title}”: " if len(transfers) > 1 else ""
+            if one.state == WorkState.FAILED:
+                text = "An error on this site interrupted the sending. Send the grades again."
+                warnings.append(section + text)
+            elif one.failing_since and not one.is_over:
+                warnings.append(f"{section}{one.error} The site keeps trying for a day.")
+        if outdated := self.progress.outdated:
+            grades = counted(outdated, "grade has", "grades have")
+            warnings.append(f"{grades} changed or not been sent yet. Send the grades again.")
         return warnings
 
     @property
-    def resend_url(self) -> str:
-        return self.send_url + ("?missing=zero" if self.progress.transfer.missing_as_zero else "")
+    def is_advancing(self) -> bool:
+        """True while grades are being sent to a section that responds."""
+        return any(not (one.is_over or one.failing_since) for one in self.progress.transfers)
+
+    @property
+    def gaps(self) -> list[Gap]:
+        return [one for one in self.progress.gaps if self.progress.is_over or not one.is_waiting]

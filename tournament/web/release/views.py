@@ -13,6 +13,7 @@ from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.learning_platform import send_url
 from tournament.web.common.tournament_lookups import get_tournament
 
 from .review import Choice, review_context
@@ -75,7 +76,7 @@ def _page(
                 what = "Results and grades" if runs else "Grades"
                 messages.success(request, f"{what} released ({outcome}).")
                 if grading and "send" in data:
-                    return redirect("grades:send", grading.pk)
+                    return redirect(send_url(request, grading))
             return redirect((grading if has_grades else source) or "tournaments:list")
         if "only" not in data and grading:
             return redirect(grading)

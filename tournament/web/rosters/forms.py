@@ -6,7 +6,7 @@ Between the steps, the roster is stored in a signed, hidden form field rather th
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import astuple
 from typing import Any
 
@@ -88,7 +88,7 @@ class ReviewForm(forms.Form):
     """
 
     table = forms.CharField(widget=forms.HiddenInput)
-    # For a learning platform's member list: the connection's key, and the user ID of each row.
+    # For a learning platform's member list: its `roster.Origin`.
     members = forms.CharField(widget=forms.HiddenInput, required=False)
     rule = forms.CharField(
         label="Pattern for missing email addresses",
@@ -107,9 +107,10 @@ class ReviewForm(forms.Form):
     def __init__(self, data: QueryDict) -> None:
         super().__init__(data)
         self.sheet = Table(*signing.loads(data.get("table", ""), salt=_SALT))
-        self.connection_id, self.lti_ids = None, []
+        self.origin: roster.Origin | None = None
         if members := data.get("members"):
-            self.connection_id, self.lti_ids = signing.loads(members, salt=_members_salt(data))
+            self.origin = roster.Origin(*signing.loads(members, salt=_members_salt(data)))
+        self.lti_ids = self.origin.user_ids if self.origin else []
         self.assistants = data.getlist("assistants")
         self.names = [f"column-{at}" for at in range(len(self.sheet.header))]
         for at, name in enumerate(self.names):
@@ -126,12 +127,11 @@ class ReviewForm(forms.Form):
         return cls(data)
 
     @classmethod
-    def of_members(cls, connection: Connection) -> ReviewForm:
-        """Return the form for a platform's member list. Its students need no invitation."""
-        table, lti_ids = roster.fetch(connection)
+    def of_members(cls, sections: Sequence[Connection]) -> ReviewForm:
+        """Return the form for a platform's member lists. Their students need no invitation."""
+        table, origin = roster.fetch(sections)
         data = _initial_data(table, roster.COLUMNS)
-        members = [connection.pk, lti_ids]
-        data["members"] = signing.dumps(members, salt=_members_salt(data), compress=True)
+        data["members"] = signing.dumps(origin, salt=_members_salt(data), compress=True)
         return cls(data)
 
     def clean_rule(self) -> str:
@@ -169,7 +169,8 @@ class ReviewForm(forms.Form):
         questions = Questions(self.data)
         rule = self.cleaned_data.get("rule", "")
         lines = read_lines(self.sheet, self.meanings, rule, questions, self.lti_ids)
-        return plan_import(course, lines, self.meanings, questions, self.assistants)
+        sync = roster.sync_of(course, self.origin) if self.origin else None
+        return plan_import(course, lines, self.meanings, questions, self.assistants, sync)
 
 
 def _initial_data(table: Table, meanings: Iterable[Meaning]) -> QueryDict:
@@ -181,4 +182,4 @@ def _initial_data(table: Table, meanings: Iterable[Meaning]) -> QueryDict:
 
 def _members_salt(data: QueryDict) -> str:
     """Bind the user IDs to their table, so that they cannot be paired with other rows."""
-    return f"{_SALT}.members.{data['table']}"
+    return f"{_SALT}.origin.{data['table']}"

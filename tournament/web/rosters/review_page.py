@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -11,7 +12,9 @@ from django.template.defaultfilters import pluralize
 from tournament.classroom.rosters.column_detection import column_warnings
 from tournament.classroom.rosters.import_plan import Plan, Step
 from tournament.classroom.rosters.import_questions import Question
+from tournament.classroom.rosters.matching import name_words
 from tournament.classroom.rosters.row_parser import Line, LineAction
+from tournament.domain.courses.models import Enrolment
 from tournament.web.common.excerpt import Excerpt
 
 from .forms import ReviewForm
@@ -37,6 +40,19 @@ class StaffChoice(NamedTuple):
     def identifier_note(self) -> str:
         """The person's first identifier as a further detail, unless it serves as the `name`."""
         return f", {self.line.keys[0][1]}" if self.line.name else ""
+
+
+class Unmatched(NamedTuple):
+    """A student whom a sync cannot match, and the only listed person with the same name."""
+
+    person: Enrolment
+    namesake: Enrolment | None
+
+    @property
+    def details(self) -> str:
+        person = self.person
+        account = "not registered" if person.user.is_placeholder else person.user.username
+        return ", ".join(filter(None, [account, person.address, person.number]))
 
 
 @dataclass(frozen=True)
@@ -90,11 +106,35 @@ class RosterReview:
     @property
     def staff(self) -> list[StaffChoice]:
         ticked = self.form.assistants
-        return [StaffChoice(step.line, step.line.id in ticked) for step in self.plan.staff]
+        enrolled = [one for one in self.plan.steps if one.can_be_promoted and one.line.is_staff]
+        steps = [*self.plan.staff, *enrolled]
+        return [StaffChoice(step.line, step.line.id in ticked) for step in steps]
+
+    @cached_property
+    def offers_roles(self) -> bool:
+        """True if the platform may list staff as students, so that each row can be ticked."""
+        return any(one.can_be_promoted and not one.line.is_staff for one in self.plan.steps)
+
+    @property
+    def headings(self) -> str:
+        last = "Assistant:-" if self.offers_roles else "Team"
+        return f"Line:num|Family name|Given name|Email|Login|Student number|{last}|Change"
+
+    @cached_property
+    def unmatched(self) -> Excerpt[Unmatched]:
+        by_name = defaultdict(list)
+        for step in self.plan.steps if self.plan.unmatched else ():
+            by_name[frozenset(name_words(step.line))].append(step.person)
+        found = []
+        for person in self.plan.unmatched:
+            words = frozenset(name_words(person) or name_words(person.user))
+            namesakes = by_name[words] if words else []
+            found.append(Unmatched(person, namesakes[0] if len(namesakes) == 1 else None))
+        return Excerpt(found, MAX_LISTED)
 
     @property
     def has_questions(self) -> bool:
-        return bool(self.questions or self.values_are_doubtful or self.plan.staff)
+        return bool(self.questions or self.values_are_doubtful or self.staff)
 
     @cached_property
     def unidentified(self) -> Excerpt[Line]:

@@ -14,11 +14,12 @@ from django.views.decorators.http import require_http_methods
 from tournament.classroom.courses.checklist import is_being_set_up
 from tournament.classroom.rosters.services import import_roster
 from tournament.core.errors import Refusal
+from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
-from tournament.web.common.learning_platform import get_connection
+from tournament.web.common.learning_platform import get_platform, sections_of
 
 from .forms import ReviewForm, RosterUploadForm
 from .review_page import RosterReview
@@ -42,18 +43,18 @@ def import_page(request: SignedInRequest) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def sync(request: SignedInRequest) -> HttpResponse:
-    """Review the member list of the connected learning platform like an uploaded roster."""
-    connection = get_connection(request)
+    """Review the member lists of all sections like an uploaded roster."""
+    get_platform(request)
     with suppress(BadSignature):
         return _review(request, ReviewForm(request.POST))
     with flash_result(request):
-        return _review(request, ReviewForm.of_members(connection))
+        return _review(request, ReviewForm.of_members(sections_of(request)))
     return redirect("agents:people")
 
 
 def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
-    if form.connection_id and form.connection_id != get_connection(request).pk:
-        return redirect("rosters:sync")  # the user IDs are those of an earlier connection
+    if form.origin and form.origin.issuer != get_platform(request).issuer:
+        return redirect("rosters:sync")  # the user IDs are those of another platform
     if form.is_valid() and "import" in request.POST:
         try:
             return _import(request, form)
@@ -79,5 +80,10 @@ def _import(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
     summary = f"Roster imported: {len(done.new)} new, {len(done.changed)} changed{left}."
     if unconfirmed := len(done.staff) - sum(step.makes_assistant for step in done.steps):
         summary += f" Staff members left out because you did not tick them: {unconfirmed}."
+    if promoted := sum(step.is_promoted for step in done.steps):
+        summary += f" New teaching assistants: {promoted}."
     messages.success(request, summary)
+    if done.unmatched:
+        students = counted(len(done.unmatched), "student is", "students are")
+        messages.warning(request, f"{students} not on the list. To merge accounts, sync again.")
     return redirect("agents:instructor" if is_being_set_up(course) else "agents:people")

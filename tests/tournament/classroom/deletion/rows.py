@@ -71,6 +71,7 @@ def fill_remaining_tables(course, job, user):
         lock_rows(lock(course).tournaments.all())
         CalculatedGrade.objects.create(grading=scheme, person=person, entry=job.first, value=1)
         connection = Connection.objects.get(course=course)
+        connection.members.create(user_id="3")
         transfer = Transfer.objects.create(connection=connection, grading=scheme, maximum=1)
         transfer.grades.create(person=person)
         ImportedSubmitter.objects.create(course=course, key="key", team=team)

@@ -1,12 +1,17 @@
-"""A registered platform, and a course that is connected to it."""
+"""A registered platform, and a course that is connected to it.
 
-from urllib.parse import parse_qsl, urlsplit
+The platform is Moodle, unless a test is marked with one of the marks in `steps`.
+"""
 
 import pytest
 from cryptography.hazmat.primitives import serialization
+from django.utils import timezone
 
-from tests.tournament.classroom.lti.fake_moodle import CLIENT_ID, DEPLOYMENT_ID, Moodle, rsa_key
-from tournament.classroom.lti import connections, keys, launches, platforms
+from tests.tournament.classroom.lti.book import Book
+from tests.tournament.classroom.lti.fake_moodle import Moodle
+from tests.tournament.classroom.lti.fake_platform import CLIENT_ID, DEPLOYMENT_ID, FIRST, rsa_key
+from tests.tournament.classroom.lti.steps import sync, verified_launch
+from tournament.classroom.lti import connections, keys, platforms
 from tournament.classroom.lti.remote.services import key_set
 
 
@@ -19,33 +24,42 @@ def site_key(monkeypatch):
 
 
 @pytest.fixture
-def unregistered(db, site_key):
-    with Moodle() as moodle:
-        moodle.get_registration().set_tool_key_set(key_set())
-        moodle.tess = moodle.add("Tess", "Hartmann", "teacher", role="teacher")
-        moodle.anna = moodle.add("Anna", "Müller", "amuller", "0012345")
-        moodle.lin = moodle.add("Lin", "Wei", "lwei", "0012347")
-        yield moodle
+def product():
+    return Moodle
 
 
 @pytest.fixture
-def moodle(unregistered):
+def unregistered(product, db, site_key):
+    with product() as platform:
+        platform.get_registration().set_tool_key_set(key_set())
+        platform.tess = platform.add("Tess", "Hartmann", "teacher", role="teacher", sections="345")
+        platform.anna = platform.add("Anna", "Müller", "amuller", "0012345")
+        platform.lin = platform.add("Lin", "Wei", "lwei", "0012347")
+        yield platform
+
+
+@pytest.fixture
+def platform(unregistered):
     platforms.save(
-        issuer=unregistered.url,
+        issuer=unregistered.issuer,
         client_id=CLIENT_ID,
         deployment_ids=[DEPLOYMENT_ID],
+        urls=unregistered.addresses,
         **unregistered.endpoints(),
     )
     return unregistered
 
 
 @pytest.fixture
-def connect(moodle, course, ada):
-    def connect():
-        fields = moodle.login_fields(moodle.tess)
-        url, _ = launches.start(launches.find_platform(fields), fields)
-        answer = moodle.launch_fields(dict(parse_qsl(urlsplit(url).query)))
-        _, launch = launches.finish(launches.verify(answer["state"], answer["id_token"]))
+def moodle(platform):
+    assert isinstance(platform, Moodle)
+    return platform
+
+
+@pytest.fixture
+def connect(platform, course, ada):
+    def connect(section=FIRST):
+        launch = verified_launch(platform, platform.tess, section)
         return connections.connect(launch=launch, course=course, by=ada)
 
     return connect
@@ -59,3 +73,15 @@ def connection(connect):
 @pytest.fixture
 def staff(connection, ada, client_of):
     return client_of(ada)
+
+
+@pytest.fixture
+def book(staff, course, ada, time_machine):
+    time_machine.move_to(timezone.now(), tick=False)
+    sync(staff)
+    return Book(staff, course, ada, time_machine)
+
+
+@pytest.fixture
+def report(book):
+    return book.add(amuller="17,5", lwei=0)

@@ -1,385 +1,184 @@
-"""A learning platform on loopback: `lti1p3platform`, with the behaviour of Moodle 4.3 added.
-
-The library signs launches, and issues and checks access tokens. Storage, paging, dynamic
-registration and Moodle's treatment of roles and grades are in this module.
-"""
+"""The test platform with the behaviour that was observed in Moodle 4.3 and 4.5."""
 
 from __future__ import annotations
 
-import json
-import re
-import threading
-import time
-from dataclasses import dataclass
-from datetime import datetime
-from functools import cache
-from html import escape
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from types import SimpleNamespace
-from urllib.parse import parse_qsl, urlencode, urlsplit
+from urllib.parse import urlencode
 
-import jwt
-from cryptography.hazmat.primitives import serialization
-from cryptography.hazmat.primitives.asymmetric import rsa
-from lti1p3platform.exceptions import LtiException, LtiServiceException
-from lti1p3platform.ltiplatform import LTI1P3PlatformConfAbstract
-from lti1p3platform.membership import Context
-from lti1p3platform.message_launch import LTIAdvantageMessageLaunchAbstract
-from lti1p3platform.registration import Registration
+from lti1p3platform.exceptions import LtiServiceException
 from lti1p3platform.response import generate_next_link
-from lti1p3platform.score import UpdateScoreStatus
-from lti1p3platform.service_connector import AssignmentsGradesService, NamesRoleProvisioningService
 
-CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
-TOOL = "https://purl.imsglobal.org/spec/lti-tool-configuration"
-_VOCABULARY = "http://purl.imsglobal.org/vocab/lis/v2/"
-_LAUNCH_ROLES = {
-    "student": ["membership#Learner"],
-    "teacher": ["membership#Instructor"],
-    "tutor": ["membership#Instructor"],
-    "administrator": ["membership#Instructor", "system/person#Administrator"],
-    "observer": ["membership#Mentor"],
-}
-_LISTED_ROLES = {"student": "Learner", "teacher": "Instructor", "tutor": "Learner"}
-CLIENT_ID, DEPLOYMENT_ID, ACTIVITY = "pacman-client", "7", 1
+from tests.tournament.classroom.lti.fake_platform import (
+    ACTIVITY,
+    CLIENT_ID,
+    DEPLOYMENT_ID,
+    FIRST,
+    VOCABULARY,
+    Entry,
+    Platform,
+    seconds_of,
+)
 
+__all__ = ["CLIENT_ID", "DEPLOYMENT_ID", "Moodle"]
 
-@cache
-def rsa_key(name):
-    return rsa.generate_private_key(public_exponent=65537, key_size=2048)
+_INSTRUCTOR, _SERVICES = f"{VOCABULARY}membership#Instructor", r"/mod/lti/services\.php"
 
 
-@dataclass
-class Person:
-    given: str
-    family: str
-    login: str
-    number: str = ""
-    role: str = "student"
-    is_suspended: bool = False
-    email: str = ""
+class Moodle(Platform):
+    name = "Moodle"
+    launch_roles = {
+        "student": [f"{VOCABULARY}membership#Learner"],
+        "teacher": [_INSTRUCTOR],
+        "tutor": [_INSTRUCTOR],
+        "administrator": [_INSTRUCTOR, f"{VOCABULARY}system/person#Administrator"],
+        "observer": [f"{VOCABULARY}membership#Mentor"],
+    }
+    listed_roles = {"student": ["Learner"], "teacher": ["Instructor"], "tutor": ["Learner"]}
+    routes = {
+        r"/mod/lti/view\.php": "_view",
+        r"/mod/lti/auth\.php": "_auth",
+        r"/mod/lti/certs\.php": "_certs",
+        r"/mod/lti/token\.php": "_token",
+        r"/mod/lti/startltiadvregistration\.php": "_registration_page",
+        r"/mod/lti/openid-configuration\.php": "_configuration",
+        r"/mod/lti/openid-registration\.php": "_register",
+        rf"{_SERVICES}/CourseSection/(?P<section>\d+)/bindings/7/memberships": "_members",
+        rf"{_SERVICES}/(?P<section>\d+)/lineitems(/(?P<column>\d+)/lineitem(/(?P<part>\w+))?)?": (
+            "_gradebook"
+        ),
+    }
 
-    def __post_init__(self):
-        self.email = self.email or f"{self.login}@uni.example"
+    def init_platform_config(self, **options):
+        super().init_platform_config(**options)
+        self.locked = set()  # columns, and pairs of a column and a user ID
+        self.page_size, self.next_link = None, generate_next_link  # pages only on request
+        self.is_in_maintenance, self.can_fetch_keys = False, True
+        self._is_activity_graded, self._used_hints = True, set()
 
-
-@dataclass
-class Entry:
-    score: float | None
-    feedback: str
-    maximum: float
-    changed_at: int
-    is_overridden: bool = False
-
-
-class Moodle(LTI1P3PlatformConfAbstract):
-    """Tests change the attributes while it runs. `intercept(request)` can replace an answer."""
-
-    def init_platform_config(self, host="127.0.0.1"):
-        self._server = ThreadingHTTPServer(("127.0.0.1", 0), _Handler)
-        self._server.moodle = self
-        self.url = f"http://{host}:{self._server.server_port}"
-        self.issuer, self.deployment_id, self.context_id = self.url, DEPLOYMENT_ID, "3"
-        self.people, self.entries, self.requests, self.scores = {}, {}, [], []
-        self.columns = {ACTIVITY: {"label": "Pacman", "scoreMaximum": 100, "tag": ""}}
-        self.locked, self.tool, self.key_name = set(), {}, "first"
-        self.page_size, self.next_link, self.clock_offset = 50, generate_next_link, 0
-        self.shares_details = self.shares_members = self.manages_columns = True
-        self.intercept = lambda request: None
-        self.lock = threading.RLock()
-        self._registration = _Registration(self).set_client_id(CLIENT_ID).set_iss(self.url)
-
-    def get_registration_by_params(self, **_):
-        return self._registration
-
-    def __enter__(self):
-        threading.Thread(target=self._server.serve_forever, args=(0.005,), daemon=True).start()
-        return self
-
-    def __exit__(self, *_):
-        self._server.shutdown()
-        self._server.server_close()
-
-    def now(self):
-        return int(time.time()) + self.clock_offset
-
-    def add(self, *arguments, **fields):
-        """Add a `Person`, and return their user ID."""
-        user_id = str(len(self.people) + 2)
-        self.people[user_id] = Person(*arguments, **fields)
-        return user_id
-
-    def edit(self, column, user_id, score, feedback=None):
-        """Change a grade as a teacher does in the gradebook."""
-        old = self.entries.get((column, user_id))
-        feedback = (old.feedback if old else "") if feedback is None else feedback
-        maximum = self.columns[column]["scoreMaximum"]
-        self.entries[column, user_id] = Entry(score, feedback, maximum, self.now(), True)
-
-    def grades(self, column):
-        entries = self.entries.items()
-        return {self.people[user].login: one.score for (at, user), one in entries if at == column}
-
-    def column_url(self, column):
-        return f"{self.url}/mod/lti/services.php/lineitems/{column}/lineitem?type_id=7"
+    new_user_id = staticmethod(str)
 
     def endpoints(self):
         names = {"auth_url": "auth", "token_url": "token", "key_set_url": "certs"}
         return {field: f"{self.url}/mod/lti/{name}.php" for field, name in names.items()}
 
-    def login_fields(self, user_id):
-        fields = {"iss": self.url, "client_id": CLIENT_ID, "lti_deployment_id": self.deployment_id}
-        return fields | {"login_hint": user_id, "lti_message_hint": '{"cmid":5}'}
+    def configuration_url(self):
+        return f"{self.url}/mod/lti/openid-configuration.php"
 
-    def launch_fields(self, query, **claims):
-        """Return the signed form that answers a tool's authentication request."""
-        person, user_id = self.people[query["login_hint"]], query["login_hint"]
-        self._registration.set_deployment_id(self.deployment_id).set_iss(self.issuer)
-        launch = _Launch(SimpleNamespace(get_data=query), self)
-        launch.set_launch_url(query["redirect_uri"]).set_id_token_expiration(60)
-        launch.set_user_data(user_id, [_VOCABULARY + one for one in _LAUNCH_ROLES[person.role]])
-        launch.set_resource_link_claim("5")
-        launch.set_launch_context_claim(self.context_id, context_title="Artificial Intelligence")
-        services = f"{self.url}/mod/lti/services.php"
-        launch.set_ags(f"{services}/lineitems", self.column_url(ACTIVITY), self.manages_columns)
-        if self.shares_members:
-            launch.set_nrps(f"{services}/memberships")
-        details = self._details(person)
-        details[CLAIM + "ext"] = {"user_username": details.pop("ext_user_username", None)}
-        details[CLAIM + "lis"] = {"person_sourcedid": details.pop("lis_person_sourcedid", None)}
-        launch.set_extra_claims(details | claims)
-        return launch.lti_launch()
+    def registration_url(self):
+        return f"{self.url}/mod/lti/openid-registration.php"
 
-    def _details(self, person):
-        details = {
-            "given_name": person.given,
-            "family_name": person.family,
-            "email": person.email,
-            "ext_user_username": person.login,
-            "lis_person_sourcedid": person.number,
-        }
-        return details if self.shares_details else {}
+    def registration_page(self, link):
+        return f"{self.url}/mod/lti/startltiadvregistration.php?{urlencode({'url': link})}"
 
-    def members(self):
-        return [
-            {"user_id": user_id, "roles": [_LISTED_ROLES[one.role]], **self._details(one)}
-            for user_id, one in self.people.items()
-            if one.role in _LISTED_ROLES and not one.is_suspended
-        ]
+    def link_url(self, section):
+        return f"{self.url}/mod/lti/view.php?l=1{section}"
 
-    def store_score(self, column, score):
-        user_id, maximum = score["userId"], self.columns[column]["scoreMaximum"]
-        person, old = self.people.get(user_id), self.entries.get((column, user_id))
-        at = int(datetime.fromisoformat(score["timestamp"]).timestamp())
-        if person is None or person.role != "student":
-            raise LtiServiceException("Incorrect score received", 400)
-        if old and old.changed_at >= at:
-            return UpdateScoreStatus.OLD_TIMESTAMP
-        if column in self.locked:
-            raise LtiServiceException("Locked", 500)
-        self.scores.append(score)
-        if not (column == ACTIVITY and old and old.is_overridden):
-            value = score.get("scoreGiven") if score["gradingProgress"] == "FullyGraded" else None
-            value = value and min(maximum, value * maximum / score["scoreMaximum"])
-            self.entries[column, user_id] = Entry(value, score.get("comment", ""), maximum, at)
-        return UpdateScoreStatus.SUCCESS
+    def members_url(self, section):
+        return f"{self.url}/mod/lti/services.php/CourseSection/{section}/bindings/7/memberships"
 
-    def answer(self, request):
-        """Return the status, the body and the headers for a request."""
-        self.requests.append(request)
-        if answer := self.intercept(request):
-            return answer
-        script = re.match(r"/mod/lti/([\w-]+)\.php", request.path)
-        if not script:
-            return 404, "", {}
-        with self.lock:
-            return getattr(self, "_" + script[1].replace("-", "_"))(request)
+    def columns_url(self, section):
+        return f"{self.url}/mod/lti/services.php/{section}/lineitems?type_id=7"
+
+    def column_url(self, column):
+        return self.columns_url(self.column_sections[column]).replace("?", f"/{column}/lineitem?")
+
+    # --- What teachers do ---
+
+    def add_activity_column(self, *, is_graded=True):
+        """Allow grades for the activity. With the grade type None, it accepts and drops them."""
+        self._is_activity_graded = is_graded
+        self.add_column({"label": "Pacman", "scoreMaximum": 100, "tag": ""}, FIRST, ACTIVITY)
+
+    def move(self, user_id, sections):
+        """Unenrolling drops a student's grades, and a new enrolment does not restore them."""
+        super().move(user_id, sections)
+        for column, user in list(self.entries):
+            if user == user_id and self.column_sections[column] not in sections:
+                del self.entries[column, user]
+
+    def copy_course(self, section, copy):
+        for column in self.columns_of(section):
+            key = self.add_column(dict(self.columns[column]), copy)
+            if column in self.locked:
+                self.locked.add(key)
+
+    def set_maximum(self, column, maximum, *, rescales):
+        """Without rescaling, results keep their old maximum but count against the new one."""
+        self.columns[column]["scoreMaximum"] = maximum
+        for (at, _), entry in self.entries.items():
+            if at == column and rescales:
+                entry.score = round((entry.score or 0) * maximum / entry.maximum, 5)
+                entry.maximum = maximum
+
+    def save_single_view(self, column):
+        for (at, _), entry in self.entries.items():
+            if at == column:
+                entry.feedback = entry.feedback.replace("\n", "")
+
+    def save_grade_form(self, column, user_id):
+        entry = self.entries[column, user_id]
+        entry.feedback = f"<p>{entry.feedback}</p>"
+
+    # --- Requests ---
+
+    def details(self, person):
+        login = {"ext_user_username": person.login} if self.shares_details else {}
+        return super().details(person) | login | {"lis_person_sourcedid": person.number}
 
     def _view(self, request):
         if "frame" in request.query:
-            source = f"view.php?user={request.query['user']}"
+            source = "view.php?" + urlencode({name: request.query[name] for name in ("l", "user")})
             return 200, f'<iframe title="Tool" src="{source}" width="800" height="400">', {}
-        fields = self.login_fields(request.query["user"])
-        return 200, _posting_page(self.tool["initiate_login_uri"], fields), {}
+        return self.open_link(request, request.query["l"][1:])
 
     def _auth(self, request):
-        assert request.query["redirect_uri"] in self.tool["redirect_uris"]
-        fields = self.launch_fields(request.query)
-        return 200, _posting_page(fields.pop("launch_url"), fields), {}
-
-    def _certs(self, request):
-        return 200, self.get_jwks(), {}
+        if (hint := request.query["lti_message_hint"]) in self._used_hints:
+            return 404, "Invalid request", {}
+        self._used_hints.add(hint)
+        return super()._auth(request)
 
     def _token(self, request):
-        form = dict(parse_qsl(request.body))
-        self._jwt_verify_options |= {"verify_exp": False, "verify_iat": False}
-        try:
-            claims = self.tool_validate_and_decode(form["client_assertion"])
-        except (LtiException, jwt.PyJWTError):
-            return 400, {"error": "invalid_client"}, {}
-        is_addressed = (claims["sub"], claims["aud"]) == (CLIENT_ID, self.endpoints()["token_url"])
-        if not (is_addressed and claims["iat"] <= self.now() < claims["exp"]):
-            return 400, {"error": "invalid_client"}, {}
-        return 200, self.get_access_token(form), {}
+        if self.is_in_maintenance:
+            return 503, "This site is undergoing maintenance", {}
+        return super()._token(request) if self.can_fetch_keys else (404, "", {})
 
-    def _startltiadvregistration(self, request):
-        query = urlencode(self.registration_query())
-        listener = "addEventListener('message', (event) => document.title = event.data.subject)"
-        source = escape(f"{request.query['url']}&{query}")
-        return 200, f'<script>{listener}</script><iframe title="Tool" src="{source}">', {}
+    def _gradebook(self, request, **names):
+        return super()._gradebook(request, **names) if "type_id" in request.query else (404, "", {})
 
-    def registration_query(self):
-        url = f"{self.url}/mod/lti/openid-configuration.php"
-        return {"openid_configuration": url, "registration_token": "registration-secret"}
+    def error(self, status, message):
+        return status, [] if status == 500 else "", {}
 
-    def _openid_configuration(self, request):
-        names = ("authorization_endpoint", "token_endpoint", "jwks_uri")
-        configuration = dict(zip(names, self.endpoints().values(), strict=True))
-        configuration["registration_endpoint"] = f"{self.url}/mod/lti/openid-registration.php"
-        configuration["https://purl.imsglobal.org/spec/lti-platform-configuration"] = {}
-        return 200, configuration | {"issuer": self.issuer}, {}
-
-    def _openid_registration(self, request):
-        if request.headers["Authorization"] != "Bearer registration-secret":
-            return 401, "", {}
-        self.tool = json.loads(request.body)
-        self._registration.set_tool_key_set_url(self.tool["jwks_uri"])
-        return 200, {"client_id": CLIENT_ID, TOOL: {"deployment_id": DEPLOYMENT_ID}}, {}
-
-    def _services(self, request):
-        request.get_data, request.json = {}, json.loads(request.body or "null")
-        members, grades = _Members(request, self, "unused"), _Grades(request, self, "unused")
-        found = re.search(r"/lineitems(?:/(\d+)/lineitem(/\w+)?)?$", request.path)
-        if found is None:
-            response = members.handle_resp(members.handle_get_members)
-            return self._page(request, response, "members")
-        if found[1] is None and request.method == "GET":
-            return self._page(request, grades.handle_resp(grades.handle_get_lineitems), "content")
-        if found[1] is None:
-            response = grades.handle_resp(grades.handle_create_lineitem)
-            return response.code, response.result, {}
-        if int(found[1]) not in self.columns or "type_id" not in request.query:
-            return 404, "", {}
-        name = {None: "get_lineitem", "/results": "get_results", "/scores": "update_score"}[
-            found[2]
-        ]
-        response = grades.handle_resp(getattr(grades, f"handle_{name}"), line_item_id=int(found[1]))
-        if found[2] == "/results":
-            return self._page(request, response, "content")
-        return response.code, response.result or "", {}
-
-    def _page(self, request, response, key):
-        """Page a list. Each page repeats a member, as Moodle's do when they drop a filter."""
-        if response.code != 200:
-            return response.code, "", {}
-        start, items = int(request.query.get("from", 0)), response.result[key]
-        end, is_members = start + self.page_size, key == "members"
-        page = items[max(0, start - is_members) : end]
-        following = f"{self.url}{request.path}?{urlencode(request.query | {'from': end})}"
-        headers = {"Link": self.next_link(following)} if end < len(items) else {}
-        return 200, {"members": page} if is_members else page, headers
-
-
-class _Registration(Registration):
-    """Uses loaded keys, because the library would take 0.1 s to load one for each signature."""
-
-    def __init__(self, moodle):
-        self._moodle = moodle
-
-    def get_platform_private_key(self):
-        return rsa_key(self._moodle.key_name)
-
-    def get_platform_public_key(self):
-        key, form = self.get_platform_private_key().public_key(), serialization.PublicFormat
-        return key.public_bytes(serialization.Encoding.PEM, form.SubjectPublicKeyInfo).decode()
-
-    def platform_encode_and_sign(self, payload, expiration=None):
-        times = {"iat": self._moodle.now(), "exp": self._moodle.now() + expiration}
-        headers = {"kid": self.get_jwk(self.get_platform_public_key())["kid"]}
-        return self.encode_and_sign(times | payload, self.get_platform_private_key(), headers)
-
-
-class _Launch(LTIAdvantageMessageLaunchAbstract):
-    def render_launch_form(self, launch_data, **_):
-        return launch_data
-
-
-class _Members(NamesRoleProvisioningService):
-    def get_context_by_id(self):
-        return Context(self.platform_config.context_id, "AI", "Artificial Intelligence")
-
-    def get_member_data_page(self, **_):
-        return {"content": self.platform_config.members(), "has_next": False}
-
-
-class _Grades(AssignmentsGradesService):
-    update_lineitem = delete_lineitem = None
-
-    @property
-    def allowed_scopes(self):
-        scopes = super().allowed_scopes
-        return [*scopes, f"{scopes[0]}.readonly"]
-
-    def find_lineitems(self, **_):
-        content = [self.find_lineitem(column) for column in self.platform_config.columns]
-        return {"content": content, "has_next": False}
-
-    def find_lineitem(self, line_item_id):
-        moodle = self.platform_config
-        return moodle.columns[line_item_id] | {"id": moodle.column_url(line_item_id)}
-
-    def create_lineitem(self, creation_data):
-        moodle = self.platform_config
-        if not moodle.manages_columns:
-            raise LtiServiceException("Forbidden", 403)
-        moodle.columns[max(moodle.columns) + 1] = creation_data
-        return self.find_lineitem(max(moodle.columns))
-
-    def update_score(self, line_item_id, score):
-        return self.platform_config.store_score(line_item_id, score)
-
-    def get_results(self, line_item_id, **_):
-        content = []
-        for (column, user_id), entry in self.platform_config.entries.items():
-            if column == line_item_id:
-                grade = {"resultScore": entry.score, "resultMaximum": entry.maximum}
-                shown = {} if entry.score is None else grade | {"comment": entry.feedback}
-                content.append({"userId": int(user_id), **shown})
-        return {"content": content, "has_next": False}
-
-
-def _posting_page(url, fields):
-    inputs = (f'<input name="{name}" value="{escape(value)}">' for name, value in fields.items())
-    form = f'<form method="post" action="{escape(url)}">{"".join(inputs)}</form>'
-    return f"{form}<script>document.forms[0].submit()</script>"
-
-
-class _Handler(BaseHTTPRequestHandler):
-    def do_GET(self):
-        url = urlsplit(self.path)
-        request = SimpleNamespace(
-            method=self.command,
-            path=url.path,
-            query=dict(parse_qsl(url.query)),
-            headers=self.headers,
-            body=self.rfile.read(int(self.headers.get("Content-Length", 0))).decode(),
-        )
-        status, body, headers = self.server.moodle.answer(request)
-        if status is None:  # the connection breaks
+    def store_score(self, column, score):
+        user_id, maximum = score["userId"], self.columns[column]["scoreMaximum"]
+        old = self.entries.get((column, user_id))
+        if not self.is_student(user_id, column):
+            raise LtiServiceException("Incorrect score received", 400)
+        if self.is_too_old(column, score):
+            raise LtiServiceException("Earlier timestamp", 409)
+        if self.locked & {column, (column, user_id)}:
+            raise LtiServiceException("Locked", 500)
+        if column == ACTIVITY and not (
+            self._is_activity_graded and not (old and old.is_overridden)
+        ):
             return
-        content = (body if isinstance(body, str) else json.dumps(body)).encode()
-        self.send_response(status)
-        kind = "text/html" if isinstance(body, str) else "application/json"
-        for name, value in {
-            "Content-Type": kind,
-            "Content-Length": len(content),
-            **headers,
-        }.items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(content)
+        value = score.get("scoreGiven") if score["gradingProgress"] == "FullyGraded" else None
+        value = value and min(maximum, round(value * maximum / score["scoreMaximum"], 5))
+        entry = Entry(value, score.get("comment", ""), maximum, seconds_of(score))
+        entry.is_excluded = bool(old and old.is_excluded)
+        self.entries[column, user_id] = entry
 
-    do_POST = do_GET
+    def result_of(self, entry):
+        if entry.score is None:  # hides the feedback too
+            return {}
+        return {
+            "resultScore": entry.score,
+            "resultMaximum": entry.maximum,
+            "comment": entry.feedback,
+        }
 
-    def log_message(self, *_):
-        pass
+    def page(self, request, items, *, is_members):
+        """Each page repeats a member, as Moodle's do when they drop a filter."""
+        size = int(request.query.get("limit") or self.page_size or len(items))
+        start = int(request.query.get("from", 0))
+        following = f"{self.url}{request.path}?{urlencode(request.query | {'from': start + size})}"
+        headers = {"Link": self.next_link(following)} if start + size < len(items) else {}
+        return items[max(0, start - is_members) : start + size], headers

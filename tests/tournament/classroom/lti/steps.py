@@ -3,16 +3,30 @@
 from html.parser import HTMLParser
 from urllib.parse import parse_qsl, urlsplit
 
+import pytest
 from django.test import Client
 
+from tests.tournament.classroom.lti.fake_canvas import Canvas
+from tests.tournament.classroom.lti.fake_moodle import Moodle
+from tournament.classroom.lti import launches
+
 SYNC = "/instructor/people/sync/"
+in_canvas = pytest.mark.parametrize("product", [Canvas])
+in_both = pytest.mark.parametrize("product", [Moodle, Canvas])
 
 
-def start_login(moodle, client, user_id, **claims):
+def verified_launch(platform, user_id, section):
+    fields = platform.login_fields(user_id, section)
+    url, _ = launches.start(launches.find_platform(fields), fields)
+    answer = platform.launch_fields(dict(parse_qsl(urlsplit(url).query)))
+    return launches.finish(launches.verify(answer["state"], answer["id_token"]))[1]
+
+
+def start_login(platform, client, user_id, section=None, **claims):
     """Start a login, and return the form with which the platform answers."""
-    response = client.post("/lti/login/", moodle.login_fields(user_id))
+    response = client.post("/lti/login/", platform.login_fields(user_id, section))
     assert response.status_code == 302, response.text
-    return moodle.launch_fields(dict(parse_qsl(urlsplit(response.url).query)), **claims)
+    return platform.launch_fields(dict(parse_qsl(urlsplit(response.url).query)), **claims)
 
 
 def post_launch(client, fields):
@@ -22,9 +36,9 @@ def post_launch(client, fields):
     return client.get(response.url, follow=True) if response.status_code == 303 else response
 
 
-def launch(moodle, user_id, client=None, **claims):
+def launch(platform, user_id, client=None, section=None, **claims):
     client = client or Client()
-    return post_launch(client, start_login(moodle, client, user_id, **claims))
+    return post_launch(client, start_login(platform, client, user_id, section, **claims))
 
 
 def signed_in(response):
@@ -56,4 +70,6 @@ class _FormReader(HTMLParser):
     def handle_starttag(self, tag, attrs):
         found = dict(attrs)
         if tag == "input" and (found.get("type") == "hidden" or "checked" in found):
-            self.values[found["name"]] = found.get("value", "on")
+            own = self.values.setdefault(found["name"], [])
+            if (value := found.get("value", "on")) not in own:
+                own.append(value)

@@ -7,7 +7,7 @@ from zipfile import ZipFile
 import pytest
 
 from tests.seed_site import PASSWORD
-from tests.tournament.classroom.lti.steps import launch, path_of, signed_in, submit, sync
+from tests.tournament.classroom.lti.steps import in_both, launch, path_of, signed_in, submit, sync
 from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tests.tournament.threads import run_concurrently
 from tournament.classroom.courses import members
@@ -86,8 +86,17 @@ def test_a_staff_entry_from_a_file_needs_its_invitation(role, staff, moodle):
     )
     assert Enrolment.objects.get(email="teacher@uni.example").role == "assistant"
     page = launch(moodle, moodle.tess)
-    assert signed_in(page).enrolments.get().role == "student"
+    roles = signed_in(page).enrolments.values_list("role", flat=True)
+    assert list(roles) == ["student"] * (role == "student")
     assert "not on the staff" in page.text
+
+
+@in_both
+def test_a_launch_enrols_nobody_whom_a_sync_leaves_out(platform):
+    for role in sorted(platform.launch_roles.keys() - {"student"}):
+        page = launch(platform, platform.add("Vi", "Sitor", role.replace(" ", ""), role=role))
+        assert "can join" in page.text or "not on the staff" in submit(page).text
+    assert not Enrolment.objects.filter(role="student").exists()
 
 
 def test_an_existing_account_opens_only_after_signing_in_to_it(staff, moodle, make_user):
@@ -165,9 +174,9 @@ def test_after_a_merge_the_link_can_move_to_the_kept_account(moodle, make_user, 
 
 def test_one_account_serves_all_courses_of_a_platform(moodle, staff, ada):
     anna = signed_in(launch(moodle, moodle.anna))
-    create_course(name="Robotics", owner=ada)
+    robotics = create_course(name="Robotics", owner=ada)
     moodle.context_id = "4"
-    submit(launch(moodle, moodle.tess, staff))
+    submit(launch(moodle, moodle.tess, staff), course=robotics.pk)
     page = launch(moodle, moodle.anna)
     assert (signed_in(page), path_of(page)) == (anna, "/courses/robotics/my-team/")
 
@@ -177,6 +186,7 @@ def test_an_identity_is_exported_and_deleted_with_its_account(moodle):
     with ZipFile(io.BytesIO(page.client.get("/accounts/data.zip").getvalue())) as archive:
         data = json.loads(archive.read("data.json"))
     assert data["sign_ins"][0]["uid"] == data["courses"][0]["lti_id"] == moodle.anna
+    assert data["sections"] == [{"title": "Artificial Intelligence", "is_staff": False}]
     delete_person(user=signed_in(page))
     assert not (Identity.objects.exists())
     assert not (Enrolment.objects.exclude(lti_id="").exists())

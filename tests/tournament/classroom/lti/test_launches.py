@@ -5,7 +5,7 @@ import pytest
 from django.test import Client
 
 from tests.seed_site import PASSWORD
-from tests.tournament.classroom.lti.fake_moodle import CLAIM
+from tests.tournament.classroom.lti.fake_platform import CLAIM
 from tests.tournament.classroom.lti.steps import (
     SYNC,
     launch,
@@ -145,14 +145,22 @@ def test_a_reused_course_moves_from_the_archived_course_to_the_next(staff, moodl
     assert path_of(launch(moodle, moodle.anna)) == "/courses/next-term/my-team/"
 
 
-def test_another_context_is_another_course_and_a_course_can_be_disconnected(staff, moodle):
+def test_another_context_works_once_it_is_connected_as_a_section(staff, moodle):
     moodle.context_id = "4"
     assert "not connected" in launch(moodle, moodle.anna).text
-    assert launch(moodle, moodle.tess, staff).context["courses"] == []
-    assert "Artificial Intelligence" in staff.get("/instructor/course/").text
+    page = launch(moodle, moodle.tess, staff)
+    assert "as another section" in page.text
+    submit(page)
+    assert signed_in(launch(moodle, moodle.anna)) == signed_in(
+        launch(moodle, moodle.anna, None, "3")
+    )
     staff.post("/instructor/course/disconnect/")
-    submit(launch(moodle, moodle.tess, staff))
-    assert signed_in(launch(moodle, moodle.anna))
+    assert not Connection.objects.filter(is_connected=True).exists()
+
+
+def test_a_request_without_a_launch_is_not_logged_as_an_error(moodle, client, caplog):
+    assert client.get("/lti/launch/").status_code == 200
+    assert not caplog.records
 
 
 @pytest.mark.parametrize(

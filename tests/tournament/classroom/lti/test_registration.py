@@ -10,10 +10,12 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.utils import timezone
 
-from tests.tournament.classroom.lti.fake_moodle import CLIENT_ID, TOOL, Moodle
-from tests.tournament.classroom.lti.steps import SYNC, launch, path_of, signed_in
+from tests.tournament.classroom.lti.fake_moodle import Moodle
+from tests.tournament.classroom.lti.fake_platform import CLIENT_ID, TOOL
+from tests.tournament.classroom.lti.steps import SYNC, in_canvas, launch, path_of, signed_in, submit
 from tournament.classroom.lti import errors, keys, platforms
 from tournament.classroom.lti.models import Connection, Platform
+from tournament.classroom.lti.remote.services import key_set
 from tournament.domain.courses.models import Enrolment
 from tournament.processes.backup import keys as backup_keys
 
@@ -45,6 +47,31 @@ def test_a_link_registers_one_platform_once(unregistered, client, caplog):
     assert "already been used" in register(client, link, unregistered).text
     assert len(unregistered.requests) == requests
     assert link.partition("=")[2] not in caplog.text
+
+
+@in_canvas
+def test_canvas_needs_its_deployment_id_and_hides_the_link(unregistered, client):
+    canvas = unregistered
+    page = register(client, link_for(*canvas.addresses), canvas)
+    assert "deployment ID" in page.text
+    assert not canvas.is_in_every_course_menu
+    assert "deployment ID, 7, is not registered" in launch(canvas, canvas.tess).text
+    lti("add", "--issuer", canvas.issuer, "--client-id", CLIENT_ID, "--deployment-id", "7")
+    assert (str(Platform.objects.get()), Platform.objects.get().token_audience) == ("Canvas", "")
+    assert path_of(launch(canvas, canvas.tess)) == "/accounts/sign-in/"
+
+
+def test_the_announced_audience_is_used_for_tokens(unregistered, client, ada, client_of):
+    unregistered.audience = "https://login.uni.example/token"
+    register(client, link_for(unregistered.url), unregistered)
+    unregistered.get_registration().set_tool_key_set(key_set()).set_tool_key_set_url(None)
+    page = submit(launch(unregistered, unregistered.tess, client_of(ada)))
+    assert len(page.context["plan"].new) == 2
+
+
+def test_a_renamed_moodle_is_still_treated_as_moodle(staff, moodle):
+    lti("add", "--issuer", moodle.url, "--client-id", CLIENT_ID, "--name", "Lernraum")
+    assert "Lernraum lists non-editing teachers" in staff.get(SYNC).text
 
 
 def test_a_link_expires_and_cannot_be_made_up(unregistered, client, time_machine):

@@ -12,6 +12,7 @@ from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tournament.classroom.lti import keys
 from tournament.classroom.lti.errors import PlatformUnavailable
 from tournament.classroom.lti.messages import is_active
+from tournament.classroom.lti.models import Platform
 from tournament.classroom.lti.remote import services, transport
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.courses.models import Enrolment, InvitationMail
@@ -47,6 +48,32 @@ def test_a_sync_previews_and_then_imports_the_students(staff, moodle):
     assert not InvitationMail.objects.exists()
     plan = staff.get(SYNC).context["plan"]
     assert plan.new == plan.changed == plan.missing == []
+
+
+def test_a_tutor_is_made_staff_in_the_preview(staff, moodle):
+    tom, una, vic = (moodle.add(one, "Tutor", one, role="tutor") for one in ("tom", "una", "vic"))
+    submit(launch(moodle, una))
+    page = staff.get(SYNC)
+    assert {one.line.login for one in page.context["review"].staff} == {"teacher", "una"}
+    ids = {step.line.login: step.line.id for step in page.context["plan"].steps}
+    assert f'name="assistants" id="assistant-{ids["tom"]}"' in page.text
+    sync(staff, assistants=ids["tom"])
+    assert set(roster()) == {"amuller", "lwei", "vic"}
+    assert signed_in(launch(moodle, tom)).enrolments.get().role == "assistant"
+    assert "not on the staff" in launch(moodle, vic).text
+    ticks = [one.line.id for one in staff.get(SYNC).context["review"].staff if one.name[0] != "T"]
+    sync(staff, assistants=ticks)
+    roles = [signed_in(launch(moodle, one)).enrolments.get().role for one in (una, vic)]
+    assert (roles, set(roster())) == (["assistant"] * 2, {"amuller", "lwei"})
+
+
+def test_a_tick_promotes_no_account_that_only_has_the_tutors_address(staff, moodle, make_user):
+    moodle.add("Tom", "Ibarra", "tutor", role="tutor")
+    impostor = make_user("impostor", email="tutor@uni.example")
+    for _ in range(2):
+        sync(staff, assistants="2")
+    person = impostor.enrolments.get()
+    assert (person.login, person.role) == ("tutor", "student")
 
 
 def test_a_sync_keeps_teams_and_follows_people_whose_details_change(staff, moodle):
@@ -102,10 +129,9 @@ def test_members_with_only_a_name_are_imported(staff, moodle):
     assert signed_in(launch(moodle, moodle.anna)).enrolments.get().on_roster
 
 
-def test_a_preview_from_an_earlier_connection_imports_nothing(staff, connect):
+def test_a_preview_from_another_platform_imports_nothing(staff):
     page = staff.get(SYNC)
-    staff.post("/instructor/course/disconnect/")
-    connect()
+    Platform.objects.update(issuer="https://moodle.other.example")
     submit(page, **{"import": page.context["plan"].digest})
     assert roster() == {}
 

@@ -5,90 +5,27 @@ from datetime import timedelta
 from decimal import Decimal
 
 import pytest
-from django.utils import timezone
 
-from tests.tournament.classroom.grades.publishing import release
-from tests.tournament.classroom.lti.fake_moodle import ACTIVITY
+from tests.tournament.classroom.lti.book import CREATED, TOTAL, reasons
+from tests.tournament.classroom.lti.fake_canvas import Canvas
+from tests.tournament.classroom.lti.fake_moodle import Moodle
+from tests.tournament.classroom.lti.fake_platform import ACTIVITY
 from tests.tournament.classroom.lti.steps import launch, path_of, signed_in, submit, sync
 from tests.tournament.factories import make_played_tournament
 from tournament.classroom.courses.lifecycle import archive
 from tournament.classroom.deletion.courses import delete_course, remove_rows
-from tournament.classroom.grades import override_services, schemes
-from tournament.classroom.grades.manual import services as manual
+from tournament.classroom.grades import schemes
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.preview import NO_TEAM
-from tournament.classroom.lti import sender, transfers
+from tournament.classroom.lti import sender
 from tournament.classroom.lti.comments import read_comment
-from tournament.classroom.lti.models import Connection, SentGrade, Transfer
+from tournament.classroom.lti.models import Connection, SectionMember, SentGrade, Transfer
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.core.background import work
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Tournament
 
-CREATED, TOTAL = ACTIVITY + 1, "/instructor/gradebook/send/"
 SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/"
-
-
-class Book:
-    """The instructor's side: columns, releases and the background worker."""
-
-    def __init__(self, staff, course, ada, clock):
-        self.staff, self.course, self.ada, self.clock = staff, course, ada, clock
-
-    def add(self, name="Report", *, is_released=True, **marks):
-        column = manual.create(course=self.course, name=name, maximum=Decimal(20), actor=self.ada)
-        self.enter(column, is_released=is_released, **marks)
-        return column
-
-    def enter(self, column, *, is_released=True, **marks):
-        for login, value in marks.items():
-            person = Enrolment.objects.get(login=login)
-            seen = override_services.version_of(override_services.override_of(column, person))
-            cell = {"grading": column, "person": person, "seen": seen, "actor": self.ada}
-            if isinstance(value, int) and value > 20:
-                extra = {"kind": "set", "comment": "Bonus", "is_extra_credit": True}
-                cell["target"] = cell.pop("person")
-                override_services.save(**cell, **extra, value=Decimal(value))
-            else:
-                override_services.enter(**cell, text=str(value))
-        self.clock.shift(2)
-        if is_released:
-            release(column, self.ada)
-
-    def preview(self, column, query=None):
-        return self.staff.get(f"/gradings/{column.pk}/send/" if column else TOTAL, query)
-
-    def send(self, column, query=None, **fields):
-        """Confirm the preview, and return the outcome's page after the worker has finished."""
-        return self.finish(submit(self.preview(column, query), **fields))
-
-    def finish(self, page):
-        for _ in range(100):
-            if not (transfer := Transfer.objects.exclude(state="done").first()):
-                return self.staff.get(path_of(page))
-            self.run(transfer)
-        raise AssertionError(f"the transfer does not end: {transfer.error}")
-
-    def run(self, transfer=None):
-        transfer = transfer or Transfer.objects.get()
-        self.clock.move_to(max(timezone.now(), transfer.retry_at or timezone.now()))
-        work.run(transfers.KIND, transfer.pk)
-
-
-@pytest.fixture
-def book(staff, course, ada, time_machine):
-    time_machine.move_to(timezone.now(), tick=False)
-    sync(staff)
-    return Book(staff, course, ada, time_machine)
-
-
-@pytest.fixture
-def report(book):
-    return book.add(amuller="17,5", lwei=0)
-
-
-def reasons(page):
-    return {one.person.login: one.reason for one in page.context["page"]}
 
 
 @pytest.mark.database
@@ -97,7 +34,7 @@ def test_a_release_leads_to_a_preview_and_to_confirmed_grades(book, moodle):
     assert "not been released" in book.preview(report).text
     page = submit(book.staff.get(f"/gradings/{report.pk}/publish/"), only=NO_TEAM)
     assert path_of(page) == f"/gradings/{report.pk}/send/"
-    assert (len(moodle.columns), moodle.scores) == (1, [])
+    assert (moodle.columns, moodle.scores) == ({}, [])
     page = submit(page)
     assert "0 of 2 grades are in Moodle" in page.text
     assert "2 of 2 grades are in Moodle" in book.finish(page).text
@@ -123,11 +60,11 @@ def test_only_released_changes_are_sent_and_only_once(book, report, moodle):
     book.send(report)
     assert len(moodle.scores) == 2
     book.enter(report)
-    assert "last release is not in Moodle" in book.staff.get("/instructor/gradebook/").text
+    assert "1 of 2 grades are in Moodle" in book.status()
     [row] = book.preview(report).context["plan"].updates
     assert (row.old, row.value) == (Decimal("17.5"), 19)
     book.send(report)
-    assert (len(moodle.scores), len(moodle.columns)) == (3, 2)
+    assert (len(moodle.scores), len(moodle.columns)) == (3, 1)
     assert not book.ada.notices.exists()
     assert "17.5" not in moodle.entries[CREATED, moodle.anna].feedback
 
@@ -139,7 +76,8 @@ def test_a_teachers_grade_is_overwritten_only_if_ticked_and_feedback_is_kept(boo
     assert "Overwrites 18" in reasons(book.send(report))["amuller"]
     assert moodle.grades(CREATED)["amuller"] == 18
     moodle.edit(CREATED, moodle.anna, 18)  # in this very second, which Moodle answers with 409
-    assert reasons(book.send(report, tick=Enrolment.objects.get(login="amuller").pk)) == {}
+    [row] = book.preview(report).context["plan"].declined
+    assert reasons(book.send(report, tick=row.key)) == {}
     entry = moodle.entries[CREATED, moodle.anna]
     assert (entry.score, entry.feedback) == (17.5, f"Well done <3\n{old}")
 
@@ -152,7 +90,7 @@ def test_hidden_or_formatted_feedback_needs_a_tick(book, report, moodle):
     moodle.edit(CREATED, moodle.lin, None, "Come and see me")
     assert set(reasons(book.send(report))) == {"amuller", "lwei"}
     assert moodle.entries[CREATED, moodle.lin].feedback == "Come and see me"
-    book.send(report, tick="all")
+    book.send(report, tick="declined")
     assert "See this (https://uni.example/a)\n" in moodle.entries[CREATED, moodle.anna].feedback
 
 
@@ -204,6 +142,7 @@ def test_two_accounts_of_one_student_get_no_grade_until_they_are_merged(book, mo
 @pytest.mark.slow
 def test_grades_are_scaled_into_the_activitys_column_where_an_override_stays(book, report, moodle):
     moodle.manages_columns = False
+    moodle.add_activity_column()
     launch(moodle, moodle.anna)
     moodle.edit(ACTIVITY, moodle.lin, 40)
     assert "kept 40" in reasons(book.send(report, tick="all"))["lwei"]
@@ -213,6 +152,7 @@ def test_grades_are_scaled_into_the_activitys_column_where_an_override_stays(boo
 
 @pytest.mark.slow
 def test_the_chosen_column_is_remembered_and_a_new_maximum_rescales(book, report, moodle):
+    moodle.add_activity_column()
     book.send(report, {"column": moodle.column_url(ACTIVITY)})
     book.clock.shift(2)
     moodle.columns[ACTIVITY]["scoreMaximum"] = 40
@@ -222,6 +162,8 @@ def test_the_chosen_column_is_remembered_and_a_new_maximum_rescales(book, report
 
 @pytest.mark.slow
 def test_a_platform_that_hides_its_columns_scales_the_grades_itself(book, report, moodle):
+    moodle.add_activity_column()
+    launch(moodle, moodle.anna)
     scopes = [f"{SCOPE}score", f"{SCOPE}result.readonly"]
     Connection.objects.update(grade_scopes=scopes)
     assert "2 of 2" in book.send(report).text
@@ -282,7 +224,7 @@ def test_a_deleted_column_ends_the_transfer_and_is_then_created_again(book, repo
     book.send(report)
     book.enter(report, amuller=1)
     page = submit(book.preview(report))
-    moodle.columns[9] = moodle.columns.pop(CREATED) | {"tag": "", "label": "Other"}
+    moodle.delete_column(CREATED)
     assert "deleted" in reasons(book.finish(page))["amuller"]
     assert "2 of 2" in book.send(report).text
 
@@ -296,7 +238,7 @@ def test_sending_twice_creates_one_column_and_never_two_workers(book, report, mo
     assert "being sent" in submit(page).text
     book.clock.shift(work.LEASE * 2)
     assert "2 of 2" in book.finish(submit(page)).text
-    assert (len(moodle.columns), len(moodle.scores)) == (2, 2)
+    assert (len(moodle.columns), len(moodle.scores)) == (1, 2)
 
 
 @pytest.mark.slow
@@ -331,9 +273,9 @@ def test_grades_whose_results_are_hidden_again_are_not_sent(book, moodle):
 @pytest.mark.database
 def test_sent_grades_go_with_their_student_column_and_course(book, report, moodle, robotics):
     book.send(report)
-    book.send(None)
+    book.send(None, overlap="on")
     delete_person(user=signed_in(launch(moodle, moodle.anna)))
-    assert SentGrade.objects.count() == 2
+    assert (SentGrade.objects.count(), SectionMember.objects.count()) == (2, 1)
     schemes.remove(grading=report, actor=book.ada)
     assert Transfer.objects.get().grading is None
     archive(course=book.course)
@@ -344,25 +286,25 @@ def test_sent_grades_go_with_their_student_column_and_course(book, report, moodl
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(5))
-def test_random_failures_lose_and_duplicate_nothing(seed, book, moodle, monkeypatch):
+@pytest.mark.parametrize(("seed", "product"), list(enumerate([Moodle] * 5 + [Canvas] * 2)))
+def test_random_failures_lose_and_duplicate_nothing(seed, book, platform, monkeypatch):
     chance = random.Random(seed)
     logins = [f"s{number}" for number in range(12)]
     for login in logins:
-        moodle.add("S", login.upper(), login)
+        platform.add("S", login.upper(), login)
     sync(book.staff)
     marks = {login: chance.randrange(21) for login in logins}
     page = submit(book.preview(book.add(**marks)))
-    moodle.page_size = 5
+    platform.page_size = 5
     monkeypatch.setattr(sender, "BATCH_SECONDS", chance.choice([0, 10]))
 
     def fail(request):
         if chance.random() > 0.12:
             return None
-        if request.method == "POST" and "services" in request.path and chance.random() < 0.5:
-            moodle._services(request)  # the request takes effect, but its answer is lost
+        if request.method == "POST" and "token" not in request.path and chance.random() < 0.5:
+            platform.serve(request)  # the request takes effect, but its answer is lost
         return chance.choice([None, 429, 502, 503]), "", {}
 
-    moodle.intercept = fail
+    platform.intercept = fail
     assert "12 of 12" in book.finish(page).text
-    assert (moodle.grades(CREATED), len(moodle.scores), len(moodle.columns)) == (marks, 12, 2)
+    assert (platform.grades(CREATED), len(platform.scores), len(platform.columns)) == (marks, 12, 1)

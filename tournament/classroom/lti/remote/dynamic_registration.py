@@ -14,7 +14,7 @@ from pylti1p3.exception import LtiServiceException
 
 from tournament.classroom.lti import platforms, tokens
 from tournament.classroom.lti.messages import identifier
-from tournament.classroom.lti.models import Platform
+from tournament.classroom.lti.models import Platform, Product
 from tournament.classroom.lti.platforms import REGISTRATION, origin_of, site_url
 from tournament.core.errors import Refusal
 
@@ -23,6 +23,7 @@ from .transport import TIMEOUT, open_session, platform_errors
 
 _NAME = "The learning platform"
 _TOOL = "https://purl.imsglobal.org/spec/lti-tool-configuration"
+_CANVAS = "https://canvas.instructure.com/lti/"
 _ENDPOINTS = {
     "auth_url": "authorization_endpoint",
     "token_url": "token_endpoint",
@@ -118,11 +119,16 @@ class _Registration(DynamicRegistration):
         return ["iss", "sub", "name", "given_name", "family_name", "email"]
 
     def lti_registration_data(self) -> dict[str, Any]:
-        """Add what Canvas needs to send names and to show a link. Moodle ignores both."""
+        """Add what Canvas needs to send names and to offer a link. Moodle ignores both."""
         data = super().lti_registration_data()
         link = {"type": "LtiResourceLinkRequest", "label": self.client_name}
-        data[_TOOL]["messages"] = [link | {"placements": ["course_navigation"]}]
-        data[_TOOL]["https://canvas.instructure.com/lti/privacy_level"] = "public"
+        # By default, the link would be in the menu of every course of the institution.
+        menu = {
+            "placements": ["course_navigation"],
+            f"{_CANVAS}course_navigation/default_enabled": False,
+        }
+        data[_TOOL]["messages"] = [link | menu]
+        data[_TOOL][f"{_CANVAS}privacy_level"] = "public"
         return data
 
     def complete_registration(
@@ -137,9 +143,14 @@ class _Registration(DynamicRegistration):
             raise Refusal("This site already has a registration with that client ID.")
         found = openid_registration[_TOOL].get("deployment_id")
         found = found or openid_registration.get("deployment_id")  # where Canvas puts it
+        endpoints = {field: openid_configuration[name] for field, name in _ENDPOINTS.items()}
+        audience = openid_configuration.get("authorization_server")
+        # Canvas announces a bare host name, but accepts its token URL.
+        has_audience = audience and Platform(**endpoints).product != Product.CANVAS
         return {
             **key,
-            **{field: openid_configuration[name] for field, name in _ENDPOINTS.items()},
+            **endpoints,
+            "token_audience": identifier(audience) if has_audience else "",
             "deployment_ids": [identifier(found)] if found else [],
             "urls": self._origins,
         }

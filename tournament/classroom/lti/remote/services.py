@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from decimal import Decimal
-from typing import Any, Self, cast
+from typing import Any, cast
 
 import jwt
 from django.utils import timezone
@@ -20,7 +21,7 @@ from tournament.classroom.lti import keys, messages
 from tournament.classroom.lti.errors import PlatformError, PlatformUnavailable
 from tournament.classroom.lti.launches import CLOCK_TOLERANCE
 from tournament.classroom.lti.messages import Column, Member, Result
-from tournament.classroom.lti.models import Connection, Platform
+from tournament.classroom.lti.models import Connection, Platform, Product
 from tournament.classroom.lti.platforms import site_url
 
 from .transport import open_session, platform_errors
@@ -31,6 +32,7 @@ GRADE_SCOPES = [
     for name in ("lineitem", "lineitem.readonly", "result.readonly", "score")
 ]
 MAX_PAGES = 1_000
+_CANVAS_PAGE_SIZE = 100  # its default is 10, whereas Moodle sends everything on one page
 _MEMBERS_TYPE = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json"
 # Without this, Canvas records every score as another submission by the student.
 _NO_SUBMISSION = {"https://canvas.instructure.com/lti/submission": {"new_submission": False}}
@@ -51,29 +53,32 @@ def next_page(header: str) -> str | None:
     return None
 
 
-class Client:
-    """The services of a connected course, for at most `seconds`. Methods raise PlatformError."""
+@contextmanager
+def open_clients(sections: Sequence[Connection], seconds: float) -> Iterator[list[Client]]:
+    """Yield a client for each section. They share their access tokens and their `seconds`."""
+    with ExitStack() as stack:
+        connectors = {}
+        for platform in {one.platform for one in sections}:
+            session = stack.enter_context(open_session(platform.name, platform.origins, seconds))
+            connectors[platform] = _Connector(platform, session)
+        yield [Client(one, connectors[one.platform]) for one in sections]
 
-    def __init__(self, connection: Connection, seconds: float) -> None:
-        platform = connection.platform
-        self._connection, self._name = connection, platform.name
-        self._session = open_session(platform.name, platform.origins, seconds)
-        self._connector = _Connector(platform, self._session)
+
+class Client:
+    """The services of one section. Its methods raise PlatformError."""
+
+    def __init__(self, connection: Connection, connector: _Connector) -> None:
+        self.connection, self._name = connection, connection.platform.name
+        self._connector = connector
         endpoint: Any = {
             "scope": [scope for scope in connection.grade_scopes if scope in GRADE_SCOPES],
             "lineitems": connection.columns_url,
         }
         self._grades = AssignmentsGradesService(self._connector, endpoint)
 
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._session.close()
-
     def members(self) -> list[Member]:
         """Return the course's active members. Moodle's pages can list someone twice."""
-        url = self._connection.members_url
+        url = self.connection.members_url
         with platform_errors(self._name):
             pages = self._connector.get_paginated_data([MEMBERS_SCOPE], url, accept=_MEMBERS_TYPE)
             listed = [one for page in pages for one in cast(Any, page["body"])["members"]]
@@ -86,14 +91,14 @@ class Client:
 
     @property
     def can_create_columns(self) -> bool:
-        return bool(self._connection.columns_url) and self._grades.can_create_lineitem()
+        return bool(self.connection.columns_url) and self._grades.can_create_lineitem()
 
     def columns(self) -> list[Column]:
         """Return the columns that belong to this site. A platform reveals no others."""
-        if self._connection.columns_url and self._grades.can_read_lineitem():
+        if self.connection.columns_url and self._grades.can_read_lineitem():
             with platform_errors(self._name):
                 return [messages.read_column(one) for one in self._grades.get_lineitems()]
-        url = self._connection.link_column_url
+        url = self.connection.link_column_url
         return [self.column(url)] if url else []
 
     def column(self, url: str) -> Column:
@@ -126,13 +131,14 @@ class Client:
 
 
 class _Connector(ServiceConnector):
-    """Keeps access tokens only as long as its client lives, so no two platforms share one."""
+    """Keeps access tokens only as long as its clients live, so no two platforms share one."""
 
     def __init__(self, platform: Platform, session: Any) -> None:
         registration = Registration().set_issuer(platform.issuer).set_client_id(platform.client_id)
         registration.set_auth_token_url(platform.token_url).set_tool_public_key(keys.public_key())
+        registration.set_auth_audience(platform.token_audience or platform.token_url)
         super().__init__(registration.set_tool_private_key("see encode_jwt"), session)
-        self._name = platform.name
+        self._name, self._product = platform.name, platform.product
         self._tokens: dict[str, str] = {}
 
     def _get_cached_access_token(self, scope_key: str) -> str | None:
@@ -161,8 +167,12 @@ class _Connector(ServiceConnector):
         page["next_page_url"] = next_page(page["headers"].get("Link", ""))
         return page
 
-    def get_paginated_data(self, *arguments: Any, **options: Any) -> Any:
-        return self._without_loops(super().get_paginated_data(*arguments, **options))
+    def get_paginated_data(
+        self, scopes: Sequence[str], url: str | None, *arguments: Any, **options: Any
+    ) -> Any:
+        if url and self._product == Product.CANVAS:
+            url += f"{'&' if '?' in url else '?'}limit={_CANVAS_PAGE_SIZE}"
+        return self._without_loops(super().get_paginated_data(scopes, url, *arguments, **options))
 
     def _without_loops(self, pages: Iterator[TServiceConnectorResponse]) -> Iterator[object]:
         seen: set[str | None] = set()

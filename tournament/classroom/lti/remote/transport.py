@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Collection, Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from typing import Any
 
 import requests
@@ -14,6 +14,7 @@ from urllib3.exceptions import HTTPError
 
 from tournament import __version__
 from tournament.classroom.lti.errors import PlatformError, PlatformUnavailable
+from tournament.classroom.lti.messages import read_error
 from tournament.classroom.lti.platforms import origin_of
 
 TIMEOUT = 20.0
@@ -41,11 +42,19 @@ def platform_errors(name: str) -> Iterator[None]:
         if status < 400:
             raise _unreadable(name) from None
         kind = PlatformUnavailable if status in _UNAVAILABLE else PlatformError
-        raise kind(f"{name} answered with error {status}.", status) from None
+        raise kind(f"{name} answered with error {status}{_reason(error)}", status) from None
     except (LtiException, requests.RequestException, AssertionError):
         raise _unreadable(name) from None
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
         raise _unreadable(name) from None  # JSON of another shape
+
+
+def _reason(error: LtiServiceException) -> str:
+    """Return the end of the sentence that reports an error."""
+    with suppress(ValueError, RecursionError):
+        if reason := read_error(error.response.json()):
+            return f": “{reason}”"
+    return "."
 
 
 def _unreadable(name: str) -> PlatformError:

@@ -32,6 +32,12 @@ class Command(BaseCommand):
         )
         add.add_argument("--auth-url", type=str.strip, help="the authentication request URL")
         add.add_argument("--token-url", type=str.strip, help="the access token URL")
+        add.add_argument(
+            "--token-audience",
+            default="",
+            type=str.strip,
+            help="the audience of token requests (default: the access token URL)",
+        )
         add.add_argument("--key-set-url", type=str.strip, help="the public keyset URL")
         add.add_argument(
             "--url",
@@ -69,7 +75,7 @@ class Command(BaseCommand):
         )
 
     def _add(self, options: dict[str, Any]) -> None:
-        fields = {name: options[name] for name in ("issuer", "client_id", "name")}
+        fields = {name: options[name] for name in ("issuer", "client_id", "name", "token_audience")}
         fields |= {name: options[name] for name in platforms.ENDPOINTS}
         added = platforms.save(
             deployment_ids=options["deployment_id"], urls=options["url"], **fields
@@ -79,18 +85,22 @@ class Command(BaseCommand):
     def _remove(self, options: dict[str, Any]) -> None:
         if not (platform := Platform.objects.filter(pk=options["number"]).first()):
             raise Refusal("No platform has this number. Run `manage.py lti` for the list.")
-        courses = counted(platform.connections.count(), "course")
+        courses = counted(len(_courses(platform)), "course")
         platforms.remove(platform)
         self.stdout.write(f"Removed {platform}, and disconnected {courses}.")
 
 
+def _courses(platform: Platform) -> list[str]:
+    sections = platform.connections.filter(is_connected=True).order_by("course")
+    return list(dict.fromkeys(sections.values_list("course__name", flat=True)))
+
+
 def _describe(platform: Platform) -> str:
-    courses = [one.course.name for one in platform.connections.select_related("course")]
     return (
         f"{platform.pk}. {platform}\n"
         f"   Issuer:         {platform.issuer}\n"
         f"   Client ID:      {platform.client_id}\n"
         f"   Deployment IDs: {', '.join(platform.deployment_ids) or 'none, so no link works yet'}\n"
         f"   Addresses:      {', '.join(platform.origins)}\n"
-        f"   Courses:        {', '.join(courses) or 'none'}"
+        f"   Courses:        {', '.join(_courses(platform)) or 'none'}"
     )

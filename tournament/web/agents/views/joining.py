@@ -19,6 +19,7 @@ from tournament.web.agents import offers
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import current_access
 from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.platform_sign_in import platform_sign_in
 
 from .team import no_team_page
 
@@ -37,6 +38,7 @@ def offer_page(request: HttpRequest, offer: offers.Offer) -> HttpResponse:
         "is_member": current_access(request).team == offer.team.pk,
         "obstacle": membership.join_obstacle(offer.team, user),
         "next": offer.path,
+        "platform": platform_sign_in(request, offer.path, offer.team.course),
         "form": SignInForm(request, initial={"username": offer.sign_in_name})
         if offer.invitee
         else SignUpForm(initial={"email": offer.email}),

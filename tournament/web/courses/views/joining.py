@@ -24,6 +24,7 @@ from tournament.web.accounts.forms import SignUpForm
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, urlconf_of
 from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.platform_sign_in import platform_sign_in
 
 
 def _sign_in_reason(token: str) -> str:
@@ -54,6 +55,7 @@ def open_invitation(request: HttpRequest, token: str) -> HttpResponse:
             _accept(request, entry, form)
         return redirect(request.path)
     context = {"place": entry, "words": invitation_text(entry), "form": form, "next": request.path}
+    context["platform"] = platform_sign_in(request, request.path, entry.course)
     return render(request, "courses/join.html", context, status=422 if form.errors else 200)
 
 

@@ -25,7 +25,7 @@ from tournament.results.exports.tables import CONTENT_TYPES, as_csv
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
-from tournament.web.common.learning_platform import connection_of
+from tournament.web.common.learning_platform import platform_of
 from tournament.web.courses.person_forms import AddPersonForm, ChangeTeamForm, RoleForm
 
 from .person import get_person
@@ -61,7 +61,7 @@ def index(request: HttpRequest) -> HttpResponse:
 
 def _hands_out_links(request: HttpRequest) -> bool:
     """The students of a connected course arrive through its learning platform."""
-    return may(request, Resource.MANAGE) and connection_of(request) is None
+    return may(request, Resource.MANAGE) and platform_of(request) is None
 
 
 @never_cache

@@ -8,6 +8,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, render
 from django.views.decorators.http import require_safe
 
+from tournament.classroom.lti.sections import Placement
 from tournament.classroom.people.participation import played, stretches
 from tournament.domain.agents import enrolled_people
 from tournament.domain.courses.models import CourseRole, Enrolment
@@ -50,6 +51,7 @@ def show(request: HttpRequest, pk: int) -> HttpResponse:
         "move": ChangeTeamForm(
             course=person.course_id, teams=teams, initial={"team": team and team.pk}
         ),
+        "sections": Placement(person.course_id).sections_of(person.lti_id) if person.lti_id else [],
         "role": RoleForm(initial={"role": person.role}),
         # Not everyone has the following sections.
         **dict.fromkeys(("stretches", "student_grades", "extra_time_form")),

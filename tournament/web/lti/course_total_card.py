@@ -1,0 +1,93 @@
+"""The part of the preview that says what the grades do to the platform's course total."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+from django.urls import reverse
+
+from tournament.classroom.lti import status
+from tournament.classroom.lti.course_total import CourseTotal, course_totals
+from tournament.classroom.lti.grade_plan import Plan
+from tournament.classroom.marks.text import format_score, plain
+from tournament.core.plurals import counted, listed
+from tournament.web.common.excerpt import Excerpt
+
+from .send_preview import MAX_ROWS
+
+
+@dataclass(frozen=True)
+class Choice:
+    """A link of `components/filters.html`."""
+
+    word: str
+    url: str
+    current: bool
+    count: None = None
+
+
+@dataclass(frozen=True)
+class CourseTotalCard:
+    plan: Plan
+
+    @cached_property
+    def totals(self) -> Excerpt[CourseTotal]:
+        return Excerpt(course_totals(self.plan), MAX_ROWS)
+
+    @cached_property
+    def choices(self) -> list[Choice]:
+        """The choice between columns and the total, if there are both."""
+        course, grading = self.plan.selection.course, self.plan.selection.grading
+        part = grading or course.gradings.filter(weight__gt=0).exclude(published_at=None).first()
+        if not (part and part.weight):
+            return []
+        return [
+            Choice("Each column", reverse("grades:send", args=[part.pk]), grading is not None),
+            Choice("Only the total", reverse("grades:send"), grading is None),
+        ]
+
+    @property
+    def is_first_sending(self) -> bool:
+        return not status.sent_columns(self.plan.selection.course)
+
+    @property
+    def columns(self) -> str:
+        """This site's columns in the platform after the sending."""
+        names = [
+            f"“{column.label}”" + (f" ({plain(column.maximum)})" if column.maximum else "")
+            for part in self.plan.sections
+            for column in (*(one.column for one in part.others), part.column)
+        ]
+        return listed(list(dict.fromkeys(names)))
+
+    @property
+    def example(self) -> str:
+        """A sentence about the student with the largest difference, or else the most points."""
+        totals = self.totals.items
+        if not (one := max(totals, key=lambda t: (t.difference, t.points), default=None)):
+            return ""
+        text = (
+            f"{one.person} will have {format_score(one.points, one.most)} ({plain(one.percent)}%)"
+        )
+        if one.here is not None and one.difference:
+            differing = counted(sum(bool(other.difference) for other in totals), "student")
+            return (
+                f"From these columns, {text}, against {plain(one.here)}% here. The totals will"
+                f" differ for {differing}."
+            )
+        is_same = one.here is not None and not self.plan.overlaps
+        return f"From these columns, {text}." + " All percentages will be as here." * is_same
+
+    @property
+    def differs(self) -> bool:
+        return any(one.difference for one in self.totals)
+
+    @property
+    def overlaps(self) -> str:
+        return listed([f"“{label}”" for label in self.plan.overlaps])
+
+    @property
+    def abandoned(self) -> str:
+        labels = (f"“{one.label}”" for part in self.plan.sections for one in part.abandoned)
+        return listed(list(dict.fromkeys(labels)))
