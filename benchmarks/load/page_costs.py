@@ -46,7 +46,8 @@ def main(what: str, *numbers: str) -> None:
     update_ratings()
     if what == "staff":
         staff = tournament_history.STAFF
-        print(json.dumps({name: ratio(staff, url) for name, url in staff_pages().items()}))
+        costs = {name: ratio(staff, url) for name, url in staff_pages().items()}
+        print(json.dumps(costs | connected_costs(staff)))
         return
     found = {
         name: ratio(who, url)
@@ -123,6 +124,19 @@ def staff_pages() -> dict[str, str]:
         "league: release of all runs": f"{runs.get_absolute_url()}publish/",
         "league: marks": f"{runs.get_absolute_url()}edit/",
     }
+
+
+def connected_costs(staff: str) -> dict[str, float]:
+    """Measure the pages that compare today's grades with those in a learning platform."""
+    from benchmarks.load import sent_grades
+    from tournament.domain.courses.models import Course
+
+    costs = {}
+    for sent in ("columns", "total"):
+        sent_grades.create(Course.objects.get(), sends_total=sent == "total")
+        for name, url in (("gradebook", "gradebook"), ("course settings", "course")):
+            costs[f"{name}, {sent} sent"] = ratio(staff, f"/instructor/{url}/")
+    return costs
 
 
 def ratio(username: str, url: str) -> float:

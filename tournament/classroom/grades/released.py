@@ -10,10 +10,11 @@ from typing import NamedTuple
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import listed
-from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.courses.models import Course, CourseRole
 
 from . import selectors
-from .gradebook.exports import TOTAL_TITLE, load_gradebook, total_grade
+from .gradebook.cells import Columns
+from .gradebook.exports import TOTAL_TITLE, total_grade
 from .gradebook.table import Gradebook
 from .gradebook.totals import PERCENT, Total
 from .hundredths import from_hundredths, hundredths
@@ -58,10 +59,10 @@ def column_values(course: int, schemes: Collection[int]) -> dict[int, Values]:
     return found
 
 
-def total_values(course: Course, *, missing_as_zero: bool) -> Values:
-    """Raises Refusal if no released column has a weight."""
-    _, given, left_out = _totals(course, missing_as_zero)
-    return Values({one.pk: Value(total.value, total.most) for one, total in given}, left_out)
+def total_values(course: Course, *, missing_as_zero: bool, book: Gradebook | None = None) -> Values:
+    """Raises Refusal if no released column has a weight. Pass the `book` if you have it."""
+    _, given, left_out = _totals(course, missing_as_zero, book)
+    return Values({pk: Value(total.value, total.most) for pk, total in given.items()}, left_out)
 
 
 def of_scheme(grading: Grading) -> Released:
@@ -87,7 +88,9 @@ def of_scheme(grading: Grading) -> Released:
 def totals(course: Course, *, missing_as_zero: bool) -> Released:
     """Return the totals of the released columns. Raises Refusal if none of them has a weight."""
     book, given, left_out = _totals(course, missing_as_zero)
-    found = Released(TOTAL_TITLE, PERCENT, [total_grade(*pair) for pair in given], left_out)
+    people = course.enrolments.select_related("user")
+    grades = [total_grade(one, given[one.pk]) for one in people if one.pk in given]
+    found = Released(TOTAL_TITLE, PERCENT, grades, left_out)
     if book.pending:
         found.warnings.append(
             f"Not released yet: {listed([one.name for one in book.pending])}. The total covers"
@@ -99,9 +102,11 @@ def totals(course: Course, *, missing_as_zero: bool) -> Released:
 
 
 def _totals(
-    course: Course, missing_as_zero: bool
-) -> tuple[Gradebook, list[tuple[Enrolment, Total]], dict[int, str]]:
-    whole, rows = load_gradebook(course)
+    course: Course, missing_as_zero: bool, whole: Gradebook | None = None
+) -> tuple[Gradebook, dict[int, Total], dict[int, str]]:
+    """Return the released part of the gradebook, the totals, and the reasons for having none."""
+    people = dict(course.enrolments.filter(role=CourseRole.STUDENT).values_list("pk", "has_left"))
+    whole = whole or Gradebook.of(Columns.of(course), [pk for pk in people if not people[pk]])
     hidden = selectors.hidden(course.pk)
     cells = {
         person: {pk: c for pk, c in own.items() if c.is_published and (pk, person) not in hidden}
@@ -110,20 +115,18 @@ def _totals(
     book = Gradebook(whole.schemes, cells, whole.graded & {pk for c in cells.values() for pk in c})
     if not book.counted:
         raise Refusal("There is no total yet, because no weighted column has been released.")
-    given, left_out = [], {}
-    for row in rows:
-        total = book.total(cells.get(row.person.pk, {}))
+    given, left_out = {}, {}
+    for person in (pk for pk, has_left in people.items() if not has_left or pk in cells):
+        total = book.total(cells.get(person, {}))
         missing = total.missing if total else []
-        if waiting := [one.name for one in missing if one.pk in row.cells]:
-            left_out[row.person.pk] = f"A grade is not released yet: {listed(waiting)}."
+        if waiting := [one.name for one in missing if one.pk in whole.cells.get(person, {})]:
+            left_out[person] = f"A grade is not released yet: {listed(waiting)}."
         elif missing and not missing_as_zero:
-            left_out[row.person.pk] = (
-                f"A grade is missing: {listed([one.name for one in missing])}."
-            )
+            left_out[person] = f"A grade is missing: {listed([one.name for one in missing])}."
         elif total and total.most:
-            given.append((row.person, total))
+            given[person] = total
         else:
-            left_out[row.person.pk] = EXCUSED_NOTE
+            left_out[person] = EXCUSED_NOTE
     return book, given, left_out
 
 

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
+from functools import cache
 from itertools import chain
 from typing import Any
 
-from django.db.models import Q
+from django.db.models import Case, Q, TextField, When
+from django.db.models.functions import Cast
 
 from tournament.classroom.disputes.selectors import open_disputes
 from tournament.core.database.folding import fold
@@ -271,14 +275,28 @@ def hidden(course: int) -> set[tuple[int, int]]:
     """Return the scheme's and the enrolment's ID of each grade that `own_grades` leaves out."""
     runs = Tournament.objects.filter(course=course).exclude(shown_until=None)
     withheld = [run for run in runs if run.withholds]
+    if not withheld:
+        return set()
     series = {run.series_id for run in withheld} - {None}
     affected = Q(grading__tournament__in=withheld) | Q(entry__tournament__in=withheld)
     affected |= Q(grading__series__in=series) | Q(grading__tournament__series__in=series)
-    grades = Grade.objects.filter(affected).select_related(
-        "grading__tournament", "entry__tournament"
+    schemes = Grading.objects.filter(course=course).select_related("tournament").in_bulk()
+    in_series, keys = [run for run in withheld if run.series_id], {run.pk for run in withheld}
+
+    @cache  # the grades of one release have the same runs
+    def reveals(scheme: int, used: str | None, at: datetime | None) -> bool:
+        grade = Grade(grading=schemes[scheme], runs=json.loads(used or "null"), published_at=at)
+        return _reveals_results(grade, in_series)
+
+    release = (Cast("runs", TextField()), Case(When(runs__isnull=True, then="published_at")))
+    rows = Grade.objects.filter(affected, grading__in=list(schemes)).values_list(
+        "grading", "person", "entry__tournament", *release
     )
-    in_series = [run for run in withheld if run.series_id]
-    return {(one.grading_id, one.person_id) for one in grades if _reveals_results(one, in_series)}
+    return {
+        (scheme, person)
+        for scheme, person, played, used, at in rows
+        if played in keys or reveals(scheme, used, at)
+    }
 
 
 def todo_items(course: Course) -> list[TodoItem]:

@@ -10,13 +10,15 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from django.db import transaction
 from django.urls import reverse
 
 from tournament.classroom.grades import released
 from tournament.classroom.grades.gradebook.exports import TOTAL_TITLE
+from tournament.classroom.grades.gradebook.table import Gradebook
+from tournament.classroom.grades.hundredths import from_hundredths, hundredths
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.released import Values
 from tournament.classroom.marks.text import plain, rounded
@@ -103,7 +105,7 @@ def is_sent_in_total(grading: Grading, sent: Collection[int | None]) -> bool:
 
 
 def progress(
-    course: Course, keys: Collection[int | None] | None = None
+    course: Course, keys: Collection[int | None] | None = None, book: Gradebook | None = None
 ) -> dict[int | None, Progress]:
     """Return the state of what has been sent, by the column's ID or by None for the total."""
     found = Transfer.objects.filter(connection__course=course, connection__is_connected=True)
@@ -114,10 +116,13 @@ def progress(
     if not transfers:
         return {}
     values: dict[int | None, Values] = {}
-    values.update(released.column_values(course.pk, list(filter(None, transfers))).items())
+    if columns := list(filter(None, transfers)):
+        values.update(released.column_values(course.pk, columns).items())
     if totals := transfers.get(None):
         try:
-            values[None] = released.total_values(course, missing_as_zero=totals[-1].missing_as_zero)
+            values[None] = released.total_values(
+                course, missing_as_zero=totals[-1].missing_as_zero, book=book
+            )
         except Refusal:  # the weights have been removed
             values[None] = Values()
     placement = Placement(course)
@@ -131,10 +136,14 @@ def _progress(
     placement: Placement,
     people: list[tuple[int, str, bool]],
 ) -> Progress:
-    fields = ("transfer", "person", "state", "value", "stored", "seen", "reason")
-    rows = SentGrade.objects.filter(transfer__in=transfers).values_list(*fields, named=True)
+    numbers = map(hundredths, ("value", "stored", "seen"))
+    rows = SentGrade.objects.filter(transfer__in=transfers).values_list(
+        "transfer", "person", "state", "reason", *numbers
+    )
     ledger = _Ledger(
-        values, {one.connection_id: one for one in transfers}, {row[:2]: row for row in rows}
+        values,
+        {one.connection_id: one for one in transfers},
+        {row[:2]: _Sent(*row[2:]) for row in rows},
     )
     confirmed, gaps = 0, []
     for person, user_id, has_left in people:
@@ -150,35 +159,48 @@ def _progress(
     return Progress(transfers, transfers[0].connection.platform.name, confirmed, gaps)
 
 
+class _Sent(NamedTuple):
+    """A `SentGrade`, with its numbers in hundredths."""
+
+    state: str = ""
+    reason: str = ""
+    value: int | None = None
+    stored: int | None = None
+    seen: int | None = None
+
+    def describe(self, section: Connection) -> str:
+        if self.seen is None:
+            return ""
+        return f" {section.platform} has {plain(from_hundredths(self.seen))}."
+
+
 @dataclass(frozen=True)
 class _Ledger:
     """Today's values, the transfers by section, and their rows by transfer and enrolment."""
 
     values: Values
     transfers: Mapping[int, Transfer]
-    rows: Mapping[tuple[int, ...], Any]
+    rows: Mapping[tuple[int, ...], _Sent]
 
     def gap(self, person: int, section: Connection) -> Gap | None:
         transfer, grade = self.transfers.get(section.pk), self.values.grades.get(person)
-        row: Any = self.rows.get((transfer.pk, person)) if transfer else None
-        seen = row.seen if row else None
-        there = "" if seen is None else f" {section.platform} has {plain(seen)}."
+        row = self.rows.get((transfer.pk if transfer else 0, person)) or _Sent()
         if grade is None:
-            is_left_over = seen is not None and row.stored is not None
+            is_left_over = row.seen is not None and row.stored is not None
             if not (is_left_over or person in self.values.left_out):
                 return None
-            reason = self.values.left_out.get(person, NO_GRADE)
-            return Gap(person, None, reason + there, is_left_over and row.value is not None)
+            reason = self.values.left_out.get(person, NO_GRADE) + row.describe(section)
+            return Gap(person, None, reason, is_left_over and row.value is not None)
         value = rounded(grade.value * transfer.maximum / grade.most) if transfer else grade.value
-        if row is None or row.value is None:
+        if row.value is None:
             return Gap(person, value, f"Not sent to “{section.title}” yet.", is_outdated=True)
-        if row.value != value:
-            return Gap(person, value, f"Changed since the last sending.{there}", is_outdated=True)
+        if from_hundredths(row.value) != value:
+            reason = f"Changed since the last sending.{row.describe(section)}"
+            return Gap(person, value, reason, is_outdated=True)
         if row.state == State.CONFIRMED:
             return None
-        return Gap(
-            person, value, row.reason or "Not confirmed.", is_waiting=row.state == State.WAITING
-        )
+        is_waiting = row.state == State.WAITING
+        return Gap(person, value, row.reason or "Not confirmed.", is_waiting=is_waiting)
 
 
 def record_preview(plan: Plan) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from django.http import Http404, HttpRequest
 from django.urls import reverse
 
+from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.lti import connections, status
 from tournament.classroom.lti.models import Connection, Platform
@@ -30,9 +31,11 @@ def get_platform(request: HttpRequest) -> Platform:
     return platform
 
 
-def sent_grades(request: HttpRequest, *keys: int | None) -> dict[int | None, status.Progress]:
+def sent_grades(
+    request: HttpRequest, *keys: int | None, book: Gradebook | None = None
+) -> dict[int | None, status.Progress]:
     """Return the state of the columns with these IDs, or else of everything that has been sent."""
-    return status.progress(course_of(request), keys or None) if sections_of(request) else {}
+    return status.progress(course_of(request), keys or None, book) if sections_of(request) else {}
 
 
 def is_sent_in_total(request: HttpRequest, grading: Grading) -> bool:

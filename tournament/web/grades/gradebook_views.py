@@ -79,7 +79,7 @@ def _gradebook(
     per_page = max(MIN_ROWS, min(MAX_ROWS, CELLS_PER_PAGE // len(schemes)))
     page = Paginator(people, per_page).get_page(request.GET.get("page"))
     missing = listing.with_missing_grades(everyone, book)
-    sent = sent_grades(request)
+    sent = sent_grades(request, book=book)
     sends_columns = None not in sent and any(one.weight and one.pk in sent for one in schemes)
     headings = _columns(request, summary, options, sent, refused)
     total = TotalColumn(book, options.heading(listing.TOTAL)) if book.weight_sum else None

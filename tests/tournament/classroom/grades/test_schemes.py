@@ -14,7 +14,7 @@ from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
 from tournament.classroom.grades.description import describe
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.selectors import own_grades
+from tournament.classroom.grades.selectors import hidden, own_grades
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Membership
 from tournament.domain.tournaments.models import HIDDEN, Extension, Participant, Tournament
@@ -160,6 +160,7 @@ def test_each_started_day_of_lateness_costs_a_share_of_the_maximum(
     assert ("2 days" in grades(grading)["bob"].reason) == (expected < 50)
 
 
+@pytest.mark.database
 def test_grades_follow_the_visibility_of_the_earlier_runs_that_they_use(
     series, rivals, client_of, ada, bob
 ):
@@ -175,8 +176,13 @@ def test_grades_follow_the_visibility_of_the_earlier_runs_that_they_use(
     controls.set_visibility(tournament=earlier, actor=None, shown_until=None)
     assert publish(client_of(ada), grading)
     assert own_grades(bob.pk, series.course)
+    assert hidden(series.course_id) == set()
     controls.set_visibility(tournament=earlier, actor=None, shown_until=HIDDEN)
     assert not own_grades(bob.pk, series.course)
+    everyone = set(grading.grades.values_list("grading", "person"))
+    assert hidden(series.course_id) == everyone
+    grading.grades.update(runs=None)  # as earlier releases stored them
+    assert hidden(series.course_id) == everyone
 
 
 @pytest.mark.parametrize("part", ["thresholds", "baselines"])
