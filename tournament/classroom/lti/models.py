@@ -166,7 +166,7 @@ class SentGrade(models.Model):
     previewed = models.CharField(max_length=60, blank=True)
     # The last grade that the platform stored for this site. Any other grade is a teacher's.
     stored = models.DecimalField(max_digits=14, decimal_places=2, null=True)
-    # The grade that the platform last returned, whoever entered it.
+    # The grade that the platform last returned, which may be a teacher's.
     seen = models.DecimalField(max_digits=14, decimal_places=2, null=True)
     failures = models.PositiveIntegerField(default=0)
 

@@ -26,7 +26,7 @@ FIELD_LABELS["lti_id"] = "user ID in the learning platform"
 
 @dataclass(frozen=True)
 class Sync:
-    """What is known about a roster that comes from a learning platform, by its user IDs."""
+    """Facts about a learning platform's roster, by the platform's user IDs."""
 
     is_complete: bool  # if not, anyone who is not listed may be in the missing part
     in_sections: Collection[str]  # includes the sections that are not listed

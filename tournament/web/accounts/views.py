@@ -92,7 +92,8 @@ def sign_up(request: HttpRequest) -> HttpResponse:
 def account(request: SignedInRequest) -> HttpResponse:
     identities = Identity.objects.filter(user=request.user.pk)
     single_sign_on = identities.exclude(provider__startswith=IDENTITY_PREFIX)
-    can_set_password = bool(settings.EMAIL_HOST) and can_reset_password(request.user)
+    can_reset = bool(settings.EMAIL_HOST) and can_reset_password(request.user)
+    can_set_password = can_reset and not request.user.has_usable_password()
     context = {"single_sign_on": single_sign_on, "can_set_password": can_set_password}
     return render(request, "accounts/account.html", context)
 

@@ -148,3 +148,4 @@ def test_a_student_can_set_a_password_after_the_platform_closes(
     form = submit(form, new_password1=PASSWORD, new_password2=PASSWORD)
     done = submit(form, username="amuller@uni.example", password=PASSWORD)
     assert signed_in(done) == signed_in(page)
+    assert "/accounts/reset/" not in client.get("/accounts/").text
