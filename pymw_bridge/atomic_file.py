@@ -7,9 +7,11 @@ that file starts with `TEMP_PREFIX`.
 from __future__ import annotations
 
 import os
+import sys
 import tempfile
+import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO
 
@@ -17,6 +19,7 @@ TEMP_PREFIX = "new-"
 PRIVATE = 0o600
 """File mode that gives only the owner access."""
 PUBLIC = 0o644
+_RETRY_PAUSES = (0.01, 0.05, 0.1, 0.2, 0.5, 1.0, 1.0)  # seconds
 
 
 def write_atomically(path: Path, data: bytes, mode: int = PRIVATE) -> None:
@@ -35,15 +38,24 @@ def open_atomic(path: Path, mode: int = PRIVATE) -> Iterator[IO[bytes]]:
             file.flush()
             os.fsync(file.fileno())
         os.chmod(temp_path, mode)
-        os.replace(temp_path, path)
+        _replace(temp_path, path)
     except BaseException:
         Path(temp_path).unlink(missing_ok=True)
         raise
     _fsync_directory(path.parent)
 
 
+def _replace(source: str, target: Path) -> None:
+    """Windows refuses while another process, such as a virus scanner, has either file open."""
+    for pause in _RETRY_PAUSES if sys.platform == "win32" else ():
+        with suppress(PermissionError):
+            return os.replace(source, target)
+        time.sleep(pause)
+    return os.replace(source, target)
+
+
 def _fsync_directory(folder: Path) -> None:
-    if not hasattr(os, "O_DIRECTORY"):  # Windows needs no directory fsync.
+    if sys.platform == "win32":  # Windows needs no directory fsync.
         return
     descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
     try:

@@ -70,7 +70,7 @@ class ReflexCaptureAgent(CaptureAgent):
         features["successorScore"] = styled_method(self, "getScore")(successor)
         return features
 
-    def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
+    def getWeights(self, gameState: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
         return {"successorScore": 1.0}
 
@@ -92,7 +92,7 @@ class OffensiveReflexAgent(ReflexCaptureAgent):
             features["distanceToFood"] = min(distance(position, dot) for dot in dots)
         return features
 
-    def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
+    def getWeights(self, gameState: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
         return {"successorScore": 100, "distanceToFood": -1}
 
@@ -128,7 +128,7 @@ class DefensiveReflexAgent(ReflexCaptureAgent):
             distance = styled_method(self, "getMazeDistance")
             features["invaderDistance"] = min(distance(position, place) for place in positions)
 
-    def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
+    def getWeights(self, gameState: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
         return {
             "numInvaders": -1000,

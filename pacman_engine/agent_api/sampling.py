@@ -59,7 +59,7 @@ def sampleFromCounter(ctr: Counter) -> Any:
     return sample(ctr)
 
 
-def nSample(distribution: list[float], values: Sequence[Any], n: int) -> list[Any]:
+def nSample(distribution: Sequence[float], values: Sequence[Any], n: int) -> list[Any]:
     """Return `n` random samples from `values`, where `values[i]` has the weight `distribution[i]`.
 
     The samples are in the same order as `values`. The call consumes `n` random numbers.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 from collections.abc import Callable
 from typing import Any
@@ -23,7 +24,7 @@ class TimeoutFunction:
         self.timeout = timeout
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
-        if not _has_alarm():
+        if sys.platform == "win32" or not _has_alarm():
             return self.function(*args, **kwargs)
         old = signal.signal(signal.SIGALRM, self._on_alarm)
         signal.alarm(int(self.timeout))

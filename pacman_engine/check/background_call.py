@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import threading
 from collections.abc import Callable
 from contextlib import suppress
@@ -18,7 +19,7 @@ POLL_INTERVAL = 0.5  # seconds
 class BackgroundCall(Generic[T]):
     """A call of `function` in a new thread, which starts immediately.
 
-    `nice` lowers the thread's CPU priority on systems that support it.
+    `nice` lowers the thread's CPU priority on Linux.
     """
 
     def __init__(self, function: Callable[[], T], nice: int = 0) -> None:
@@ -54,8 +55,9 @@ class BackgroundCall(Generic[T]):
 
     def _run(self, function: Callable[[], T], nice: int) -> None:
         try:
-            if nice:
-                with suppress(AttributeError, OSError):  # not supported on every system
+            # Only on Linux is a thread's ID a process ID. On macOS, it could name another program.
+            if sys.platform == "linux" and nice:
+                with suppress(OSError):
                     os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), nice)
             self._result = function()
         except BaseException as error:  # re-raised in the caller's thread

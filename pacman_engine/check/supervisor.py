@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable
+from contextlib import suppress
 from queue import Empty, SimpleQueue
 from typing import Protocol
 
 from pacman_engine.check.report import Report, Reporter
 from pacman_engine.teams.backends import safety_timer
 from pacman_engine.teams.interface import HostFault
-from pymw_bridge.interpreter.timers import Timer, wall_timer
+from pymw_bridge.interpreter.timers import WAIT_STEP, Timer, wall_timer
 
 FIRST_VERDICT_SECONDS = 4.4
 CHECK_SECONDS = 900.0
@@ -86,7 +87,7 @@ class Supervisor:
                 return self._cut_short()
             pause = FIRST_VERDICT_SECONDS - waited() if verdict is None else HEARTBEAT_SECONDS
             try:
-                report = self._changes.get(timeout=max(0.0, min(left, pause)))
+                report = self._next_change(min(left, pause))
             except Empty:
                 self._reporter.undecided()
                 continue
@@ -96,6 +97,13 @@ class Supervisor:
         if self._error is not None:
             raise self._error
         return None
+
+    def _next_change(self, timeout: float) -> Report | None:
+        waited = wall_timer()
+        while (left := timeout - waited()) > WAIT_STEP:
+            with suppress(Empty):
+                return self._changes.get(timeout=WAIT_STEP)
+        return self._changes.get(timeout=max(0.0, left))
 
     def _cut_short(self) -> None:
         if self._reporter["verdict"] != "ready":

@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "126c13a13534c6a0bc63ec03f708ccb9ba5cb341a7c3b6b43a6e7a72eb1d2289"
+IMAGE = "e0368de444e9cb832f33586461b53dce9afb790148b93df731ffa6ca5d74bf75"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "02959a14a4d40770bee2b88afe27b61cdedab8887951cc98a54e196e05896946"
+DEMO_FINGERPRINT = "0363ce0b355be62f0651353dad7511f1ccb1ef4c590aa427cd3e739d86477ee9"
 """The fingerprint that `make demo` prints."""

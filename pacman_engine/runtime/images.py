@@ -7,6 +7,7 @@ from functools import cache
 from pathlib import Path
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
+from pacman_engine.runtime import expected
 from pacman_engine.runtime.lazy_imports import LAZY_IMPORTS
 from pacman_engine.runtime.versions import LABEL
 from pymw_bridge.interpreter import nested
@@ -38,11 +39,15 @@ def images_folder() -> Path:
 
 def default_var() -> Path:
     """Return `var/` in a source checkout, or the user's data folder for an installed package."""
-    if (_ROOT / "manage.py").is_file():
+    if _is_checkout():
         return _ROOT / "var"
     from platformdirs import user_data_path  # lazy: volunteer apps have their own folder
 
     return user_data_path("pacman-tournament", appauthor=False)
+
+
+def _is_checkout() -> bool:
+    return (_ROOT / "manage.py").is_file()
 
 
 def store() -> ImageStore:
@@ -80,6 +85,14 @@ def current_image(progress: Progress | None = None, *, build: bool = True) -> Im
     from pymw_bridge.interpreter.build import ensure  # slow to import and rarely needed
 
     return ensure(recipe(), store(), progress)
+
+
+def released_image() -> Image | None:
+    """Return the image that this version should build, if it is stored, for example from a site.
+
+    A checkout's source may have been edited, so there only its own build is right.
+    """
+    return None if _is_checkout() else store().get(expected.IMAGE)
 
 
 def find_image(text: str) -> Image:

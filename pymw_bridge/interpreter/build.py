@@ -9,6 +9,7 @@ import os
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -16,11 +17,14 @@ from pymw_bridge.interpreter.binary.linked_image import LinkedImage
 from pymw_bridge.interpreter.build_folder import write_inputs
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.fastpaths import add_fast_paths
+from pymw_bridge.interpreter.file_lock import try_lock
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.labels import APPEND_FIX_MARK, with_label
 from pymw_bridge.interpreter.progress import Progress, reporting
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION, Recipe
 from pymw_bridge.interpreter.reproducible.snapshot import erase_build_traces
+from pymw_bridge.interpreter.reproducible.windows_builder import copy_builder
+from pymw_bridge.interpreter.timers import WAIT_STEP
 
 __all__ = ["Progress", "ensure", "rebuild"]
 
@@ -61,33 +65,34 @@ def rebuild(recipe: Recipe, progress: Progress, packages: Path | None = None) ->
 @contextlib.contextmanager
 def _lock(folder: Path, report: Progress) -> Iterator[None]:
     try:
-        import fcntl
-    except ImportError:  # Not Unix. If two processes build at once, the last image is kept.
-        fcntl = None  # type: ignore[assignment]
-    try:
         # The parent folder must be private, because it also contains data such as a site's.
         folder.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         folder.mkdir(exist_ok=True)
-        file = open(folder / "lock", "w")  # noqa: SIM115 - closed below
+        file = open(folder / "lock", "a")  # noqa: SIM115 - closed below
     except OSError as error:
         raise ImageError(f"Cannot store runtime images in {folder}: {error.strerror}.") from error
     with file:
-        if fcntl is None:
-            yield
-            return
-        try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except OSError:
-            report("Waiting for another process to finish building the runtime image")
-            fcntl.flock(file, fcntl.LOCK_EX)
+        with contextlib.suppress(OSError):  # Without file locks, a second process builds too.
+            if not try_lock(file):
+                report("Waiting for another process to finish building the runtime image")
+                while not try_lock(file):
+                    time.sleep(WAIT_STEP)
         yield
 
 
 def _build(recipe: Recipe, packages: Path | None) -> bytes:
     _require_builder()
-    with tempfile.TemporaryDirectory(prefix="image-") as name:
+    with tempfile.TemporaryDirectory(prefix="image-", ignore_cleanup_errors=True) as name:
         folder = Path(name)
-        _run(folder, write_inputs(recipe, packages, folder))
+        search_path = write_inputs(recipe, packages, folder)
+        # componentize-py adds the packages of the virtual environment, or else those of the system.
+        (folder / "empty" / "lib" / "site-packages").mkdir(parents=True)
+        # Windows may refuse to load the copy. The original still builds an image that works.
+        with contextlib.suppress(ImageError, OSError):
+            if copy_builder(folder / "builder"):
+                _run(folder, search_path, PYTHONPATH=str(folder / "builder"))
+        if not (folder / "image.wasm").exists():
+            _run(folder, search_path)
         image = LinkedImage((folder / "image.wasm").read_bytes())
     erase_build_traces(image)
     add_fast_paths(image)
@@ -107,13 +112,11 @@ def _require_builder() -> None:
         )
 
 
-def _run(folder: Path, search_path: Sequence[str]) -> None:
+def _run(folder: Path, search_path: Sequence[str], **variables: str) -> None:
     arguments = ["-d", "world.wit", "-w", "interpreter", "componentize"]
     arguments += [f"--python-path={name}" for name in search_path]
     program = "pymw_bridge.interpreter.guest.program"
-    # componentize-py adds the packages of the virtual environment, or else those of the system.
-    (folder / "empty" / "lib" / "site-packages").mkdir(parents=True)
-    environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH"}
+    environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH"} | variables
     environment["VIRTUAL_ENV"] = str(folder / "empty")
     command = [sys.executable, "-c", _PROGRAM, *arguments, program]
     try:

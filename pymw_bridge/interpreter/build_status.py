@@ -13,6 +13,7 @@ from time import sleep
 from typing import IO
 
 from pymw_bridge.atomic_file import PUBLIC, write_atomically
+from pymw_bridge.interpreter.file_lock import try_lock
 from pymw_bridge.interpreter.progress import Progress
 
 _POLL_INTERVAL = 0.5
@@ -75,20 +76,17 @@ class SharedBuild:
     def _exclusive(self, progress: Progress) -> Iterator[None]:
         with ExitStack() as stack:
             # Without file locks, a second process simply repeats the build.
-            with suppress(ImportError, OSError):
+            with suppress(OSError):
                 self._lock.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-                self._wait(stack.enter_context(self._lock.open("w")), progress)
+                self._wait(stack.enter_context(self._lock.open("a")), progress)
             yield
 
     def _wait(self, file: IO[str], progress: Progress) -> None:
-        import fcntl
-
         last_step = None
         for attempt in count():
-            try:
-                return fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                step = self._read().text
+            if try_lock(file):
+                return
+            step = self._read().text
             # On the first attempt, the lock may be held by a process that is only reading the
             # status.
             if attempt and step != last_step:
@@ -121,15 +119,8 @@ class SharedBuild:
         return BuildStatus(Phase.MISSING) if recorded.phase == Phase.BUILDING else recorded
 
     def _is_locked(self) -> bool:
-        try:
-            import fcntl
-
-            with self._lock.open() as file:
-                fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
-        except BlockingIOError:
-            return True
-        except (ImportError, OSError):
-            pass
+        with suppress(OSError), self._lock.open() as file:
+            return not try_lock(file, shared=True)
         return False
 
     def _write(self, status: BuildStatus) -> None:

@@ -10,6 +10,7 @@ import hashlib
 import os
 import platform
 import stat
+import sys
 from collections.abc import Callable
 from pathlib import Path
 
@@ -18,6 +19,13 @@ from pymw_bridge.interpreter.images import Image
 
 _MACHINE_ID = Path("/etc/machine-id")
 _PROCESSOR = Path("/proc/cpuinfo")
+
+
+def folder_for(image: Image) -> Path:
+    """Return a folder beside the image, unless Windows would let other users write there."""
+    if sys.platform == "win32" and not _is_in_home(image.path):
+        return Path.home() / "AppData" / "Local" / "pymw" / "compiled"
+    return image.path.parent / "compiled"
 
 
 def path_of(image: Image, settings: str, folder: Path) -> Path:
@@ -65,9 +73,13 @@ def _is_owned(path: Path, kind: Callable[[int], bool]) -> bool:
         return False
     if not kind(status.st_mode):
         return False
-    if not hasattr(os, "geteuid"):  # On Windows, other users cannot access the home folder.
-        return path.resolve().is_relative_to(Path.home().resolve())
+    if sys.platform == "win32":  # Other users cannot access the home folder.
+        return _is_in_home(path)
     return status.st_uid == os.geteuid() and not status.st_mode & 0o022
+
+
+def _is_in_home(path: Path) -> bool:
+    return path.resolve().is_relative_to(Path.home().resolve())
 
 
 def _fingerprint(settings: str) -> str:

@@ -46,7 +46,7 @@ CPython's own stack check (at about 1 MB) must trigger before this limit does. 2
 that.
 """
 THREAD_STACK = 256 * 1024 * 1024
-"""Stack size of a host thread that runs guests, in bytes."""
+"""Stack size in bytes of the volunteer app's thread, on which one guest calls another."""
 
 ENVIRONMENT = {"HOME": "/home", "TMPDIR": "/tmp", "TZ": "UTC", "LANG": "C.UTF-8"}  # noqa: S108
 """The complete set of environment variables inside the sandbox."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import os
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -13,9 +14,9 @@ _CGROUPS = Path("/sys/fs/cgroup")
 
 def usable_cpus() -> int:
     """Return the number of cores, within the CPU affinity and any control group's CPU quota."""
-    has_affinity = hasattr(os, "sched_getaffinity")
-    cores = len(os.sched_getaffinity(0)) if has_affinity else os.cpu_count() or 1
-    return min([cores, *filter(None, map(_quota, _groups()))])
+    if sys.platform != "linux":
+        return os.cpu_count() or 1
+    return min([len(os.sched_getaffinity(0)), *filter(None, map(_quota, _groups()))])
 
 
 def _groups() -> Iterator[Path]:

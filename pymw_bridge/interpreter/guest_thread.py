@@ -16,15 +16,16 @@ from collections.abc import Callable
 from queue import Empty, SimpleQueue
 from typing import Any, TypeVar
 
-from pymw_bridge.interpreter.constants import THREAD_STACK
+from pymw_bridge.interpreter.constants import WASM_STACK
 from pymw_bridge.interpreter.errors import WallClock
-from pymw_bridge.interpreter.timers import Timer, cpu_timer
+from pymw_bridge.interpreter.timers import WAIT_STEP, Timer, cpu_timer
 
 T = TypeVar("T")
 _local = threading.local()
 _start_lock = threading.Lock()
 _NAME = "guest"
-_POLL_INTERVAL = 2.0  # seconds
+_STACK = 2 * WASM_STACK
+"""Only `WASM_STACK` limits a guest. On Windows, CPython refuses a stack of 256 MiB or more."""
 
 
 class _GuestThread:
@@ -112,7 +113,7 @@ def clear_deadline() -> None:
 def _start(thread: _GuestThread, function: Callable[[], Any]) -> None:
     started = threading.Thread(target=_perform, args=(thread, function), name=_NAME)
     with _start_lock:  # The thread stack size is a process-wide setting.
-        before = threading.stack_size(THREAD_STACK)
+        before = threading.stack_size(_STACK)
         try:
             started.start()
         finally:
@@ -132,7 +133,7 @@ def _perform(thread: _GuestThread, function: Callable[[], Any]) -> None:
 def _serve_until_done(thread: _GuestThread) -> Any:
     while True:
         try:
-            kind, content = thread.messages.get(timeout=_POLL_INTERVAL)
+            kind, content = thread.messages.get(timeout=WAIT_STEP)
         except Empty:
             if thread.is_overdue():
                 raise WallClock(

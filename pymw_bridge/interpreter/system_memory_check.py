@@ -7,6 +7,7 @@ memory.
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 _OVERCOMMIT = Path("/proc/sys/vm/overcommit_memory")
@@ -15,10 +16,10 @@ _OVERCOMMIT_DISABLED = "2"
 
 def find_memory_limit() -> str | None:
     """Return a message, with a remedy, if the system limits this process's memory, or else None."""
-    try:
-        import resource
-    except ImportError:  # Not Unix.
+    if sys.platform == "win32":
         return None
+    import resource
+
     for name, option in ((resource.RLIMIT_AS, "-v"), (resource.RLIMIT_DATA, "-d")):
         if resource.getrlimit(name)[0] != resource.RLIM_INFINITY:
             return (

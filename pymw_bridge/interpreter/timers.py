@@ -7,6 +7,11 @@ from time import monotonic, process_time
 
 Timer = Callable[[], float]
 """A function that returns the seconds counted since the timer was started."""
+WAIT_STEP = 0.2
+"""The longest time in seconds for which the main thread may wait for a lock, queue or future.
+
+On Windows, Ctrl-C does not interrupt such a wait. On macOS, another thread may receive the signal.
+"""
 
 
 def wall_timer() -> Timer:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import atexit
 import os
 from collections.abc import Callable
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -204,17 +205,31 @@ def _load(image: Image, process: int) -> tuple[Engine, Component]:
     if missing is not None:
         raise ImageError(missing)
     engine = make_engine()
-    path = _code_path(image)
     try:
-        if code_cache.load_or_make(path, lambda: _compile(engine, image)):
-            return engine, Component.deserialize_file(engine, str(path))
-        return engine, Component(engine, image.read())
+        return engine, _cached_component(engine, image) or Component(engine, image.read())
     except WasmtimeError as error:
-        path.unlink(missing_ok=True)
         cause = str(error).strip().splitlines()[-1].strip()  # The root cause is on the last line.
         raise ImageError(
             f"The runtime image {image.sha256[:12]} cannot be loaded: {cause}."
         ) from error
+
+
+def _cached_component(engine: Engine, image: Image) -> Component | None:
+    """Return the image's machine code from the cache, or None if the cache cannot provide it."""
+    from wasmtime import WasmtimeError
+    from wasmtime.component import Component
+
+    path = _code_path(image)
+    for _ in range(2):  # The first file may be damaged, or compiled for another processor.
+        if not code_cache.load_or_make(path, lambda: _compile(engine, image)):
+            break
+        with suppress(WasmtimeError):  # Some systems refuse to map a file as executable.
+            return Component.deserialize_file(engine, str(path))
+        with suppress(WasmtimeError, OSError):
+            return Component.deserialize(engine, path.read_bytes())
+        with suppress(OSError):
+            path.unlink()
+    return None
 
 
 def _compile(engine: Engine, image: Image) -> bytes:
@@ -225,4 +240,4 @@ def _compile(engine: Engine, image: Image) -> bytes:
 
 def _code_path(image: Image) -> Path:
     settings = f"{installed_release()} {WASM_STACK}"
-    return code_cache.path_of(image, settings, image.path.parent / "compiled")
+    return code_cache.path_of(image, settings, code_cache.folder_for(image))

@@ -25,7 +25,7 @@ class DefensiveReflexAgent(ReflexCaptureAgent):
         They describe whether the agent stays on its own half, the number of visible invaders, the
         distance to the nearest invader, and whether the action stops or reverses.
         """
-    def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
+    def getWeights(self, gameState: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
     def get_features(self, game_state: GameState, action: str) -> Counter:
         """Return the defensive features of an action.
@@ -33,7 +33,7 @@ class DefensiveReflexAgent(ReflexCaptureAgent):
         They describe whether the agent stays on its own half, the number of visible invaders, the
         distance to the nearest invader, and whether the action stops or reverses.
         """
-    def get_weights(self, game_state: GameState, action: str) -> dict[str, float]:
+    def get_weights(self, game_state: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
 
 class OffensiveReflexAgent(ReflexCaptureAgent):
@@ -42,13 +42,13 @@ class OffensiveReflexAgent(ReflexCaptureAgent):
         """Return the negated amount of food left and the distance to the nearest food after
         `action`.
         """
-    def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
+    def getWeights(self, gameState: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
     def get_features(self, game_state: GameState, action: str) -> Counter:
         """Return the negated amount of food left and the distance to the nearest food after
         `action`.
         """
-    def get_weights(self, game_state: GameState, action: str) -> dict[str, float]:
+    def get_weights(self, game_state: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
 
 class ReflexCaptureAgent(CaptureAgent):
@@ -73,7 +73,7 @@ class ReflexCaptureAgent(CaptureAgent):
         """Return the dot product of the action's features and weights."""
     def getFeatures(self, gameState: GameState, action: str) -> Counter:
         """Return the features of an action. The only default feature is the resulting score."""
-    def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
+    def getWeights(self, gameState: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
     def register_initial_state(self, game_state: GameState) -> None:
         """Store the start position in `self.start`, then do the usual set-up."""
@@ -89,7 +89,7 @@ class ReflexCaptureAgent(CaptureAgent):
         """
     def get_features(self, game_state: GameState, action: str) -> Counter:
         """Return the features of an action. The only default feature is the resulting score."""
-    def get_weights(self, game_state: GameState, action: str) -> dict[str, float]:
+    def get_weights(self, game_state: GameState, action: str) -> dict[str, Any]:
         """Return the weight of each feature, by feature name."""
 
 def createTeam(firstIndex: int, secondIndex: int, isRed: bool, first: str = 'OffensiveReflexAgent', second: str = 'DefensiveReflexAgent', **options: Any) -> list[Any]:

@@ -190,7 +190,7 @@ def normalize(vectorOrCounter: Any) -> Any:
     0.
     """
 
-def nSample(distribution: list[float], values: Sequence[Any], n: int) -> list[Any]:
+def nSample(distribution: Sequence[float], values: Sequence[Any], n: int) -> list[Any]:
     """Return `n` random samples from `values`, where `values[i]` has the weight `distribution[i]`.
 
     The samples are in the same order as `values`. The call consumes `n` random numbers.
@@ -263,7 +263,7 @@ def get_probability(value: Any, distribution: Iterable[float], values: Iterable[
     of `values`.
     """
 
-def n_sample(distribution: list[float], values: Sequence[Any], n: int) -> list[Any]:
+def n_sample(distribution: Sequence[float], values: Sequence[Any], n: int) -> list[Any]:
     """Return `n` random samples from `values`, where `values[i]` has the weight `distribution[i]`.
 
     The samples are in the same order as `values`. The call consumes `n` random numbers.

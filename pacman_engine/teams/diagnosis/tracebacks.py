@@ -175,4 +175,4 @@ def frame_at(filename: str, line: int, function: str, folder: str) -> Frame:
 @lru_cache
 def _name_in(folder: str, filename: str) -> str:
     """Return a file's path relative to `folder`, resolving symlinks to get its archive name."""
-    return os.path.relpath(os.path.realpath(filename), folder)
+    return os.path.relpath(os.path.realpath(filename), folder).replace(os.sep, "/")

@@ -23,6 +23,7 @@ from pacman_engine.teams.loader.unused_imports import UnusedImportFinder
 Link = Callable[[str, str], None]
 _PATH = re.compile(rb"[\"'](?:\./)?((?:[^\"'\n/\\]+[/\\]+)+([^\"'\n/\\]+))[\"']")
 _FIRST_PART = re.compile(rb"[\"'](?:\./)?([^\"'/\n]+)")
+_NOT_RELATIVE_ON_WINDOWS = re.compile(r"[<>:|?*]")  # such as a drive, a URL or a pattern
 
 
 def enter_team_folder(top: str, main: str, link: Link) -> None:
@@ -67,7 +68,8 @@ def _link_longer_paths(top: str, here: str, link: Link) -> None:
         name = name.replace("\\\\", "\\")
         parts = [part for part in re.split(r"[/\\]", name) if part]
         path = os.path.join(here, name)
-        if ".." in parts or os.path.lexists(path):
+        is_foreign = os.sep == "\\" and _NOT_RELATIVE_ON_WINDOWS.search(name)
+        if ".." in parts or is_foreign or os.path.lexists(path):
             continue
         tails = (os.path.join(*parts[cut:]) for cut in range(len(parts)))
         files = (os.path.join(folder, tail) for tail in tails for folder in (here, top))

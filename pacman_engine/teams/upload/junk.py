@@ -21,6 +21,12 @@ _JUNK_FILE = re.compile(
     r"|\.git.*|\.coverage.*|\.python-version",
     re.IGNORECASE,
 )
+LIBRARY_COPY, LIBRARY_MARKER = "typings", ".sha256"
+"""The folder with an editor's copy of a course's library, and the file that marks it as such.
+
+pyright looks into a folder of this name without any settings.
+"""
+_COPY_SUFFIX = f"/{LIBRARY_COPY}/"
 _VENV_MARKER = "pyvenv.cfg"  # Marks the root of a virtual environment.
 _VENV_CONTENTS = re.compile(
     r"(pyvenv\.cfg|bin|scripts|include|share|etc|man|lib64"
@@ -50,17 +56,17 @@ _COMPILED_SUFFIXES = (".so", ".pyd", ".dll", ".dylib", ".exe")
 def without_junk(paths: Iterable[str]) -> set[str]:
     """Return the paths without files left by systems, editors and tools, or installed packages."""
     rest = {path for path in paths if not _is_tool_artefact(path)}
-    venvs = {path[: -len(_VENV_MARKER)] for path in rest if f"/{path}".endswith(f"/{_VENV_MARKER}")}
+    copies = {one for one in _marked(rest, LIBRARY_MARKER) if f"/{one}".endswith(_COPY_SUFFIX)}
+    rest = {path for path in rest if not _enclosing(path, copies)}
+    venvs = _marked(rest, _VENV_MARKER)
     rest = {
         path
         for path in rest
-        if not any(_is_installed(path, venv) for venv in _enclosing_venvs(path, venvs))
+        if not any(_is_installed(path, venv) for venv in _enclosing(path, venvs))
     }
     # A virtual environment's folder may also contain the agent. Otherwise drop the whole folder.
-    around = {
-        venv for path in rest if path.endswith(".py") for venv in _enclosing_venvs(path, venvs)
-    }
-    return {path for path in rest if around.issuperset(_enclosing_venvs(path, venvs))}
+    around = {venv for path in rest if path.endswith(".py") for venv in _enclosing(path, venvs)}
+    return {path for path in rest if around.issuperset(_enclosing(path, venvs))}
 
 
 def is_junk_folder(name: str, neighbours: Collection[str]) -> bool:
@@ -80,10 +86,15 @@ def _is_installed(path: str, venv: str) -> bool:
     return _VENV_CONTENTS.fullmatch(path, len(venv)) is not None
 
 
-def _enclosing_venvs(path: str, venvs: set[str]) -> list[str]:
-    """Return the virtual environment folders in `venvs` that contain `path`."""
-    ends = (index for index, letter in enumerate(path, 1) if letter == "/") if venvs else ()
-    return [path[:end] for end in (0, *ends) if path[:end] in venvs]
+def _marked(paths: set[str], marker: str) -> set[str]:
+    """Return the folders that contain a file of this name, each with its final slash."""
+    return {path.removesuffix(marker) for path in paths if f"/{path}".endswith(f"/{marker}")}
+
+
+def _enclosing(path: str, folders: set[str]) -> list[str]:
+    """Return those of the `folders` that contain `path`."""
+    ends = (index for index, letter in enumerate(path, 1) if letter == "/") if folders else ()
+    return [path[:end] for end in (0, *ends) if path[:end] in folders]
 
 
 def is_hidden(path: str) -> bool:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import codecs
 import re
+import unicodedata
 from collections.abc import Mapping
 
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
@@ -116,7 +117,7 @@ def _no_team_error(files: Mapping[str, bytes]) -> ArchiveError:
 
 def named_file(files: Mapping[str, bytes], path: str) -> str:
     """Return the archive path of the main file that the student chose, or raise `ArchiveError`."""
-    wanted = "/" + path.replace("\\", "/").removeprefix("./")
+    wanted = "/" + unicodedata.normalize("NFC", path).replace("\\", "/").removeprefix("./")
     found = [name for name in files if name.endswith(".py") and wanted.endswith(f"/{name}")]
     if found:
         return max(found, key=len)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import sys
 import tempfile
 import time
 from collections.abc import Iterator
@@ -34,7 +35,15 @@ def sweep() -> None:
 
 def _owner_is_running(folder: Path) -> bool:
     owner = folder.name.removeprefix(_PREFIX).partition("-")[0]
-    return not owner.isdigit() or Path("/proc", owner).exists()
+    if not owner.isdigit():
+        return True
+    if sys.platform == "win32":  # There, signal 0 is Ctrl-C.
+        return False
+    try:
+        os.kill(int(owner), 0)
+    except (ProcessLookupError, OverflowError):
+        return False
+    return True
 
 
 def clear(folder: Path) -> None:
@@ -61,7 +70,7 @@ def _flatten(folder: Path) -> bool:
         for child in _list_entries(entry.path):
             if child.is_dir(follow_symlinks=False):
                 _make_accessible(child.path)  # Moving a folder requires write permission on it.
-                os.rename(child.path, folder / f"{_MOVED}{time.monotonic_ns()}-{moved}")
+                os.rename(child.path, folder / f"{_MOVED}{os.urandom(8).hex()}")
                 moved += 1
             else:
                 os.unlink(child.path)
@@ -116,5 +125,5 @@ def _entries(path: str) -> Iterator[tuple[int, str]]:
     with found:
         for entry in found:
             with contextlib.suppress(FileNotFoundError):
-                blocks = entry.stat(follow_symlinks=False).st_blocks
+                blocks = getattr(entry.stat(follow_symlinks=False), "st_blocks", 0)
                 yield blocks, entry.path if entry.is_dir(follow_symlinks=False) else ""

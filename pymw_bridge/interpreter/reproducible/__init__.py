@@ -7,4 +7,5 @@ real folders, and has no option to turn them off.
 - `startup` fixes the hash seed, and installs `guest/build_imports.py` before the first import.
 - `snapshot` erases what the C libraries read before that.
 - `stripping` removes comments and docstrings, so that rewording them does not change the image.
+- `windows_builder` removes the differences between the builders for Windows and Linux.
 """

@@ -30,6 +30,15 @@ MEMBERS = [
     ("Actions", "getSuccessor", "tuple[float, float]", "position"),
     ("util.Counter()", "argMax", "Any", "largest"),
 ]
+WHOLE_WEIGHTS = """
+import util
+from baselineTeam import ReflexCaptureAgent
+
+class Mine(ReflexCaptureAgent):
+    def getWeights(self, gameState, action):
+        counts = [1, 3]
+        return {"food": 100, "distance": len(util.nSample(counts, "ab", 2))}
+"""
 
 
 def test_the_stubs_are_up_to_date():
@@ -100,6 +109,8 @@ def test_pyright_finds_no_error_in_the_starter_or_the_guides_examples(tmp_path, 
         guide = (ROOT / "docs" / "getting-started.md").read_text("utf-8")
         for number, code in enumerate(re.findall(r"```python\n(.*?)```", guide, re.DOTALL)):
             (folder / f"example{number}.py").write_text(code)
+        (folder / "weights.py").write_text(WHOLE_WEIGHTS)
+        assert main(["new", str(folder), "--editor-files"]) == 0
     (folder / "wrong.py").write_text("from myTeam import GameState\nGameState().getFod()\n")
     done = subprocess.run(
         [*pyright("index.js"), "--outputjson", "--pythonpath", sys.executable],

@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 import pytest
+import wasmtime
 
 from pacman_engine import runtime
 from pymw_bridge.interpreter import code_cache, wasm
@@ -229,6 +230,41 @@ def test_the_code_path_depends_on_image_settings_and_machine(code, tmp_path, mon
     monkeypatch.setattr("platform.machine", lambda: "vax")
     paths.add(code_cache.path_of(Image("a" * 64, tmp_path), "settings", code.parent))
     assert len(paths) == 5
+
+
+@pytest.fixture
+def load_tiny(store, monkeypatch):
+    """Return a function that loads a tiny image as a new process would, and counts compilations."""
+    image, compiled, compile_ = store.keep(wasmtime.wat2wasm("(component)")), [], wasm._compile
+    monkeypatch.setattr(wasm, "_compile", lambda *given: compiled.append(1) or compile_(*given))
+
+    def load() -> int:
+        wasm._load.__wrapped__(image, 0)
+        assert wasm.is_compiled(image)
+        return len(compiled)
+
+    return load
+
+
+def test_code_is_read_if_the_system_refuses_to_map_it(load_tiny, monkeypatch):
+    def refuse(*_):
+        raise wasmtime.WasmtimeError("Access denied")
+
+    monkeypatch.setattr("wasmtime.component.Component.deserialize_file", refuse)
+    assert [load_tiny(), load_tiny()] == [1, 1]
+
+
+def test_unusable_code_is_replaced_at_once(load_tiny, store):
+    load_tiny()
+    next(store.folder.glob("compiled/*")).write_bytes(b"for another processor")
+    assert [load_tiny(), load_tiny()] == [2, 2]
+
+
+def test_windows_caches_the_code_of_a_shared_image_at_home(load_tiny, tmp_path, monkeypatch):
+    monkeypatch.setattr("pathlib.Path.home", lambda: tmp_path / "home")
+    monkeypatch.setattr(sys, "platform", "win32")
+    assert [load_tiny(), load_tiny()] == [1, 1]
+    assert len(list((tmp_path / "home").rglob("*.code"))) == 1
 
 
 # -- The current runtime image --

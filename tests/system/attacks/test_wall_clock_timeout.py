@@ -32,7 +32,7 @@ def impatient(monkeypatch):
         with monkeypatch.context() as patch:
             patch.setattr(wasm, "WALL_FACTOR", 0.0)
             patch.setattr(wasm, "WALL_SPARE", 0.2)
-            patch.setattr(guest_thread, "_POLL_INTERVAL", 0.05)
+            patch.setattr(guest_thread, "WAIT_STEP", 0.05)
             yield
 
     return impatient
