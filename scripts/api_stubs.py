@@ -31,7 +31,9 @@ from pacman_engine.agent_api.aliases import SnakeCaseAliases, is_framework_class
 from pacman_engine.agent_api.grid import Cell
 from pacman_engine.agent_api.importing import FLAT_NAMES, STUBS_PACKAGE
 from pacman_engine.agent_api.spelling import is_camel, snake_case
+from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.match.testing import first_turn
+from pacman_engine.rules import MODERN
 from tournament.web.play.api_reference import documented_names
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -226,7 +228,7 @@ def _is_member(cls: type, name: str) -> bool:
 
 def _samples(team: ModuleType) -> dict[type, Any]:
     """Return an instance of each class whose attributes agents commonly read."""
-    agent, state = first_turn(team)
+    agent, state = first_turn(team, layout=DEFAULT_LAYOUT, rules=MODERN.name)
     me = state.getAgentState(agent.index)
     objects = (agent, state, state.data, state.data.layout, state.getWalls(), me, me.configuration)
     return {cls: one for one in objects for cls in type(one).__mro__}

@@ -9,13 +9,13 @@ that use a site's API are defined in `site_parser`.
 from __future__ import annotations
 
 import io
-import os
 import sys
 from collections.abc import Sequence
 
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.parser import build_parser
 from pacman_engine.cli.site_parser import parse_arguments
+from pacman_engine.cli.system_errors import describe_system_error, discard_output_if_closed
 from pacman_engine.client.errors import ClientError
 from pacman_engine.layout import LayoutError
 from pacman_engine.match.replay import ReplayError
@@ -39,9 +39,9 @@ _EXPECTED = (
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run one command and return its exit code. For invalid options, argparse exits with 2."""
     words = sys.argv[1:] if arguments is None else arguments
-    options = parse_arguments(build_parser(words[0] if words else ""), words)
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # the terminal may lack some characters
+    options = parse_arguments(build_parser(words[0] if words else ""), words)
     try:
         code: int = options.run(options)
         sys.stdout.flush()
@@ -64,10 +64,7 @@ def _needs_main_file(error: Exception) -> bool:
 
 
 def _system_error(error: OSError) -> int:
-    if isinstance(error, BrokenPipeError):
-        # The reader (such as `| head`) closed the pipe. Avoid another error when Python exits.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+    if discard_output_if_closed(error):
         return 0
-    name = f"{error.filename}: " if error.filename else ""
-    print(f"Error: {name}{error.strerror or error}.", file=sys.stderr)
+    print(f"Error: {describe_system_error(error)}", file=sys.stderr)
     return BAD_INPUT

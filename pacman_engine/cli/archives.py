@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import hashlib
+import re
+from collections.abc import Iterator
 from itertools import chain
 from pathlib import Path
 
@@ -52,12 +54,21 @@ def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
     team = find_team(given, main)
     if given in team_names() and team.sha256 == builtin_team(given).sha256:
         team = next((old for old in earlier_teams(given) if old.sha256 == sha256), team)
+    team = next((one for one in _with_either_line_end(team) if one.sha256 == sha256), team)
     if team.sha256 != sha256:
         raise ArchiveMismatch(
             f"{given} is not the {side} team that played this match. It has the SHA-256 "
             f"{team.sha256}, but the replay records {sha256}."
         )
     return team
+
+
+def _with_either_line_end(team: TeamArchive) -> Iterator[TeamArchive]:
+    """Yield the team as Git checks it out on other systems, which changes its text files."""
+    texts = {name: data for name, data in team.files.items() if b"\0" not in data}
+    for end in (b"\n", b"\r\n"):
+        converted = {name: re.sub(rb"\r?\n", end, data) for name, data in texts.items()}
+        yield TeamArchive({**team.files, **converted}, team.main)
 
 
 def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:

@@ -13,6 +13,7 @@ from pacman_engine.cli.play import find_layout
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault, print_output
 from pacman_engine.cli.trial import play_trial
+from pacman_engine.client.shell import command
 from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.upload.archive import find_team
 
@@ -25,7 +26,7 @@ _TITLES = {
 }
 _NEEDS_NUMPY = (
     "The team needs numpy, but this runtime image does not include it. Build an image that does "
-    "with `pacman-engine image build --numpy`, or download your site's image and pass it with "
+    "with `{} image build --numpy` on Linux, or download your site's image and pass it with "
     "--image. Then run the check again."
 )
 
@@ -73,7 +74,7 @@ def run(options: argparse.Namespace) -> int:
         )
         print(f"\nVerdict: {report['verdict']}{but}")
         if report["lacks"] == ["numpy"]:
-            print(_NEEDS_NUMPY)
+            print(_NEEDS_NUMPY.format(command()))
     if options.json:
         write_json(options.json, report)
     return 0 if report["verdict"] == "ready" else 1

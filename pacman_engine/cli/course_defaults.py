@@ -21,7 +21,6 @@ from pacman_engine.cli.course_game import (
 )
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.library_option import given_library
-from pacman_engine.cli.program_name import command
 from pacman_engine.cli.site_images import site_image
 from pacman_engine.client.course_settings import (
     CourseSettings,
@@ -30,6 +29,7 @@ from pacman_engine.client.course_settings import (
 )
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import current_login
+from pacman_engine.client.shell import command
 from pacman_engine.layout import Layout
 from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.rules import RULES_VERSION
@@ -53,7 +53,7 @@ def load_course(options: argparse.Namespace) -> CourseSettings | None:
     if options.no_course:
         return None
     try:
-        course = _settings_of_login()
+        course = course_of_login()
     except ClientError as error:
         message = f"Cannot get your course's settings. {error}\n{WITHOUT_COURSE}"
         raise ClientError(message, error.code) from error
@@ -62,7 +62,8 @@ def load_course(options: argparse.Namespace) -> CourseSettings | None:
     return course
 
 
-def _settings_of_login() -> CourseSettings | None:
+def course_of_login() -> CourseSettings | None:
+    """Return the saved settings, after refreshing them if they are old. Raises `ClientError`."""
     try:
         login = current_login()
     except ClientError as error:

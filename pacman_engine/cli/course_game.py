@@ -7,7 +7,6 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.program_name import command
 from pacman_engine.client import libraries
 from pacman_engine.client.course_settings import (
     CourseSettings,
@@ -16,6 +15,7 @@ from pacman_engine.client.course_settings import (
 )
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import require_login
+from pacman_engine.client.shell import command, python_command
 from pacman_engine.match.text import escape_controls, format_count
 from pacman_engine.rules import RULES_VERSION, Rules, UnknownRules
 from pacman_engine.teams.library import Library
@@ -79,9 +79,10 @@ def course_rules(course: CourseSettings) -> Rules:
 
 
 def upgrade_error(course: CourseSettings, needed: str) -> UsageError:
+    install = python_command("-m", "pip", "install", "--force-reinstall", course.package_url)
     return UsageError(
-        f"The site uses {needed}, which this installation does not support. Run `pip install "
-        f"--force-reinstall {course.package_url}` and then `{command()} status`.\n{WITHOUT_COURSE}"
+        f"The site uses {needed}, which this installation does not support. Run `{install}` and "
+        f"then `{command()} status`.\n{WITHOUT_COURSE}"
     )
 
 

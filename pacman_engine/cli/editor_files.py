@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 from pathlib import Path
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
+from pacman_engine.client.libraries import extract_copy
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.api_shims import shim_text
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.teams.upload.junk import LIBRARY_COPY, LIBRARY_MARKER
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 
 _PACKAGE = "contest"
@@ -21,25 +25,44 @@ _DEBUG_MATCH = {
     "module": "pacman_engine",
     "args": ["play", "--red", ".", "--blue", "baseline", "--sandbox", "none"],
     "cwd": "${workspaceFolder}",
+    # As in the sandbox, a team's types.py does not replace Python's, and files are read as UTF-8.
+    "env": {"PYTHONSAFEPATH": "1", "PYTHONUTF8": "1"},
 }
 
 
-def add_editor_files(folder: Path, team: TeamArchive) -> list[str]:
+def add_editor_files(folder: Path, team: TeamArchive, library: Library | None) -> list[str]:
     """Create the files that the team in `folder` lacks, and return their relative paths.
 
-    Nothing is overwritten, and no shim hides one of the team's own modules.
+    Only the copy of the library is ever replaced, and no shim hides one of the team's modules.
     """
     files = {
         module.replace(".", "/") + ".py": shim_text(module.rpartition(".")[2])
-        for module in _api_modules(team)
+        for module in (*_api_modules(team), *_library_modules(library))
     }
     launch = {"version": "0.2.0", "configurations": [_DEBUG_MATCH]}
     files[".vscode/launch.json"] = json.dumps(launch, indent=2) + "\n"
     missing = [name for name in files if _is_free(folder, Path(name))]
     for name in missing:
         (folder / name).parent.mkdir(exist_ok=True)
-        (folder / name).write_text(files[name], encoding="utf-8")
+        (folder / name).write_bytes(files[name].encode())
+    if library and _copy_library(library, folder / LIBRARY_COPY):
+        missing.append(f"{LIBRARY_COPY}/")
     return missing
+
+
+def _library_modules(library: Library | None) -> list[str]:
+    """Leave out the names under which a match finds another module first."""
+    taken = {*sys.stdlib_module_names, *FLAT_NAMES, _PACKAGE}
+    return [name for name in library.modules if name not in taken] if library else []
+
+
+def _copy_library(library: Library, copy: Path) -> bool:
+    """Only editors read this copy. Tests import the current library."""
+    is_taken = copy.is_symlink() or (copy.exists() and not (copy / LIBRARY_MARKER).is_file())
+    if is_taken or not extract_copy(library, copy):
+        return False
+    (copy / ".gitignore").write_bytes(b"*\n")
+    return True
 
 
 def _api_modules(team: TeamArchive) -> list[str]:

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pacman_engine.cli.program_name import command
 from pacman_engine.match.fault_text import traceback_entries, variable_lines
 from pacman_engine.match.text import format_count
 from pacman_engine.teams.faults import FaultKind
@@ -49,10 +47,6 @@ def local_advice(fault: Mapping[str, Any]) -> str:
     if fault["kind"] not in _EXCEPTIONS or not any(frame["own"] for frame in fault["traceback"]):
         return ""
     return "add print() above that line and repeat this command, which shows the last output."
-
-
-def command_line(*arguments: str) -> str:
-    return f"{command()} {shlex.join(arguments)}"
 
 
 def summarise_steps(steps: Sequence[Mapping[str, Any]]) -> str:

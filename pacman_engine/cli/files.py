@@ -31,7 +31,7 @@ def write_json(name: str, document: Any) -> None:
     if name == "-":
         sys.stdout.write(text)
     else:
-        Path(name).write_text(text, encoding="utf-8")
+        Path(name).write_bytes(text.encode())
 
 
 def read_replay(name: str) -> Replay:

@@ -6,6 +6,7 @@ import sys
 from typing import TYPE_CHECKING
 
 from pacman_engine.cli.errors import UsageError
+from pacman_engine.client.shell import command
 from pacman_engine.runtime.pinned import RuntimeMissing, named_image
 from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.backends import require_backend
@@ -42,13 +43,30 @@ def given_image(text: str) -> Image:
 
 
 def _newest_image() -> Image:
-    from pacman_engine.numpy_image import newest_image
-    from pacman_engine.runtime import ImageError
+    from pacman_engine import numpy_image
+    from pacman_engine.runtime.images import released_image
 
+    return numpy_image.find() or released_image() or own_image()
+
+
+def own_image() -> Image:
+    """Return the image that this computer builds. Right after a build, say if it is unexpected."""
+    from pacman_engine.runtime import ImageError, current_image, expected, recipe, store
+
+    if found := store().of_recipe(recipe().key):
+        return found
+    advice = f"After `{command('login')} URL`, matches use your site's image."
     try:
-        return newest_image(_log)
+        image = current_image(_log)
     except ImageError as error:
-        raise UsageError(str(error)) from error
+        raise UsageError(f"{error} {advice}") from error
+    if image.sha256 != expected.IMAGE:
+        _log(
+            f"Note: This computer built the runtime image {image.sha256[:12]} instead of "
+            f"{expected.IMAGE[:12]}, so an agent near a time limit may play differently than on a "
+            f"site. {advice}"
+        )
+    return image
 
 
 def ensure_compiled(image: Image) -> None:

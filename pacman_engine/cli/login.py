@@ -13,7 +13,6 @@ from typing import Any
 from urllib.parse import urlencode
 
 from pacman_engine.cli.course_game import describe_game, library_folder, update_course
-from pacman_engine.cli.program_name import command
 from pacman_engine.cli.site_command import Outcome, advising, say, site_command, warn
 from pacman_engine.cli.site_text import expiry_warning
 from pacman_engine.client import token_format
@@ -30,6 +29,7 @@ from pacman_engine.client.login import (
     variable,
 )
 from pacman_engine.client.lookups import matching
+from pacman_engine.client.shell import command
 from pacman_engine.client.site_info import Site, discover_site, upgrade_advice
 from pacman_engine.client.site_urls import SiteUrl, is_same_site, parse_url, strip_pasted
 
@@ -63,7 +63,9 @@ def run(options: argparse.Namespace) -> Outcome:
             settings = update_course(connection, course["slug"])
             lines.append(f"Local matches now use the course's game: {describe_game(settings)}.")
             if folder := library_folder(settings):
-                lines.append(f"To read the library, or to add it to your editor's path: {folder}")
+                lines.append(f"You can read the course library in {folder}")
+                add = command("new", "FOLDER", "--editor-files")
+                lines.append(f"To use it in an existing team's editor and tests, run: {add}")
         except ClientError as error:
             warn(f"Local matches cannot use the course's settings yet. {error}")
         _warn_about_token(account, connection.site_url)

@@ -1,27 +1,37 @@
-"""A process pool that plays many matches in parallel and returns the results in order."""
+"""A process pool that plays many matches in parallel and returns the results in order.
+
+A series usually ends by killing its processes. `ProcessPoolExecutor` takes that for a failure, and
+on Windows its threads then print tracebacks, so each process has a plain pipe instead.
+"""
 
 from __future__ import annotations
 
 import gc
 import multiprocessing
 import os
+import pickle
 import tempfile
-from collections import deque
-from collections.abc import Generator, Iterator
-from concurrent.futures import ProcessPoolExecutor
-from concurrent.futures.process import BrokenProcessPool
-from contextlib import contextmanager
-from itertools import islice
+import traceback
+from collections.abc import Callable, Generator, Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
+from itertools import count
+from multiprocessing.connection import wait
+from typing import Any
 
 from pacman_engine.cli.match_player import MatchPlayer, MatchRequest, Played
-from pacman_engine.job.parent_watch import follow_parent
 from pacman_engine.teams.interface import HostFault
 from pymw_bridge.interpreter.cpus import usable_cpus
+from pymw_bridge.interpreter.pool_worker import run_worker
+from pymw_bridge.interpreter.timers import WAIT_STEP
 
-_QUEUED_PER_PROCESS = 3  # so that one long match does not idle the other processes
+Pipe = Any  # The class of a connection differs between systems.
+_AHEAD_PER_PROCESS = 3  # so that one long match does not idle the other processes
 _MAX_PROCESSES = 61  # the limit on Windows
-_HASH_SEED = "PYTHONHASHSEED"
-_worker_state: dict[str, MatchPlayer] = {}
+_VARIABLES = {
+    "PYTHONHASHSEED": "0",  # A team without a sandbox may depend on the order of a set.
+    "PYTHONSAFEPATH": "1",  # The working directory may have a team's own queue.py or types.py.
+}
 
 
 def play_in_parallel(
@@ -34,59 +44,86 @@ def play_in_parallel(
     process of the pool dies.
     """
     processes = min(_MAX_PROCESSES, cores or usable_cpus())
-    queued = 1 if processes == 1 else _QUEUED_PER_PROCESS * processes
-    with _pool(processes, player) as pool:
+    with _pool(player) as start:
         try:
-            ahead = deque(pool.submit(_play, request) for request in islice(requests, queued))
-            while ahead:
-                yield ahead.popleft().result()
-                ahead.extend(pool.submit(_play, request) for request in islice(requests, 1))
-        except BrokenProcessPool as error:
+            for result in _results(requests, start, processes):
+                if isinstance(result, Exception):
+                    raise result
+                yield result
+        except (EOFError, ConnectionError) as error:
             raise HostFault(
                 "A process was killed while it was playing a match. Try a lower number for --cores."
                 + (" Without a sandbox, a team can also end it." * (player.backend == "none"))
             ) from error
 
 
+def _results(
+    requests: Iterator[MatchRequest], start: Callable[[], Pipe], processes: int
+) -> Iterator[Played | Exception]:
+    idle: list[Pipe] = []
+    busy: dict[Pipe, int] = {}
+    done: dict[int, Played | Exception] = {}
+    for number in count():
+        while number not in done:
+            while len(busy) < processes and len(busy) + len(done) < _AHEAD_PER_PROCESS * processes:
+                if (request := next(requests, None)) is None:
+                    break
+                pipe = idle.pop() if idle else start()
+                pipe.send(request)
+                busy[pipe] = number + len(busy) + len(done)
+            if not busy:
+                return
+            ready: list[Pipe] = wait(list(busy), WAIT_STEP)
+            done |= {busy.pop(pipe): pipe.recv() for pipe in ready}
+            idle += ready
+        yield done.pop(number)
+
+
 @contextmanager
-def _pool(processes: int, player: MatchPlayer) -> Iterator[ProcessPoolExecutor]:
-    """Yield a pool whose temporary files are removed even though its processes are killed."""
-    others = set(multiprocessing.active_children())
+def _pool(player: MatchPlayer) -> Iterator[Callable[[], Pipe]]:
+    """Yield a function that starts a process. Afterwards, kill them and remove their files."""
     spawning = multiprocessing.get_context("spawn")
     temporary = tempfile.TemporaryDirectory(prefix="pacman-pool-", ignore_cleanup_errors=True)
-    with temporary as folder, _same_hashes():
-        arguments = (player, folder, gc.get_threshold()[0])
-        pool = ProcessPoolExecutor(processes, spawning, _init_worker, arguments)
-        try:
-            yield pool
-        finally:
-            for process in set(multiprocessing.active_children()) - others:
-                process.kill()
-            pool.shutdown()
+    with temporary as folder, _worker_environment(), ExitStack() as clean_up:
+        serve = pickle.dumps(partial(_serve, player, folder, gc.get_threshold()[0]))
+
+        def start() -> Pipe:
+            ours, theirs = map(clean_up.enter_context, spawning.Pipe())
+            process = spawning.Process(target=run_worker, args=(serve, theirs))
+            process.start()
+            clean_up.callback(process.join)
+            clean_up.callback(process.kill)
+            theirs.close()
+            return ours
+
+        yield start
 
 
 @contextmanager
-def _same_hashes() -> Iterator[None]:
-    """Give new processes the same order of sets, on which a team without a sandbox may depend."""
-    is_set = _HASH_SEED in os.environ
-    os.environ.setdefault(_HASH_SEED, "0")
+def _worker_environment() -> Iterator[None]:
+    added = {name: value for name, value in _VARIABLES.items() if name not in os.environ}
+    os.environ.update(added)
     try:
         yield
     finally:
-        if not is_set:
-            del os.environ[_HASH_SEED]
+        for name in added:
+            del os.environ[name]
 
 
-def _init_worker(player: MatchPlayer, folder: str, young_objects: int) -> None:
-    follow_parent()
+def _serve(player: MatchPlayer, folder: str, young_objects: int, pipe: Pipe) -> None:
     gc.set_threshold(young_objects)
     gc.freeze()
     if player.backend == "none":  # a jailed team may run as a user who cannot enter the folder
         tempfile.tempdir = folder
-    _worker_state["player"] = player
+    with suppress(EOFError, ConnectionError):  # The parent has died.
+        while True:
+            pipe.send(_play(player, pipe.recv()))
+            gc.collect()  # With the command's high threshold, old teams would pile up.
 
 
-def _play(request: MatchRequest) -> Played:
-    played = _worker_state["player"].play(request)
-    gc.collect()  # With the command's high threshold, old teams would pile up.
-    return played
+def _play(player: MatchPlayer, request: MatchRequest) -> Played | Exception:
+    try:
+        return player.play(request)
+    except Exception as error:
+        error.add_note(traceback.format_exc())  # Pickling loses the traceback.
+        return error

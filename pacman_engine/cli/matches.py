@@ -6,10 +6,10 @@ import argparse
 from collections.abc import Mapping
 from typing import Any
 
-from pacman_engine.cli.program_name import command
 from pacman_engine.cli.site_command import Outcome, open_session, site_command
 from pacman_engine.cli.tables import format_table
 from pacman_engine.client.lookups import find_in_course
+from pacman_engine.client.shell import command
 
 Match = Mapping[str, Any]
 _OPPONENTS = {"red": "blue", "blue": "red"}

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import argparse
-import shlex
 from pathlib import Path
 
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.program_name import command
+from pacman_engine.client.errors import ClientError
+from pacman_engine.client.shell import command, quote
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import TeamArchive, read_files
 
 STYLES = ("classic", "contest")
@@ -33,25 +34,37 @@ _ADDED = "Added these files for your editor. They are not submitted.\n  {files}"
 
 
 def run(options: argparse.Namespace) -> int:
-    """Create a folder with the starter team. No existing file is ever changed."""
+    """Create a folder with the starter team. None of the user's files is ever changed."""
     from pacman_engine.cli.editor_files import add_editor_files  # every command imports this module
 
     if options.editor_files:
-        added = add_editor_files(Path(options.team), _existing_team(options.team))
+        added = add_editor_files(Path(options.team), _existing_team(options.team), _library())
         print(_ADDED.format(files="\n  ".join(added)) if added else "No file was missing.")
         return 0
     folder = _new_folder(options.team)
     text = starter(options.style)
     folder.mkdir()
-    (folder / _FILE).write_text(text, encoding="utf-8")
-    add_editor_files(folder, TeamArchive({_FILE: text.encode()}, _FILE))
-    file, team = (shlex.quote(str(path)) for path in (folder / _FILE, folder))
+    (folder / _FILE).write_bytes(text.encode())
+    add_editor_files(folder, TeamArchive({_FILE: text.encode()}, _FILE), _library())
+    file, team = (quote(str(path)) for path in (folder / _FILE, folder))
     print(_NEXT_STEPS.format(file=file, team=team, command=command()), end="")
     return 0
 
 
 def starter(style: str) -> str:
     return (_STARTERS / style / _FILE).read_text(encoding="utf-8")
+
+
+def _library() -> Library | None:
+    from pacman_engine.cli.course_defaults import course_of_login
+    from pacman_engine.cli.course_game import course_library, log
+
+    try:
+        course = course_of_login()
+        return course_library(course) if course else None
+    except ClientError as error:
+        log(f"Note: The course's library was not added. {str(error).splitlines()[0]}")
+        return None
 
 
 def _existing_team(name: str) -> TeamArchive:

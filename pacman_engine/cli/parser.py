@@ -8,9 +8,7 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import TypeAlias
 
-from pacman_engine import ENGINE_VERSION
 from pacman_engine.cli import new
-from pacman_engine.cli.program_name import command
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
     CommandParser,
@@ -29,6 +27,8 @@ from pacman_engine.cli.shared_options import (
     port_number,
 )
 from pacman_engine.cli.site_parser import add_site_commands
+from pacman_engine.cli.version import ShowVersion
+from pacman_engine.client.shell import command
 from pacman_engine.layouts.notes import OTHER_MAZES
 from pacman_engine.teams.backends import BACKENDS
 from pacman_engine.trials.comparison import MAX_PAIRS, OPPONENTS
@@ -74,7 +74,7 @@ def build_parser(name: str = "") -> argparse.ArgumentParser:
         epilog=textwrap.fill(_EXIT_CODES, _HELP_WIDTH),
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    parser.add_argument("--version", action="version", version=f"engine {ENGINE_VERSION}")
+    parser.add_argument("--version", action=ShowVersion, nargs=0, help="show the version and exit")
     commands: Commands = parser.add_subparsers(
         prog=parser.prog,
         help=argparse.SUPPRESS,

@@ -25,7 +25,6 @@ from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.keep_files import LocalTeam, require_source_folder
 from pacman_engine.cli.logs_file import Logs, write_logs
-from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.report import (
     print_fault,
@@ -36,6 +35,7 @@ from pacman_engine.cli.report import (
 )
 from pacman_engine.cli.team_options import display_names, parse_team_options
 from pacman_engine.cli.terminal_viewer import Screen
+from pacman_engine.client.shell import command
 from pacman_engine.layout import DEFAULT_LAYOUT, RANDOM_PREFIX, Layout, LayoutError, load_layout
 from pacman_engine.match.evidence import (
     MAX_OPTIONS_LENGTH,

@@ -8,8 +8,8 @@ from time import monotonic
 
 from pacman_engine import numpy_image
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.image_option import ensure_compiled
-from pacman_engine.cli.program_name import command
+from pacman_engine.cli.image_option import ensure_compiled, own_image
+from pacman_engine.client.shell import command
 from pacman_engine.runtime import Image, ImageError, current_image, recipe, store
 from pacman_engine.runtime.versions import version_of
 from pymw_bridge.interpreter import wasm
@@ -27,7 +27,7 @@ def build(options: argparse.Namespace) -> int:
 
 
 def _build_plain() -> Image:
-    image = current_image(_log)
+    image = own_image()
     ensure_compiled(image)
     return image
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 
 from pacman_engine.cli.course_defaults import game_arguments
 from pacman_engine.cli.errors import UsageError
-from pacman_engine.cli.failure_text import command_line
+from pacman_engine.client.shell import command
 from pacman_engine.layout import Layout
 
 MAX_SEED_LENGTH = 40
@@ -39,4 +39,4 @@ def play_command(options: argparse.Namespace, given: Mapping[str, str | None]) -
         if value
         for word in ([f"--{name}={value}"] if value.startswith("-") else [f"--{name}", value])
     ]
-    return command_line("play", *words, *game_arguments(options))
+    return command("play", *words, *game_arguments(options))

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pacman_engine.cli.failure_text import command_line, failure_lines, summarise_steps
+from pacman_engine.cli.failure_text import failure_lines, summarise_steps
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.site_command import say
 from pacman_engine.cli.site_text import describe_level, format_time
+from pacman_engine.client.shell import command
 from pacman_engine.match.text import escape_controls
 
 _MAX_OUTPUT_LENGTH = 2_000
@@ -78,7 +80,7 @@ def trial_lines(version: int, trial: Mapping[str, Any], team: Sequence[str]) -> 
     if level := trial.get("level"):
         lines.append(f"Level: {describe_level(version, level)}")
     if not trial["is_finished"]:
-        results = f"`{command_line('status')}`" if "level" in trial else "The report"
+        results = f"`{command('status')}`" if "level" in trial else "The report"
         lines.append(f"The trial matches continue on the site. {results} will show the result.")
     elif not level:
         lines.append("The trial matches have ended. See the report for their results.")
@@ -88,9 +90,11 @@ def trial_lines(version: int, trial: Mapping[str, Any], team: Sequence[str]) -> 
 def error_lines(error: Mapping[str, Any], context: str, team: Sequence[str]) -> list[str]:
     """Return an error from the API, with the command that reproduces it on the local `team`."""
     if url := error.get("match_url"):
-        debug = command_line("debug", url, *team)
+        debug = command("debug", url, *team)
+    elif for_posix := error.get("command"):
+        debug = command(*shlex.split(for_posix)[1:])
     else:
-        debug = error.get("command") or command_line("check", *team)
+        debug = command("check", *team)
     return failure_lines({**error, "message": error["message"] or error["title"]}, context, debug)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import os
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, redirect_stdout, suppress
@@ -14,6 +13,7 @@ from typing import Any
 from pacman_engine.cli.course_game import update_course
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
+from pacman_engine.cli.system_errors import describe_system_error, discard_output_if_closed
 from pacman_engine.client.connection import Connection
 from pacman_engine.client.course_settings import CourseSettings
 from pacman_engine.client.courses import Course, find_course
@@ -80,8 +80,7 @@ def failure(error: BaseException, before: str = "", after: str = "") -> Outcome:
         code = "invalid-archive"
         message += " Choose the main file with --main FILE." if error.choices else ""
     elif isinstance(error, OSError):
-        name = f"{error.filename}: " if error.filename else ""
-        code, message = "system-error", f"{name}{error.strerror or error}."
+        code, message = "system-error", describe_system_error(error)
     elif isinstance(error, KeyboardInterrupt):
         code, message = "interrupted", "Interrupted."
     message = f"{before}{message}{after}"
@@ -93,12 +92,9 @@ def say(text: str = "") -> None:
     """Print text that may come from the site, at once. A closed pipe does not stop the command."""
     try:
         print(escape_controls(text), flush=True)
-    except BrokenPipeError:
-        _discard_output()
-
-
-def _discard_output() -> None:
-    os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+    except OSError as error:
+        if not discard_output_if_closed(error):
+            raise
 
 
 def warn(text: str) -> None:

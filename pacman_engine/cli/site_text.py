@@ -8,6 +8,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from pacman_engine.client.responses import incompatible
+from pacman_engine.client.shell import command
 from pacman_engine.match.text import format_count
 
 EXPIRY_WARNING = timedelta(days=14)
@@ -44,12 +45,14 @@ def time_left(text: str) -> str:
 
 
 def expiry_warning(account: Mapping[str, Any], site_url: str) -> str:
-    """Return a warning if the token expires soon, or else ""."""
-    expires_at = account["token"]["expires_at"]
-    if parse_time(expires_at) - datetime.now(UTC) > EXPIRY_WARNING:
+    """Return a warning in the last quarter of the token's life, but at most 14 days ahead."""
+    expires_at, period = account["token"]["expires_at"], EXPIRY_WARNING
+    if created_at := account["token"].get("created_at"):  # older sites do not send it
+        period = min(period, (parse_time(expires_at) - parse_time(created_at)) / 4)
+    if parse_time(expires_at) - datetime.now(UTC) > period:
         return ""
     return (
-        f"Your token expires {time_left(expires_at)}. Run `pacman-engine login {site_url}` to "
+        f"Your token expires {time_left(expires_at)}. Run `{command('login', site_url)}` to "
         "create a new one, and update PACMAN_TOKEN if you use it."
     )
 

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import argparse
-import shlex
 from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pacman_engine.cli.course_defaults import game_arguments
-from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault
 from pacman_engine.cli.tables import format_table
+from pacman_engine.client.shell import command
 from pacman_engine.layout import Layout
 from pacman_engine.match.game import Game
 from pacman_engine.match.text import escape_controls
@@ -100,4 +99,4 @@ def _command(match: Mapping[str, Any], options: argparse.Namespace) -> str:
     if options.image:
         arguments += ["--image", options.image]
     arguments += game_arguments(options)
-    return f"{command()} {shlex.join(arguments)}"
+    return command(*arguments)

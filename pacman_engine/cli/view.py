@@ -6,8 +6,9 @@ import argparse
 import os
 import sys
 import webbrowser
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
+from socketserver import ThreadingTCPServer
 from typing import Any
 
 from pacman_engine.cli.files import check_writable, write_json
@@ -63,7 +64,7 @@ def _viewer_documents(match: tuple[Replay, Logs]) -> tuple[Playback, list[DebugL
 def serve(text: str, port: int = 0) -> None:
     """Serve an HTML page on localhost until Ctrl-C, and open it in a browser if possible."""
     with create_server(text, port) as server:
-        url = f"http://{_LOOPBACK}:{server.server_port}/"
+        url = f"http://{_LOOPBACK}:{server.server_address[1]}/"
         print(f"Watch the match at {url} (press Ctrl+C to stop).", flush=True)
         if _has_display():
             webbrowser.open(url)
@@ -73,9 +74,16 @@ def serve(text: str, port: int = 0) -> None:
             print()
 
 
-def create_server(text: str, port: int = 0) -> ThreadingHTTPServer:
+class _Server(ThreadingTCPServer):
+    """Unlike `HTTPServer`, this does not look up the host's name, which can take 30 s on macOS."""
+
+    daemon_threads = True
+    allow_reuse_address = sys.platform != "win32"  # There, it would share a port that is in use.
+
+
+def create_server(text: str, port: int = 0) -> ThreadingTCPServer:
     """Return an HTTP server that serves a single HTML page on the loopback interface."""
-    return ThreadingHTTPServer((_LOOPBACK, port), _handler(text.encode()))
+    return _Server((_LOOPBACK, port), _handler(text.encode()))
 
 
 def _has_display() -> bool:

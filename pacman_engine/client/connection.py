@@ -10,6 +10,7 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.client import token_format, transport
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.responses import document_of, error_of, incompatible
+from pacman_engine.client.shell import command
 from pacman_engine.client.site_urls import is_same_site, is_secure, parse_url
 from pacman_engine.client.transport import OnProgress, Response
 
@@ -117,7 +118,7 @@ class Connection:
         else:
             raise ClientError(
                 f"{path_or_url[:200]} is not on {self.site_url}, so it was not requested. If the "
-                "site has moved, run `pacman-engine login` with its new URL.",
+                f"site has moved, run `{command()} login` with its new URL.",
                 "other-site",
             )
         return quote(target, safe="/?&=%+:,", errors="replace")

@@ -16,13 +16,13 @@ from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import config_folder
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.junk import LIBRARY_MARKER
 
 if TYPE_CHECKING:
     from pacman_engine.client.connection import Connection
 
 MAX_BYTES = 50_000_000
 MISSING = "library-missing"
-_MARKER = ".sha256"
 
 
 def library_with_hash(data: bytes, sha256: str) -> Library | None:
@@ -84,11 +84,11 @@ def copy_folder(site_url: str, course: str) -> Path:
 def extract_copy(library: Library, folder: Path) -> bool:
     """Make `folder` a copy of the library. Return False if it already was. Raises OSError."""
     with suppress(OSError):
-        if (folder / _MARKER).read_bytes() == library.sha256.encode():
+        if (folder / LIBRARY_MARKER).read_bytes() == library.sha256.encode():
             return False
     shutil.rmtree(folder, ignore_errors=True)
     _make_folder()
-    for name, data in {**library.files, _MARKER: library.sha256.encode()}.items():
+    for name, data in {**library.files, LIBRARY_MARKER: library.sha256.encode()}.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(data)
     return True

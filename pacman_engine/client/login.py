@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pacman_engine.client import private_file
 from pacman_engine.client.errors import ClientError
+from pacman_engine.client.shell import command
 from pacman_engine.client.site_urls import is_same_site, parse_url, strip_pasted
 
 if TYPE_CHECKING:
@@ -83,13 +84,13 @@ def require_login() -> Login:
         site = parse_url(variable(SITE_VARIABLE)).origin
         message = (
             f"{TOKEN_VARIABLE} is empty or not set. In CI, store a token as a secret and pass it "
-            f"in that variable. On your own computer, run `pacman-engine login {site}`."
+            f"in that variable. On your own computer, run `{command('login', site)}`."
         )
     elif variable(TOKEN_VARIABLE):
         message = f"{TOKEN_VARIABLE} is set, but {SITE_VARIABLE} is not. Set it to the site's URL."
     else:
         message = (
-            "You are not logged in. Run `pacman-engine login URL` with the URL of your course's "
+            f"You are not logged in. Run `{command()} login URL` with the URL of your course's "
             f"site. In CI, set {SITE_VARIABLE} and {TOKEN_VARIABLE} instead."
         )
     raise ClientError(message, "not-logged-in")
@@ -107,18 +108,18 @@ def saved_login(*, must_be_private: bool = True) -> Login | None:
     except OSError as error:
         raise ClientError(
             f"Cannot read your login in {path}: {error.strerror}. Delete the file, and run "
-            "`pacman-engine login URL` again.",
+            f"`{command()} login URL` again.",
             "login-damaged",
         ) from error
     login = _parse(content)
     if login is None:
         raise ClientError(
-            f"Your login in {path} is damaged. Run `pacman-engine login URL` to replace it.",
+            f"Your login in {path} is damaged. Run `{command()} login URL` to replace it.",
             "login-damaged",
         )
     if must_be_private and not is_private:
         raise ClientError(
-            f"Other users of this computer can access your token in {path}. Run `pacman-engine "
+            f"Other users of this computer can access your token in {path}. Run `{command()} "
             "logout` to revoke it, and log in with a new token. If nobody else uses this "
             "computer, `chmod 600` on the file is enough.",
             "login-not-private",

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import os
-import tempfile
 from pathlib import Path
+
+from pymw_bridge.atomic_file import open_atomic
 
 
 def is_private(descriptor: int) -> bool:
@@ -21,14 +22,7 @@ def write_private(path: Path, text: str, *, is_secret: bool) -> None:
     Some file systems ignore the mode. There, a secret is not written, and PermissionError is
     raised.
     """
-    descriptor, temporary = tempfile.mkstemp(prefix=f".{path.stem}-", dir=path.parent)
-    try:
-        with open(descriptor, "w", encoding="utf-8") as file:
-            if is_secret and not is_private(descriptor):
-                raise PermissionError(0, "this file system cannot keep a file private")
-            file.write(text)
-            file.flush()
-            os.fsync(descriptor)
-        os.replace(temporary, path)
-    finally:
-        Path(temporary).unlink(missing_ok=True)
+    with open_atomic(path) as file:
+        if is_secret and not is_private(file.fileno()):
+            raise PermissionError(0, "this file system cannot keep a file private")
+        file.write(text.encode())

@@ -8,6 +8,7 @@ from typing import Any, NoReturn
 from urllib.parse import urljoin
 
 from pacman_engine.client.errors import ApiError, ClientError, Redirected
+from pacman_engine.client.shell import command
 from pacman_engine.client.site_urls import parse_url
 from pacman_engine.client.token_format import PATTERN
 from pacman_engine.client.transport import Response
@@ -70,7 +71,8 @@ def error_of(response: Response, url: str, site: str) -> ClientError:
         return ApiError(message, code, status, None, retry_after)
     message = PATTERN.sub("[token]", detail)[:_MAX_DETAIL_LENGTH]
     if status == 401 or code == "missing-scope":
-        message += f"\nThen run `pacman-engine login {site}`, or update PACMAN_TOKEN if you use it."
+        login = command("login", site)
+        message += f"\nThen run `{login}`, or update PACMAN_TOKEN if you use it."
     return ApiError(message, code, status, problem, retry_after)
 
 
@@ -80,7 +82,7 @@ def _redirected(response: Response, url: str, site: str) -> ClientError:
         target = parse_url(location).origin
         if target != site:
             return Redirected(
-                f"{site} redirects to {target}. If the site has moved, run `pacman-engine login "
+                f"{site} redirects to {target}. If the site has moved, run `{command()} login "
                 f"{target}`. If that is your network's sign-in page, open it in a browser first.",
                 location,
             )

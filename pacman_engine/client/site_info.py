@@ -11,6 +11,7 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.client.connection import Connection, require_secure
 from pacman_engine.client.errors import ApiError, ClientError, NetworkError, Redirected
 from pacman_engine.client.responses import incompatible, not_the_api
+from pacman_engine.client.shell import command, python_command
 from pacman_engine.client.site_urls import is_local, is_same_site, is_secure, parse_url
 
 SOFTWARE = "pacman-tournament"
@@ -49,7 +50,7 @@ def discover_site(typed: str) -> Site:
     require_secure(own)
     if not is_same_site(own, origin) and not _is_upgrade(origin, own):
         raise ClientError(
-            f"The site's own URL is {own}, and its tokens work only there. Run `pacman-engine "
+            f"The site's own URL is {own}, and its tokens work only there. Run `{command()} "
             f"login {own}`, or set PACMAN_SITE to that URL.",
             "site-alias",
         )
@@ -86,7 +87,7 @@ def upgrade_advice(site: Site, site_url: str) -> str:
     if site.get("engine_version") == ENGINE_VERSION and installed in (None, version):
         return ""
     how = (
-        f"run: pip install {package}"
+        f"run: {python_command('-m', 'pip', 'install', package)}"
         if _SAFE_IN_SHELL.fullmatch(package) and is_same_site(package, site_url)
         else "see its Get started page."
     )

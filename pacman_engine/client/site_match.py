@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import current_login
+from pacman_engine.client.shell import command
 from pacman_engine.client.site_urls import is_same_site, parse_url, strip_pasted
 from pacman_engine.job.documents import MATCH_SCHEMAS, RESULT_FORMAT
 from pacman_engine.match.log import LogDoc
@@ -107,7 +108,7 @@ def connect_to(site_url: str | None) -> Connection:
         return login.connect()
     if site_url is None:
         raise ClientError(
-            "There is no file with this name. To open a match by its ID, run `pacman-engine login "
+            f"There is no file with this name. To open a match by its ID, run `{command()} login "
             "URL` first, or pass the match's URL instead.",
             "not-logged-in",
         )
@@ -126,7 +127,7 @@ def _explained(error: ClientError, connection: Connection) -> ClientError:
     site = connection.site_url
     messages = {
         "not-found": f"{site} has no such match. Check the ID or URL.",
-        "token-required": f"This match is not public. Run `pacman-engine login {site}` first.",
+        "token-required": f"This match is not public. Run `{command('login', site)}` first.",
         "forbidden": "Only the teams involved and the course's staff can see this match.",
     }
     return ClientError(messages.get(error.code, str(error)), error.code)

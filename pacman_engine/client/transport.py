@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import socket
 import ssl
 import sys
 import urllib.request
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from email.message import Message
 from functools import cache
@@ -22,6 +24,7 @@ TIMEOUT = 30.0
 _CHUNK_BYTES = 64 * 1024
 _MIN_BYTES_PER_SECOND = 2_000
 _MAX_ERROR_BYTES = 1_000_000
+_MACOS_CERTIFICATES = "/etc/ssl/cert.pem"
 _PROXY_ADVICE = (
     "Check the proxy in HTTPS_PROXY or in your system's settings, or add the site to NO_PROXY."
 )
@@ -93,7 +96,13 @@ def _opener(site: str, proxy: str) -> urllib.request.OpenerDirector:
 
 @cache
 def _tls_context() -> ssl.SSLContext:
-    return ssl.create_default_context()
+    context = ssl.create_default_context()
+    paths = ssl.get_default_verify_paths()
+    if sys.platform == "darwin" and paths.cafile is None and "SSL_CERT_FILE" not in os.environ:
+        # Python from python.org has no certificates until its "Install Certificates" has run.
+        with suppress(OSError):
+            context.load_verify_locations(_MACOS_CERTIFICATES)
+    return context
 
 
 def _read(

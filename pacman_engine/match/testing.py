@@ -8,6 +8,9 @@ from typing import TYPE_CHECKING, Any, cast
 from pacman_engine.agent_api import current_rules
 from pacman_engine.agent_api.agent_adapter import make_team
 from pacman_engine.agent_api.from_engine_state import full_state, observed_state
+from pacman_engine.cli.course_defaults import course_layout
+from pacman_engine.cli.course_game import course_rules
+from pacman_engine.cli.saved_course import import_from_library, use_course
 from pacman_engine.layout import DEFAULT_LAYOUT, Layout, load_layout
 from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.observation import match_noise, observe
@@ -17,7 +20,7 @@ from pacman_engine.state import AGENTS, State
 if TYPE_CHECKING:
     from pacman_engine.agent_api.stubs.capture import GameState
 
-__all__ = ["first_turn"]
+__all__ = ["first_turn", "import_from_library"]
 
 _SEED = "5eed"
 
@@ -26,23 +29,23 @@ def first_turn(
     team: ModuleType,
     index: int = 0,
     *,
-    layout: str = DEFAULT_LAYOUT,
-    rules: str = DEFAULT_GAME.rules.name,
+    layout: str | None = None,
+    rules: str | None = None,
 ) -> tuple[Any, GameState]:
     """Return `(agent, gameState)`, ready for `agent.chooseAction(gameState)`.
 
     `team` is your imported main file. Both of its agents are created and registered as in a match,
     and `gameState` is the start of the match as agent `index` sees it. Agents 0 and 2 are red.
 
-    `layout` is a built-in layout's name or a layout's text. `rules` is a value for `play --rules`.
-    It does not change constants that your code has already imported from `capture`.
+    After `login`, the game is your course's, as in `play`. `layout` is a layout's name or text.
+    `rules` is a value for `play --rules`. It does not change constants that your code has already
+    imported from `capture`.
     """
     if not isinstance(team, ModuleType):
         raise TypeError("Pass your team's module: import myTeam, then call first_turn(myTeam).")
     if index not in range(AGENTS):
         raise ValueError(f"An agent's index is 0, 1, 2 or 3, not {index!r}.")
-    board = Layout.parse(layout, "test") if "\n" in layout else load_layout(layout)
-    state = State.initial(board, Rules.named(rules), DEFAULT_GAME.length)
+    state = _initial_state(layout, rules)
     current_rules.use(state.rules)
     first = index % 2
     adapters = make_team(team, first, first + 2, is_red=first == 0)
@@ -53,3 +56,18 @@ def first_turn(
     # In a match, `getAction` records the observation before it calls `chooseAction`.
     getattr(adapter.agent, "observationHistory", []).append(seen)
     return adapter.agent, cast("GameState", seen)
+
+
+def _initial_state(layout: str | None, rules: str | None) -> State:
+    course = use_course()
+    if layout is None:
+        layout = course.default_layout if course else DEFAULT_LAYOUT
+    if "\n" in layout:
+        board = Layout.parse(layout, "test")
+    else:
+        board = course_layout(layout, course) or load_layout(layout)
+    if rules is not None:
+        chosen = Rules.named(rules)
+    else:
+        chosen = course_rules(course) if course else DEFAULT_GAME.rules
+    return State.initial(board, chosen, (course or DEFAULT_GAME).length)

@@ -11,7 +11,7 @@ from pacman_engine.teams.interface import TeamSetup
 from pacman_engine.teams.loader.unused_imports import stub_failed_import
 from pacman_engine.teams.runners.debugger import DebugSession
 from pacman_engine.teams.runners.inprocess import DRAWINGS, InProcessTeam
-from pacman_engine.teams.runners.rpc_server import TeamServer
+from pacman_engine.teams.runners.local_server import LocalServer
 from pacman_engine.teams.upload.archive import TeamArchive
 
 _PLAYING = ("load", "create", "start", "act", "final")
@@ -56,11 +56,11 @@ class DebuggableTeam(InProcessTeam):
         super().close()
 
 
-class _DebuggableServer(TeamServer):
+class _DebuggableServer(LocalServer):
     """Restores the copy's file names before an error is examined, so that reports do not differ."""
 
     def __init__(self, folder: Path, session: DebugSession) -> None:
-        super().__init__(str(folder))
+        super().__init__(folder)
         self._session = session
 
     def reply(self, request: list[Any]) -> dict[str, Any]:

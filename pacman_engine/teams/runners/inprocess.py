@@ -17,9 +17,9 @@ from typing import Any
 from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.diagnosis.native_only import imports
 from pacman_engine.teams.interface import TeamSetup
+from pacman_engine.teams.runners.local_server import LocalServer
 from pacman_engine.teams.runners.process_state import ProcessState
 from pacman_engine.teams.runners.rpc_client import RpcTeam, timeout_fault
-from pacman_engine.teams.runners.rpc_server import TeamServer
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest.streams import text_stream
 from pymw_bridge.interpreter.native import workdir
@@ -71,7 +71,7 @@ class InProcessTeam(RpcTeam):
         _import_numpy_early(archive, setup)
         _open_teams.enter()
         self._home = ProcessState(self._folder)
-        self._guest = TeamServer(str(self._folder))
+        self._guest = LocalServer(self._folder)
         self._random = random.getstate()
         self._streams: tuple[Any, ...] = (
             text_stream(1, self._write),

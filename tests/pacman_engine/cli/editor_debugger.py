@@ -13,8 +13,6 @@ from typing import Any
 
 from tests.timeouts import LONG_TIMEOUT
 
-ROOT = Path(__file__).parents[3]
-
 
 class Editor:
     def __init__(self, adapter: subprocess.Popen[bytes]) -> None:
@@ -68,17 +66,16 @@ class Editor:
 
 
 @contextmanager
-def launch(arguments: list[str], breakpoints: Mapping[Path, int]) -> Iterator[Editor]:
-    """Start an engine command in the current folder, with a breakpoint on one line of each file."""
-    command = [sys.executable, "-m", "debugpy.adapter"]
+def launch(configuration: Mapping[str, Any], breakpoints: Mapping[Path, int]) -> Iterator[Editor]:
+    """Start an entry of `launch.json` in the current folder, with one breakpoint in each file."""
+    command = [sys.executable, "-P", "-m", "debugpy.adapter"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as adapter:
         watchdog = Timer(LONG_TIMEOUT, adapter.kill)
         watchdog.start()
         try:
             editor = Editor(adapter)
             editor.ask("initialize", adapterID="debugpy", pathFormat="path")
-            where = {"cwd": str(Path.cwd()), "env": {"PYTHONPATH": str(ROOT)}}
-            editor.send("launch", module="pacman_engine", args=arguments, **where)
+            editor.send("launch", **{**configuration, "cwd": str(Path.cwd())})
             editor.wait_for("event", "initialized")
             for path, line in breakpoints.items():
                 source = {"path": str(path)}

@@ -16,6 +16,7 @@ import pytest
 from pacman_engine.cli.debugging import debug_session
 from pacman_engine.teams.runners import inprocess
 from pacman_engine.teams.runners.debugger import debugger_is_attached
+from tests.live_site import ROOT
 from tests.pacman_engine.cli.cli_runner import run
 from tests.pacman_engine.cli.editor_debugger import launch
 
@@ -215,7 +216,9 @@ def test_an_editor_keeps_its_breakpoint_hook_and_is_told_about_the_sandbox(monke
 @pytest.mark.slow
 def test_debugpy_stops_in_the_user_s_files_without_a_forfeit():
     main, helper = make_team("if self.index == 2: breakpoint()")
-    with launch(["play", "--red", "mine", *MATCH, *NONE], {helper: HELPER_LINE}) as editor:
+    arguments, variables = ["play", "--red", "mine", *MATCH, *NONE], {"PYTHONPATH": str(ROOT)}
+    configuration = {"module": "pacman_engine", "args": arguments, "env": variables}
+    with launch(configuration, {helper: HELPER_LINE}) as editor:
         stops = [editor.next_stop()]
         assert editor.evaluate("action") == "'Stop'"
         clock = "__import__('sys').modules['pacman_engine.teams.runners.inprocess']"

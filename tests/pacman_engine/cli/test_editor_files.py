@@ -36,8 +36,8 @@ def files_in(folder: Path) -> dict[str, bytes]:
     return {path.relative_to(folder).as_posix(): path.read_bytes() for path in paths}
 
 
-def python(folder: Path, *arguments: str) -> None:
-    variables = {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+def python(folder: Path, *arguments: str, **variables: str) -> None:
+    variables |= {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
     done = subprocess.run(
         [sys.executable, *arguments],
         cwd=folder,
@@ -126,7 +126,13 @@ def test_the_team_can_be_imported_in_pytest_a_script_and_an_interactive_session(
 
 
 @pytest.mark.slow
-def test_the_command_of_the_debug_configuration_plays_a_match(folder):
+def test_the_command_of_the_debug_configuration_plays_a_team_that_hides_modules(folder):
     main(["new", "mine"])
     (launch,) = json.loads((folder / ".vscode/launch.json").read_text())["configurations"]
-    python(folder, "-m", launch["module"], *launch["args"], "--length", "20")
+    arguments = ("-m", launch["module"], *launch["args"], "--length", "20")
+    for name in ("queue", "random", "copy"):
+        (folder / f"{name}.py").write_text("class Mine: pass\n")
+    python(folder, *arguments)  # as in the configuration of release 0.16.0
+    (folder / "types.py").write_text("class Mine: pass\n")
+    python(folder, *arguments, **launch["env"])
+    python(folder, "-P", *arguments, "--games", "2")

@@ -138,6 +138,21 @@ def test_https_needs_a_trusted_certificate(start_server, tmp_path, monkeypatch):
     assert error_of(Connection(plain).get, "/").code == "no-tls"
 
 
+def test_python_without_certificates_uses_those_of_macos(start_server, tmp_path, monkeypatch):
+    public, key = certificate(tmp_path)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(public, key)
+    server = start_server(answer_empty, tls)
+    no_file = ssl.get_default_verify_paths()._replace(cafile=None)
+    monkeypatch.setattr(ssl, "get_default_verify_paths", lambda: no_file)
+    monkeypatch.setattr(transport, "_MACOS_CERTIFICATES", public)
+    monkeypatch.setattr(transport, "_tls_context", transport._tls_context.__wrapped__)
+    monkeypatch.delenv("SSL_CERT_FILE", raising=False)
+    assert error_of(connect(server).get, "/me").code == "bad-certificate"
+    monkeypatch.setattr("sys.platform", "darwin")
+    assert connect(server).get("/me") == {}
+
+
 def test_a_silent_server_times_out(start_server):
     finished = threading.Event()
     server = start_server(lambda exchange: finished.wait(LONG_TIMEOUT))

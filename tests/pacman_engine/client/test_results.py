@@ -45,11 +45,23 @@ def test_status_shows_the_submissions_and_deadlines(cli, played, bobs_team, site
     for text in ("bob", "Night Owls", "v1", "v2", "Final", "23:59"):
         assert text in done.out
 
-    AccessToken.objects.update(expires_at=timezone.now() + timedelta(days=3))
+    now, day = timezone.now(), timedelta(days=1)
+    AccessToken.objects.update(created_at=now - 177 * day, expires_at=now + 3 * day)
     done = cli("status", "--json")
     versions = [done.json[f"{kind}_submission"]["version"] for kind in ("active", "latest")]
     assert (versions, len(done.err.splitlines())) == ([1, 2], 1)
     assert saved_course_settings(site_url, done.json["course"]["slug"])
+
+
+@pytest.mark.parametrize(
+    ("age", "left", "warns"),
+    [(0, 7, False), (5, 2, False), (6, 1, True), (165, 15, False), (167, 13, True)],
+)
+def test_a_token_warns_only_near_the_end_of_its_life(cli, vic, log_in, age, left, warns):
+    log_in(vic)
+    now, day = timezone.now(), timedelta(days=1)
+    AccessToken.objects.update(created_at=now - age * day, expires_at=now + left * day)
+    assert bool(cli("status").err) == warns
 
 
 def test_the_commands_work_in_an_empty_course_without_a_team(cli, vic, log_in):

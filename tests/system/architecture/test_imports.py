@@ -51,13 +51,13 @@ It needs them to read the task documents sent to volunteers.
 """
 
 
-def test_the_engine_imports_only_the_interpreter_from_the_bridge():
+def test_the_engine_imports_only_the_interpreter_and_atomic_writes_from_the_bridge():
     paths = set(sources("pacman_engine")) - {VOLUNTEER_JOB_MAIN}
     used = {name for path in paths for name in modules(path)}
     bridge = {name for name in used if name.startswith("pymw_bridge")}
     assert bridge
-    inside = "pymw_bridge.interpreter"
-    assert [n for n in bridge if n != inside and not n.startswith(f"{inside}.")] == []
+    allowed = ("pymw_bridge.interpreter.", "pymw_bridge.atomic_file.")
+    assert [name for name in bridge if not f"{name}.".startswith(allowed)] == []
 
 
 SANDBOX = {"wasmtime", "componentize_py"}

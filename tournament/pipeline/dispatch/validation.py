@@ -22,7 +22,7 @@ from concurrent.futures.process import BrokenProcessPool
 from typing import Any, TypeVar
 
 from pacman_engine.job import check_result
-from pacman_engine.job.parent_watch import follow_parent
+from pymw_bridge.interpreter.pool_worker import follow_parent
 
 VALIDATION_TIMEOUT = 120.0
 T = TypeVar("T")

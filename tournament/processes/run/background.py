@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from django.db import connections
 from django.db.models import QuerySet
 
-from pacman_engine.job.parent_watch import follow_parent
+from pymw_bridge.interpreter.pool_worker import follow_parent
 from tournament.core.background import work
 from tournament.core.background.transient_errors import transient_cause
 from tournament.processes.run.errors import RunError

@@ -36,6 +36,7 @@ class Site(Schema):
 class Token(Schema):
     name: str
     scopes: list[TokenScope]
+    created_at: datetime
     expires_at: datetime
 
 

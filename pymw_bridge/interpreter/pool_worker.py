@@ -1,9 +1,13 @@
-"""Ties the lifetime of `multiprocessing` pool workers to their parent process."""
+"""Ties the lifetime of `multiprocessing` pool workers to their parent process.
+
+A new worker imports this module while Ctrl-C can still interrupt it, so keep its imports few.
+"""
 
 from __future__ import annotations
 
 import multiprocessing
 import os
+import pickle
 import signal
 from threading import Thread
 
@@ -13,6 +17,15 @@ def follow_parent() -> None:
     # Ctrl-C reaches the whole process group, but the parent decides when its workers stop.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     Thread(target=_exit_with_parent, name="lifeline", daemon=True).start()
+
+
+def run_worker(function: bytes, *arguments: object) -> None:
+    """Follow the parent, and call a `function` that it has pickled.
+
+    Unpickling imports the function's modules, which can take seconds, so it comes last.
+    """
+    follow_parent()
+    pickle.loads(function)(*arguments)  # noqa: S301
 
 
 def _exit_with_parent() -> None:
