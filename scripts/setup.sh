@@ -12,6 +12,10 @@
 set -eu
 cd "$(dirname "$0")/.."
 mode=${1:-run}
+if [ "$(uname)" != Linux ]; then
+    echo "The site and its tests need Linux, so use WSL on Windows, or Docker or a virtual machine on macOS." >&2
+    exit 2
+fi
 
 need() { # need PACKAGE COMMAND...: prints the Debian package name if the command fails
     package=$1

@@ -10,6 +10,10 @@ from typing import NoReturn
 
 from tournament.core.logs.uncaught import log_uncaught_exceptions
 
+_NEEDS_LINUX = (
+    "The site and the `run` command need Linux, so use WSL on Windows, or Docker or a virtual "
+    "machine on macOS."
+)
 _ADVICE = {
     "is locked|Lock wait timeout": (
         "Another program, such as a backup or a shell with an open transaction, has locked the "
@@ -33,6 +37,9 @@ def main() -> None:
     Invalid settings and database errors are reported as a one-line message. Pass `--traceback` to
     see the full traceback instead.
     """
+    if sys.platform != "linux":
+        print(f"{_program_name()}: {_NEEDS_LINUX}", file=sys.stderr)
+        sys.exit(2)
     gc.set_threshold(5_000)  # The default of 700 slows down the imports at start-up.
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     try:

@@ -81,3 +81,13 @@ def test_a_database_error_is_explained_according_to_its_cause(reason, words, mon
     stderr = capsys.readouterr().err
     assert re.search(words, stderr)
     assert "password" not in stderr
+
+
+@pytest.mark.parametrize("system", ["win32", "darwin"])
+@pytest.mark.parametrize("command", ["run", "up"])
+def test_another_system_gets_one_sentence_with_a_way_round(system, command, monkeypatch, capsys):
+    monkeypatch.setattr(sys, "platform", system)
+    monkeypatch.setattr(sys, "argv", ["pacman-tournament", command])
+    with pytest.raises(SystemExit, match="2"):
+        main()
+    assert re.fullmatch(r"[^.]*Linux[^.]*WSL[^.]*Docker[^.]*\.\n", capsys.readouterr().err)
