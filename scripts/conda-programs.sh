@@ -1,34 +1,44 @@
 #!/bin/sh
-# Installs the test programs that Debian 12 lacks from conda-forge into var/conda: MySQL, Docker
-# Compose, Caddy, actionlint and ShellCheck. Needs micromamba, mamba or conda. Quick when nothing is
-# missing. Exits with code 2 if the programs cannot be installed.
+# Installs the test programs that Debian 12 lacks from conda-forge: MySQL, Docker Compose, Caddy,
+# actionlint and ShellCheck into var/conda, and the oldest and newest Python for Linux and Windows
+# into var/pythons. Needs micromamba, mamba or conda. Quick when nothing is missing. Exits with
+# code 2 if the programs cannot be installed.
 #
 # Usage: scripts/conda-programs.sh           installs the programs
 #        scripts/conda-programs.sh --check   only reports whether they are installed
 # MYSQL_VERSION selects another version of MySQL.
 set -eu
 cd "$(dirname "$0")/.."
-target=$PWD/var/conda
-packages="mysql-server=${MYSQL_VERSION:-8.4.2} docker-compose=5.5.1 caddy=2.11.2 actionlint=1.7.12 shellcheck=0.11.0"
+mode=${1:-}
 
-# The list is written after a successful installation, to record what is installed.
-if grep -qsxF "$packages" "$target/installed"; then
-    exit 0
-fi
-[ "${1:-}" != --check ] || exit 1
+install() { # install FOLDER PACKAGES [OPTION...]
+    target=$PWD/var/$1 packages=$2
+    shift 2
+    # The list is written after a successful installation, to record what is installed.
+    if grep -qsxF "$packages" "$target/installed"; then
+        return
+    fi
+    [ "$mode" != --check ] || exit 1
 
-if ! installer=$(command -v micromamba || command -v mamba || command -v conda); then
-    echo "Cannot install $packages without micromamba, mamba or conda." >&2
-    echo "Install one of them and try again: https://mamba.readthedocs.io/" >&2
-    exit 2
-fi
-echo "Installing from conda-forge: $packages"
-[ -d var ] || mkdir -m 700 var
-rm -rf "$target"
-# shellcheck disable=SC2086 # one word for each package
-if ! "$installer" create --yes --quiet --prefix "$target" --override-channels --channel conda-forge \
-    $packages >/dev/null; then
-    echo "$installer could not install $packages from conda-forge." >&2
-    exit 2
-fi
-echo "$packages" >"$target/installed"
+    if ! installer=$(command -v micromamba || command -v mamba || command -v conda); then
+        echo "Cannot install $packages without micromamba, mamba or conda." >&2
+        echo "Install one of them and try again: https://mamba.readthedocs.io/" >&2
+        exit 2
+    fi
+    echo "Installing from conda-forge: $packages $*"
+    [ -d var ] || mkdir -m 700 var
+    rm -rf "$target"
+    # shellcheck disable=SC2086 # one word for each package
+    if ! "$installer" create --yes --quiet --prefix "$target" --override-channels \
+        --channel conda-forge "$@" $packages >/dev/null; then
+        echo "$installer could not install $packages from conda-forge." >&2
+        exit 2
+    fi
+    echo "$packages" >"$target/installed"
+}
+
+install conda "mysql-server=${MYSQL_VERSION:-8.4.2} docker-compose=5.5.1 caddy=2.11.2 actionlint=1.7.12 shellcheck=0.11.0"
+install pythons/linux-oldest python=3.11
+install pythons/linux-newest python=3.15
+install pythons/windows-oldest python=3.11 --platform win-64
+install pythons/windows-newest python=3.14 --platform win-64

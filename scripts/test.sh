@@ -51,8 +51,15 @@ database() { # database TITLE SERVER_MODULE
 omit() { # omit TESTS ADVICE: records tests that cannot run on this machine
     not_run=$(printf '%s\n- %s\n  %s' "$not_run" "$1" "$2")
 }
+types() {
+    $bin/mypy || return
+    for system in win32 darwin; do
+        echo "For $system:"
+        $bin/mypy --config-file scripts/mypy-students.ini --platform $system --cache-dir .mypy_cache/$system || return
+    done
+}
 check() {
-    $bin/mypy >"$in_memory/mypy.log" 2>&1 &
+    types >"$in_memory/mypy.log" 2>&1 &
     background=$!
     step "ruff check" $bin/ruff check .
     step "ruff format" $bin/ruff format --check .
@@ -113,7 +120,7 @@ rest)
             omit "The tests of the container image." "They need root, or the uidmap package and an entry in /etc/subuid."
         fi
     else
-        omit "All tests on MySQL, and the checks of the container set-up and the GitHub workflows." \
+        omit "All tests on MySQL and on students' computers, and the checks of the container set-up and the GitHub workflows." \
             "They need micromamba, mamba or conda. Run scripts/conda-programs.sh for details."
     fi
     waiting_tests "tests that need external programs" "$installed" --ignore=tests/system/attacks

@@ -38,3 +38,24 @@ jobs:
           path: var/test-artefacts
           if-no-files-found: ignore
           retention-days: 7
+
+  # The site needs Linux, so these jobs run only the steps that a student takes before `login`.
+  students:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-2025, macos-15]
+        python: ["3.11", "3.15"]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: ${{ matrix.python }}
+      - name: Install the package, pytest and debugpy
+        shell: bash
+        run: grep -hoE '^(pytest|debugpy)==[^ ]+' requirements-*.txt | xargs python -m pip install -c constraints.txt .
+      - run: pytest tests/system/students/steps/without_site.py

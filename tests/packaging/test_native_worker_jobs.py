@@ -14,19 +14,16 @@ from pymw_bridge.boinc.task_documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.images import Image
 from tests.small_address_space import compile_for_small_address_space
+from tests.wine import add_missing_library, compile_for_windows, wine_environment
 
 from .debian_service import DATA, chown_to_service_user, in_service
-from .host.native_host import BUILT, LIBRARY, ROOT, host
-from .host.wasm_component import compiler
+from .host.native_host import BUILT, LIBRARY, host
 from .native_worker import native_worker
 from .sample_job import digests, make_sample_job
 from .volunteer_machine import Volunteer, until
 
 pytestmark = pytest.mark.stack
 WINDOWS = "windows_x86_64"
-WINE_SOURCES = ROOT / "tests" / "packaging" / "wine"
-# The build's own flags, so that the C library for Windows is not compiled again.
-BUILD_FLAGS = ("-O2", "-s")
 
 
 @pytest.fixture(scope="module")
@@ -152,25 +149,15 @@ def windows_program(folder: Path) -> Path:
 
 def build_wine_client(folder: Path) -> Path:
     """Build the fake Windows client and a DLL that Wine 8 lacks, and return the client's path."""
-    missing = ["-shared", "-nostdlib", "-Wl,--entry=DllMain", WINE_SOURCES / "bcryptprimitives.c"]
-    built = {
-        "bcryptprimitives.dll": [*missing, "-ladvapi32"],
-        "client.exe": [WINE_SOURCES / "client.c"],
-    }
-    for name, options in built.items():
-        command = [*compiler(), "-target", "x86_64-windows-gnu", *BUILD_FLAGS, *options]
-        subprocess.run([*command, "-o", folder / name], check=True)
+    add_missing_library(folder)
+    compile_for_windows("client.c", folder / "client.exe")
     return folder / "client.exe"
 
 
 def run_in_wine(command: list[str], folder: Path) -> str:
-    """Run a Windows program in Wine and return its stdout. Stop the Wine server afterwards."""
-    wine_settings = {"WINEPREFIX": str(BUILT / "wine"), "WINEDLLOVERRIDES": "mscoree,mshtml="}
-    environment = {**os.environ, **wine_settings, "WINEDEBUG": "-all", "DISPLAY": ""}
-    try:
+    """Run a Windows program in Wine and return its stdout."""
+    with wine_environment(BUILT / "wine", dict(os.environ)) as environment:
         done = subprocess.run(
             ["wine", *command], cwd=folder, env=environment, stdout=subprocess.PIPE, text=True
         )
-        return done.stdout
-    finally:
-        subprocess.run(["wineserver", "--kill"], env=environment)
+    return done.stdout

@@ -42,6 +42,14 @@ def test_every_push_and_pull_request_runs_the_ci_script() -> None:
     assert {"run": ".ci/run"} in workflow["jobs"]["test"]["steps"]
 
 
+def test_windows_and_macos_run_the_students_steps_from_the_oldest_python_on() -> None:
+    job = load("ci.yml")["jobs"]["students"]
+    matrix = job["strategy"]["matrix"]
+    assert {name.partition("-")[0] for name in matrix["system"]} == {"windows", "macos"}
+    assert f'requires-python = ">={matrix["python"][0]}"' in (ROOT / "pyproject.toml").read_text()
+    assert (ROOT / job["steps"][-1]["run"].split()[-1]).is_file()
+
+
 def test_ci_leaves_out_only_existing_tests_and_none_that_protect_students() -> None:
     lines = (ROOT / "tests" / "nightly_only.txt").read_text("utf-8").splitlines()
     for line in (one for one in lines if not one.startswith("#")):

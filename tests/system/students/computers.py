@@ -1,0 +1,85 @@
+"""Students' computers: a new home folder, and a Python from `scripts/conda-programs.sh`."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from tests import wine
+from tests.live_site import ROOT
+
+PYTHONS = ROOT / "var" / "pythons"
+USER = "Zoë Müller"
+_WINDOWS_ONLY = ("colorama",)  # pytest needs it there, but `pip download` asks this system
+
+
+@dataclass(frozen=True)
+class Computer:
+    home: Path
+    python: Path
+    environment: dict[str, str]
+    is_windows: bool
+
+    def run(self, program: Path, *arguments: str, **variables: str) -> str:
+        """Under Wine, Python starts only if its standard streams are pipes or a terminal."""
+        done = subprocess.run(
+            [*["wine"] * self.is_windows, program, *arguments],
+            cwd=self.home,
+            env=self.environment | variables,
+            input=b"",
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
+        output = done.stdout.decode("cp1252" if self.is_windows else "utf-8", "replace")
+        assert done.returncode == 0, output
+        return output
+
+    def script(self, name: str) -> Path:
+        """Return a program of the virtual environment that the Get started page creates."""
+        return self.home / "pacman" / (f"Scripts/{name}.exe" if self.is_windows else f"bin/{name}")
+
+    def path(self, path: Path) -> str:
+        return f"Z:{path}" if self.is_windows else str(path)
+
+
+def pinned(*names: str) -> list[str]:
+    text = "".join(path.read_text("utf-8") for path in ROOT.glob("requirements*.txt"))
+    return [re.search(rf"^{name}==\S+", text, re.MULTILINE)[0] for name in names]
+
+
+@contextmanager
+def new_computer(name: str, folder: Path, packages: list[str]) -> Iterator[Computer]:
+    """Yield a computer on which pip finds `packages` without a network."""
+    installed, is_windows = PYTHONS / name, name.startswith("windows")
+    wheels = _download(installed, packages, is_windows=is_windows)
+    environment = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "USER": USER, "PIP_NO_INDEX": "1"}
+    if not is_windows:
+        (home := folder / USER).mkdir()
+        environment |= {"HOME": str(home), "PIP_FIND_LINKS": str(wheels)}
+        yield Computer(home, installed / "bin" / "python", environment, is_windows)
+        return
+    environment |= {"HOME": str(folder), "PIP_FIND_LINKS": f"Z:{wheels}"}
+    environment["WINEPATH"] = f"Z:{installed}/Library/bin"
+    drive = folder / "wine" / "drive_c"
+    with wine.wine_environment(drive.parent, environment) as environment:
+        version = ("add", r"HKCU\Software\Wine", "/v", "Version", "/d", "win10", "/f")
+        subprocess.run(["wine", "reg", *version], env=environment, input=b"", check=True)
+        wine.add_missing_library(drive / "windows" / "system32")
+        shutil.copy(wine.SOURCES / "sitecustomize.py", installed / "Lib")
+        yield Computer(drive / "users" / USER, installed / "python.exe", environment, is_windows)
+
+
+def _download(installed: Path, packages: list[str], *, is_windows: bool) -> Path:
+    version = (installed / "installed").read_text().strip().removeprefix("python=")
+    options = ["--only-binary=:all:", f"--python-version={version}", f"--dest={installed}/wheels"]
+    options += ["--platform=win_amd64", *_WINDOWS_ONLY] * is_windows
+    pip = [sys.executable, "-m", "pip", "download", "--quiet", "-c", ROOT / "constraints.txt"]
+    subprocess.run([*pip, *options, *packages], check=True)
+    return installed / "wheels"
