@@ -12,7 +12,9 @@ import pytest
 
 from pacman_engine.runtime import images_folder, store
 from tests.live_site import ROOT
+from tests.system.released.comparison import difference
 from tests.system.released.open_release import unpacked
+from tests.system.released.terminal import offline_match, team_folder
 
 pytestmark = pytest.mark.stack
 FOLDER = Path(__file__).with_name("released")
@@ -22,9 +24,11 @@ IMAGES = {
     "2e996a7": "12cc1521a83311862d07606756d32a06e5c39968f91912f4ecf7e5eeb5fe5821",
     "25f102c3": "c30ac11f9e97c72e1cb795529f5e634d8ec1f31bf4959ffee9619f0e41fb8e51",
     "9d66fd3e": "e7a406f81da2ba3caab5c4779826f362a37abeef878c66f3d5947bf423401796",
+    "6d10c03d": "126c13a13534c6a0bc63ec03f708ccb9ba5cb341a7c3b6b43a6e7a72eb1d2289",
 }
 OLDEST, *_, LATEST = IMAGES
 WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
+WITH_STUDENTS_FILES = list(IMAGES)[5:]
 SERVERS = ["mariadb", pytest.param("mysql", marks=pytest.mark.conda)]
 
 
@@ -66,10 +70,8 @@ def test_an_interrupted_run_plays_only_its_missing_pairings(release: str) -> Non
         subprocess.run(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, check=True)
 
         def table(name: str, *columns: str) -> list[list[str]]:
-            text = (folder / "run" / "results" / f"{name}.csv").read_text("utf-8-sig")
-            return sorted(
-                [row[one] for one in columns] for row in csv.DictReader(text.splitlines())
-            )
+            rows = read_csv(folder / "run" / "results" / f"{name}.csv")
+            return sorted([row[one] for one in columns] for row in rows)
 
         old = expected["run"]
         assert table("matches", "red", "blue", "number", "score", "digest") == old["matches"]
@@ -78,6 +80,28 @@ def test_an_interrupted_run_plays_only_its_missing_pairings(release: str) -> Non
         jobs = table("jobs", "first", "second", "seconds")
         seconds = {f"{first} against {second}": float(time) for first, second, time in jobs}
         assert old["seconds"].items() <= seconds.items()
+        if old.get("marks"):
+            rows = read_csv(folder / "run" / "results-private" / "marks.csv")
+            marks = [row | {"explanation": bool(row["explanation"])} for row in rows]
+            assert list(difference("marks.csv", marks, old["marks"])) == []
+
+
+@pytest.mark.parametrize(
+    "release",
+    [
+        pytest.param(one, marks=pytest.mark.journey if one == LATEST else ())
+        for one in WITH_STUDENTS_FILES
+    ],
+)
+def test_students_folders_and_saved_games_still_work(release: str) -> None:
+    with unpacked(FOLDER / f"{release}.tar.xz") as (folder, expected):
+        login = folder / "login-library"
+        replay = offline_match(folder, login)
+        assert list(difference("the match", replay, expected["offline_match"])) == []
+        # One folder is used with a saved course, and the other without a login.
+        for name, config in {"classic": login, "contest": folder / "no-login"}.items():
+            team = folder / "students" / name
+            assert list(team_folder(team, config, expected["folders"][name])) == []
 
 
 def test_released_grades_are_unchanged_by_migrating_and_publishing_again() -> None:
@@ -100,6 +124,11 @@ def test_work_that_a_release_left_unfinished_is_completed(release: str) -> None:
     """
     option = "--play" if has_image(release) else "--work"
     assert open_release(release, "sqlite", option) == "All of it is there.\n"
+
+
+def read_csv(path: Path) -> list[dict[str, str]]:
+    with path.open(encoding="utf-8-sig", newline="") as file:
+        return list(csv.DictReader(file))
 
 
 def open_release(release: str, database: str, *options: str) -> str:

@@ -35,9 +35,13 @@ def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
         yield from difference(where, found, {name: request[name] for name in found})
 
 
+def api_client(token: str | None, headers: dict[str, str] | None = None) -> Client:
+    authorisation = {"Authorization": f"Bearer {token}"} if token else {}
+    return Client(headers=HOST | authorisation | (headers or {}))
+
+
 def _send(request: dict[str, Any], tokens: dict[str, str]) -> Any:
-    token = {"Authorization": f"Bearer {tokens[request['token']]}"} if request["token"] else {}
-    client = Client(headers=HOST | token | request.get("headers", {}))
+    client = api_client(request["token"] and tokens[request["token"]], request.get("headers"))
     if "json" in request:
         return client.post(request["address"], request["json"], content_type="application/json")
     if "upload" not in request:

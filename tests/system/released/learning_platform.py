@@ -27,23 +27,39 @@ def running_platform(state: dict[str, Any]) -> Iterator[Moodle]:
     """Serve a platform with the recorded people and grades, which trusts only the recorded key."""
     with Moodle() as moodle:
         moodle.get_registration().set_tool_key_set({"keys": [state["site_key"]]})
+        sections = _sections(state)
         for user_id, one in state["people"].items():
             role = "teacher" if one["roles"][0].endswith("#Instructor") else "student"
             names, number = (one["given_name"], one["family_name"]), one["lis_person_sourcedid"]
-            moodle.people[user_id] = Person(*names, "", number, role, email=one["email"])
-        urls = {}
-        for at, column in enumerate(state["columns"]):
-            key = moodle.add_column(
-                {name: column[name] for name in ("label", "scoreMaximum", "tag")}
-            )
-            urls[f"/columns/{at}"] = moodle.column_url(key)
-            for user_id, one in column["results"].items():
-                entry = Entry(one["resultScore"], one["comment"], one["resultMaximum"], 0)
-                moodle.entries[key, user_id] = entry
-        urls |= dict(zip(("/auth", "/token", "/keys"), moodle.endpoints().values(), strict=True))
-        urls |= {"/columns": moodle.columns_url(FIRST), "/members": moodle.members_url(FIRST)}
+            own = "".join(key for key, section in sections.items() if user_id in section["members"])
+            person = Person(*names, "", number, role, email=one["email"], sections=own)
+            moodle.people[user_id] = person
+        urls = dict(zip(("/auth", "/token", "/keys"), moodle.endpoints().values(), strict=True))
+        for key, section in sections.items():
+            urls |= _add_section(moodle, key, section["columns"])
         _replace_stored_urls(urls | {"": moodle.url})
         yield moodle
+
+
+def _sections(state: dict[str, Any]) -> dict[str, dict[str, Any]]:
+    """Return the members and columns of each section. The first is at the top of the state."""
+    first = {"members": state.get("members", list(state["people"])), "columns": state["columns"]}
+    return {FIRST: first, **state.get("sections", {})}
+
+
+def _add_section(moodle: Moodle, section: str, columns: list[dict[str, Any]]) -> dict[str, str]:
+    """Return the new URL for each stored path. A path comes before any path that is its prefix."""
+    prefix, urls = "" if section == FIRST else f"/sections/{section}", {}
+    for at, column in enumerate(columns):
+        data = {name: column[name] for name in ("label", "scoreMaximum", "tag")}
+        key = moodle.add_column(data, section)
+        urls[f"{prefix}/columns/{at}"] = moodle.column_url(key)
+        for user_id, one in column["results"].items():
+            entry = Entry(one["resultScore"], one["comment"], one["resultMaximum"], 0)
+            moodle.entries[key, user_id] = entry
+    urls[f"{prefix}/columns"] = moodle.columns_url(section)
+    urls[f"{prefix}/members"] = moodle.members_url(section)
+    return urls
 
 
 def _replace_stored_urls(urls: dict[str, str]) -> None:
@@ -69,12 +85,16 @@ def sent_grades(moodle: Moodle, expected: dict[str, Any]) -> Iterator[str]:
             round(one.score, 5),
             one.maximum,
             re.sub(_EXPLANATION, "…", one.feedback),
+            *{moodle.column_sections[column]} - {FIRST},  # The first section is not recorded.
         ]
         for (column, user_id), one in moodle.entries.items()
     )
-    yield from difference("the grades in the platform", found, expected["lti_gradebook"])
-    columns = len(expected["lti"]["platform"]["columns"])
-    yield from difference("new columns in the platform", len(moodle.columns) - columns, 0)
+    yield from difference("the grades in the platform", found, sorted(expected["lti_gradebook"]))
+    sections = _sections(expected["lti"]["platform"]).items()
+    stored = {(key, one["tag"]) for key, section in sections for one in section["columns"]}
+    graded = {(row[5] if row[5:] else FIRST, row[0]) for row in expected["lti_gradebook"]}
+    columns = [(moodle.column_sections[key], one["tag"]) for key, one in moodle.columns.items()]
+    yield from difference("the columns in the platform", sorted(columns), sorted(stored | graded))
 
 
 def launches(moodle: Moodle, expected: dict[str, Any]) -> Iterator[str]:
@@ -85,7 +105,8 @@ def launches(moodle: Moodle, expected: dict[str, Any]) -> Iterator[str]:
     accounts = stored_rows("accounts.User", ["username"])
     for user_id, (username, course) in expected["launches"].items():
         client = Client(headers=HOST)
-        login = client.post("/lti/login/", moodle.login_fields(user_id))
+        section = moodle.people[user_id].sections[0]
+        login = client.post("/lti/login/", moodle.login_fields(user_id, section))
         fields = moodle.launch_fields(dict(parse_qsl(urlsplit(login["Location"]).query)))
         page = client.post(urlsplit(fields.pop("launch_url")).path, fields, follow=True)
         found = [page.wsgi_request.user.get_username(), course in html.unescape(page.text)]

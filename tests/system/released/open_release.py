@@ -16,10 +16,14 @@ project, and `expected.json` with these keys:
     login             a layout and the output of commands that use the saved login in `login/`
     backup            offset at which the runtime image was cut out of `backup-without-image`
     run               results of the interrupted `manage.py run` in `run/`, once it has been resumed
+    run.marks         the rows of that run's `marks.csv`
     regrading         API requests that release grades again, which must change none
     nightly           the last good one of the nightly backups in `backups/`
     lti               the learning platform's state, its users' accounts, and a registration link
-    lti_gradebook     the platform's grades once the queued transfers are done
+    lti_gradebook     the platform's grades once the queued transfers are done, in every section
+    game              the libraries' URLs, and the URL and the game of `course/course.toml`
+    folders           the files that are submitted from each folder in `students/`
+    offline_match     a match with the game and the library that are saved in `login-library/`
 
 Older releases lack `private`, `held` and the keys from `after` on. The exit code is 0 if nothing
 differs.
@@ -51,7 +55,7 @@ from django.shortcuts import resolve_url
 from django.test import Client
 
 from pacman_engine.runtime import images_folder
-from tests.system.released.api_access import api_responses, saved_login
+from tests.system.released.api_access import api_client, api_responses, saved_login
 from tests.system.released.backup import backup_without_image
 from tests.system.released.comparison import (
     HOST,
@@ -60,6 +64,7 @@ from tests.system.released.comparison import (
     difference,
     stored_rows,
 )
+from tests.system.released.course_game import course_file, libraries
 from tests.system.released.dump import load_dump
 from tests.system.released.nightly import nightly_backups
 from tests.system.released.unfinished_work import resume_everything, resume_work
@@ -95,6 +100,8 @@ def main() -> int:
         elif resume:
             differences += resume(expected)
         differences += api_responses(expected, "regrading")
+        if "game" in expected:  # comes after all comparisons of rows, because it adds a course
+            differences += game(folder, expected)
         if uses_sqlite and not is_quick:
             differences += files(folder)
     print(*differences or ["All of it is there."], sep="\n")
@@ -177,6 +184,13 @@ def connected_site(
             yield from resume(expected)
             yield from sent_grades(moodle, expected)
         yield from launches(moodle, expected["lti"])
+
+
+def game(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
+    student, instructor = (api_client(expected["tokens"][name]) for name in ("ida", "ada"))
+    yield from libraries(student, expected["game"]["libraries"])
+    path = folder / "course" / "course.toml"
+    yield from course_file(path, client_of("ada"), instructor, expected["game"])
 
 
 def pages(expected: dict[str, Any]) -> Iterator[str]:
@@ -268,12 +282,14 @@ def versions() -> Iterator[str]:
 
 
 def files(folder: Path) -> Iterator[str]:
-    """Yield a message for each problem with the release's other files: replays, the PyMW journal
-    and the standalone BOINC project.
+    """Yield a message for each problem with the release's other files: replays, course files, the
+    PyMW journal and the standalone BOINC project.
     """
     replays = sorted((folder / "exports").glob("replay-*.json"))
-    run("-m", "pacman_engine", "verify", *replays)
+    run("-m", "pacman_engine", "verify", *replays, *folder.glob("rules/*.json"))
     run("-m", "pacman_engine", "gif", replays[0], folder / "film.gif")
+    for path in folder.glob("course/*.toml"):
+        run("manage.py", "run", folder / "course" / "teams", "--config", path, "--dry-run")
     journal = folder / "results.journal"
     before = journal.read_bytes()
     output = run(folder / "programs.py", journal)

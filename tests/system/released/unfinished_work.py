@@ -16,9 +16,11 @@ WITHOUT_OLD_IMAGE = {
     "agents.Agent",
     "agents.Check",
     "courses.InvitationMail",
+    "games.Recheck",
     "lti.SentGrade",
     "lti.Transfer",
     "notices.NoticeMail",
+    "notices.StaffMessageMail",
 }
 """Models whose queued work a worker can finish without the release's runtime image."""
 MANAGE = [sys.executable, "-u", "manage.py"]
