@@ -10,7 +10,26 @@ from typing import Any
 
 from django.test import Client
 
+from pacman_engine.match.game import DEFAULT_GAME
 from tests.system.released.comparison import difference, stored_rows
+
+
+def default_games() -> Iterator[str]:
+    """Check that an upgrade from a release without games restricts no course.
+
+    New tournaments and practice had every layout on offer. New tournaments and checks had the
+    default rules, length and time limits, whatever the course had played before.
+    """
+    from tournament.domain.courses.models import Course
+    from tournament.domain.games.selectors import game_layouts, game_of
+    from tournament.domain.layouts.selectors import offered_layouts
+
+    for course in Course.objects.all():
+        game = game_of(course)
+        yield from difference(f"the game of {course}", game.document(), DEFAULT_GAME.document())
+        layouts = game_layouts(game), offered_layouts(course=course)
+        new, old = ([one.name for one in some] for some in layouts)
+        yield from difference(f"the layouts of {course}", new, old)
 
 
 def libraries(student: Client, digests: dict[str, str]) -> Iterator[str]:

@@ -64,7 +64,7 @@ from tests.system.released.comparison import (
     difference,
     stored_rows,
 )
-from tests.system.released.course_game import course_file, libraries
+from tests.system.released.course_game import course_file, default_games, libraries
 from tests.system.released.dump import load_dump
 from tests.system.released.nightly import nightly_backups
 from tests.system.released.unfinished_work import resume_everything, resume_work
@@ -165,6 +165,8 @@ def site(folder: Path, expected: dict[str, Any], *, with_pages: bool) -> Iterato
         yield from versions()
     if "courses.Course" not in expected["counts"]:
         yield from course()
+    if "games.CourseGame" not in expected["counts"]:
+        yield from default_games()
     if with_pages:
         yield from pages(expected)
     yield from exports(folder, expected)

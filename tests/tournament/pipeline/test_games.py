@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from datetime import time, timedelta
-from importlib import import_module
 
 import pytest
-from django.apps import apps
 from django.forms.models import model_to_dict
 from django.utils import timezone
 
 from pacman_engine.job.documents import library_in
-from pacman_engine.layout import layout_names
 from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import builtin_team
@@ -25,7 +22,6 @@ from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Course
 from tournament.domain.games.comparison import GameFields
 from tournament.domain.games.libraries import has_library
-from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import check_layouts, game_of
 from tournament.domain.layouts import services as layouts
 from tournament.domain.tournaments.models import Tournament
@@ -151,32 +147,3 @@ def test_old_built_in_baselines_are_updated_once_food_scores_when_eaten(course, 
     assert change_game(course, ada, rules="full-sight").baselines == []
     assert change_game(course, ada, rules="legacy").baselines == ["Old"]
     assert Agent.objects.get(version=2).sha256 == builtin_team("greedy").sha256
-
-
-@pytest.mark.database
-def test_the_upgrade_gives_each_course_the_game_that_it_played(course, ada):
-    drafted, usual, ended, _ = (create_course(name=name, owner=ada) for name in "ABCD")
-    layouts.retire(make_layout("Retired"))
-    make_tournament("Earlier", state="finished", rules="modern", layouts=["citadel"])
-    make_tournament("Now", state="running", rules="classic", limits={"move": 5}, layouts=["meadow"])
-    make_tournament("Next", length=80, layouts=["harbour", "Retired", "meadow", "RANDOM7"])
-    soon = timezone.now() + timedelta(days=1)
-    make_tournament("Undated", course=drafted, length=8, layouts=["keyhole"])
-    make_tournament("Soon", course=drafted, submissions_close_at=soon, layouts=["keyhole"])
-    make_tournament("All", course=usual, length=1200, layouts=list(layout_names()))
-    make_tournament("Over", course=ended, state="finished", layouts=["citadel", "gone"])
-    before = list(Tournament.objects.values())
-
-    migration = import_module("tournament.domain.games.migrations.0003_present_games")
-    for _ in range(2):
-        migration.store_present_games(apps, None)
-
-    games = CourseGame.objects.all()
-    assert {
-        one.course: (one.rules, one.length, one.limits["move"], one.layouts) for one in games
-    } == {
-        course: ("classic", 40, 5, ["meadow", "harbour", "RANDOM7"]),
-        drafted: ("modern", 40, 3, ["keyhole"]),
-        ended: ("modern", 40, 3, ["citadel"]),
-    }
-    assert list(Tournament.objects.values()) == before
