@@ -51,7 +51,7 @@ def tournament_for(
     secret = hashlib.sha256(os.fsencode(seed)).hexdigest() if seed else last and last.secret
     settings = {**settings, "secret": secret or secrets.token_hex(32)}
     if settings["system"] == System.KNOCKOUT:
-        settings["seeded_from"] = _seeding_source(settings["top"])
+        settings |= _seeding(settings["top"], agents)
     inputs = _digest(agents, settings)
     if last and last.pk == folder.tournament_for(inputs) and _can_continue(last):
         resuming = "Resuming the interrupted run."
@@ -64,30 +64,38 @@ def tournament_for(
     return tournament
 
 
-def _seeding_source(top: int | None) -> str:
-    """Return the slug of the last finished run in another format, or "" for random seeds.
+def _seeding(top: int | None, agents: Sequence[Agent]) -> dict[str, Any]:
+    """Return a knockout's `seeded_from` and `top`. The source is the last run in another format.
 
     An earlier knockout is no source, or else running the same command twice would change the seeds.
+    Only ranked teams qualify under a limit. If too few teams have a rank, a limit with room for
+    every team is therefore dropped.
     """
     finished = Tournament.objects.filter(state=TournamentState.FINISHED)
     source = finished.exclude(system=System.KNOCKOUT).order_by("pk").last()
+    teams = {agent.team_id for agent in agents if not agent.team.is_baseline}
+    ranked = teams & _ranks(source).keys() if source else set()
+    advice = "first run a round robin with the same --out folder."
+    if top and len(ranked) < 2:
+        if top < len(teams):
+            raise RunError(f"--top needs ranks. To rank the teams, {advice}")
+        top = None
     if source:
         output.write(f"The seeds are the ranks of an earlier run ({source.get_system_display()}).")
-        return source.slug
-    advice = "first run a round robin with the same --out folder."
-    if top:
-        raise RunError(f"--top needs ranks. To rank the teams, {advice}")
-    output.write(f"The seeds are random. To seed by rank, {advice}")
-    return ""
+    else:
+        output.write(f"The seeds are random. To seed by rank, {advice}")
+    return {"seeded_from": source.slug if source else "", "top": top}
 
 
 def previous_ranks(tournament: Tournament) -> dict[int, int] | None:
     """Return the ranks by team ID in the last finished tournament before this one, or None."""
     finished = Tournament.objects.filter(state=TournamentState.FINISHED, pk__lt=tournament.pk)
     previous = finished.order_by("pk").last()
-    if previous is None:
-        return None
-    return {line.entry.team_id: line.rank for line in standings(previous) if line.rank}
+    return _ranks(previous) if previous else None
+
+
+def _ranks(tournament: Tournament) -> dict[int, int]:
+    return {line.entry.team_id: line.rank for line in standings(tournament) if line.rank}
 
 
 def mixed_images_note(tournament: Tournament) -> str:

@@ -220,3 +220,23 @@ def test_a_knockout_is_seeded_from_the_run_before_it(three_teams):
     assert len(list((workspace.private / "teams").glob("*/source-v1.zip"))) == 3
     assert "Nothing has changed" in workspace.run(*knockout).stdout
     assert (workspace.out / "projector.html").exists()
+
+
+@pytest.mark.parametrize("top", ["3", "4"])
+def test_a_limit_that_leaves_no_team_out_needs_no_ranks(three_teams, top):
+    knockout = "--format", "knockout", "--top", top, "--baselines", "baseline"
+    three_teams.run(*knockout)
+    assert three_teams.teams() == {"Owls", "Foxes", "Żółwie"}
+    played = three_teams.played()
+    three_teams.run(*knockout)
+    assert three_teams.played() == played
+    assert three_teams.query("SELECT count(*) FROM tournaments_tournament") == [(1,)]
+
+
+def test_an_earlier_run_of_other_teams_gives_a_knockout_no_ranks(three_teams):
+    three_teams.run("--exclude", "Foxes")
+    three_teams.add("Moles", "homebound")
+    knockout = "--format", "knockout", "--exclude", "Żółwie", "--top"
+    assert "--top" in three_teams.run(*knockout, "2", code=2).stderr
+    three_teams.run(*knockout, "3")
+    assert three_teams.teams() == {"Owls", "Foxes", "Moles"}
