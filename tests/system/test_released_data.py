@@ -27,7 +27,7 @@ IMAGES = {
     "6d10c03d": "126c13a13534c6a0bc63ec03f708ccb9ba5cb341a7c3b6b43a6e7a72eb1d2289",
 }
 OLDEST, *_, LATEST = IMAGES
-WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
+WITH_API = WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
 WITH_STUDENTS_FILES = list(IMAGES)[5:]
 SERVERS = ["mariadb", pytest.param("mysql", marks=pytest.mark.conda)]
 

@@ -37,6 +37,12 @@ MAX_MAZES = 20
 MAX_SEED = 10**9
 
 
+RulesName = models.TextChoices(  # type: ignore[call-overload]
+    "RulesName", {name.upper().replace("-", "_"): name for name in PRESETS}
+)
+"""The presets. Generated API clients and operators' scripts import a class of this name."""
+
+
 class Backend(models.TextChoices):
     """The environment in which agents run. All results of a tournament come from the
     same backend.

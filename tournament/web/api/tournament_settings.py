@@ -46,14 +46,20 @@ def _schema_field(setting: Setting, has_default: bool) -> tuple[Any, Any]:
         return str, Field(description=description)
     if setting.range:
         description += f" From {setting.range[0]} to {setting.range[1]}."
-    if setting.name in GAME:
-        description += " The default comes from the course's game." if has_default else ""
-    elif setting.default not in (None, ""):
-        description += f" The default is `{setting.default_text}`."
+    if has_default:
+        description += _default_sentence(setting)
     choices = tuple(map(str, setting.choices))
     annotation = Literal[choices] if choices else _TYPES[setting.kind]
     max_length = MAX_MAZES if setting.kind is Kind.SEEDS else None
     return annotation | None, Field(None, description=description, max_length=max_length)
+
+
+def _default_sentence(setting: Setting) -> str:
+    is_of_game = setting.name in GAME
+    if setting.default in (None, ""):
+        return " The default comes from the course's game." if is_of_game else ""
+    unless = ", unless the course's game has another value" if is_of_game else ""
+    return f" The default is `{setting.default_text}`{unless}."
 
 
 def body_fields(names: Iterable[str], limits_name: str, *, has_defaults: bool) -> dict[str, Any]:

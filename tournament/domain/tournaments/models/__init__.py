@@ -40,6 +40,7 @@ from tournament.domain.tournaments.settings_table import (
     MIN_LENGTH,
     Backend,
     ComputedBy,
+    RulesName,
 )
 
 __all__ = [
@@ -69,6 +70,7 @@ __all__ = [
     "PlannedExtension",
     "QueueSweep",
     "ReplacedSubmission",
+    "RulesName",
     "Ruling",
     "Side",
     "TimeoutSearch",

@@ -65,7 +65,9 @@ class Tournament(Schema):
     ranked_by: RankedBy
     win_points: float = Field(description="For a pairing or a match, whichever ranks the teams.")
     draw_points: float
-    rules: str = Field(description="A preset, optionally followed by changes to single options.")
+    rules: models.RulesName | str = Field(
+        description="A preset, optionally followed by changes to single options."
+    )
     length: int = Field(description="The most moves in a match.")
     teams: int | None = Field(description="The entrants, with baselines. Null before the start.")
     is_rated: bool | None = Field(
