@@ -10,6 +10,8 @@ import sys
 import pytest
 
 from pacman_engine.runtime import current_image, recipe
+from pacman_engine.teams.earlier_teams import earlier_teams
+from pacman_engine.teams.upload.archive import builtin_team
 from pymw_bridge.interpreter.images import ImageStore
 from pymw_bridge.interpreter.labels import with_label
 from tests.live_site import ROOT
@@ -240,3 +242,17 @@ def test_an_earlier_run_of_other_teams_gives_a_knockout_no_ranks(three_teams):
     assert "--top" in three_teams.run(*knockout, "2", code=2).stderr
     three_teams.run(*knockout, "3")
     assert three_teams.teams() == {"Owls", "Foxes", "Moles"}
+
+
+def test_an_edited_built_in_baseline_plays_only_its_own_pairings_again(three_teams):
+    workspace, saved = three_teams, three_teams.path / "greedy.zip"
+
+    def played_with(archive):
+        saved.write_bytes(archive.to_zip())
+        workspace.run("--baselines", saved.name)
+        return workspace.played()
+
+    assert played_with(earlier_teams("greedy")[-1]) == 6
+    workspace.run("--baselines", "greedy")
+    assert workspace.played() == 6 + 3
+    assert played_with(builtin_team("greedy")) == 6 + 3

@@ -273,6 +273,19 @@ def test_a_hidden_job_or_match_gets_the_answer_of_a_missing_one(
         assert hidden[0] != 200
 
 
+def test_a_missing_match_is_forbidden_only_while_results_are_hidden_from_the_visitor(
+    rivals, client_of, ada, bob
+):
+    def answers(user):
+        pages = [client_of(user).get(url).status_code for url in ("/matches/9999/", "/jobs/9999/")]
+        return *pages, *problem_of(api_client(user).get(f"{API}/matches/9999"))
+
+    assert answers(bob) == (404, 404, 404, "not-found")
+    started_tournament(rivals, shown_until=HIDDEN)
+    assert answers(bob) == (403, 403, 403, "results-hidden")
+    assert answers(ada) == (404, 404, 404, "not-found")
+
+
 @pytest.mark.database
 def test_results_are_published_on_schedule_and_can_be_hidden_again(clock, rivals, bob, client_of):
     cup = started_tournament(rivals, shown_until=HIDDEN, public_at=timezone.now() + DAY)
