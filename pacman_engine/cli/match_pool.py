@@ -9,7 +9,6 @@ from __future__ import annotations
 import gc
 import multiprocessing
 import os
-import pickle
 import tempfile
 import traceback
 from collections.abc import Callable, Generator, Iterator
@@ -85,15 +84,16 @@ def _pool(player: MatchPlayer) -> Iterator[Callable[[], Pipe]]:
     spawning = multiprocessing.get_context("spawn")
     temporary = tempfile.TemporaryDirectory(prefix="pacman-pool-", ignore_cleanup_errors=True)
     with temporary as folder, _worker_environment(), ExitStack() as clean_up:
-        serve = pickle.dumps(partial(_serve, player, folder, gc.get_threshold()[0]))
+        serve = partial(_serve, player, folder, gc.get_threshold()[0])
 
         def start() -> Pipe:
             ours, theirs = map(clean_up.enter_context, spawning.Pipe())
-            process = spawning.Process(target=run_worker, args=(serve, theirs))
+            process = spawning.Process(target=run_worker, args=(theirs,))
             process.start()
             clean_up.callback(process.join)
             clean_up.callback(process.kill)
             theirs.close()
+            ours.send(serve)
             return ours
 
         yield start

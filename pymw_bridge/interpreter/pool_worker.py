@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import multiprocessing
 import os
-import pickle
 import signal
 from threading import Thread
+from typing import Any
 
 
 def follow_parent() -> None:
@@ -19,13 +19,13 @@ def follow_parent() -> None:
     Thread(target=_exit_with_parent, name="lifeline", daemon=True).start()
 
 
-def run_worker(function: bytes, *arguments: object) -> None:
-    """Follow the parent, and call a `function` that it has pickled.
+def run_worker(pipe: Any) -> None:
+    """Follow the parent, and call the function that it sends through `pipe`, with that pipe.
 
-    Unpickling imports the function's modules, which can take seconds, so it comes last.
+    Receiving the function imports its modules, which can take seconds, so it comes last.
     """
     follow_parent()
-    pickle.loads(function)(*arguments)  # noqa: S301
+    pipe.recv()(pipe)
 
 
 def _exit_with_parent() -> None:
