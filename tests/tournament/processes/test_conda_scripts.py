@@ -32,7 +32,7 @@ class Checkout:
         path.chmod(0o755)
 
     def add_installer(self, name: str = "micromamba", exit_code: int = 0) -> None:
-        self.add_stub(f"bin/{name}", f"mkdir var/conda; exit {exit_code}")
+        self.add_stub(f"bin/{name}", f'mkdir -p "$5"; exit {exit_code}')  # $5 is the prefix
 
     def run(self, *command: str, **environment: str) -> subprocess.CompletedProcess[str]:
         basic_programs = Path(str(shutil.which("grep"))).parent  # see tests/isolation.py
@@ -56,8 +56,11 @@ def test_the_programs_are_installed_once_and_only_from_conda_forge(
 ) -> None:
     checkout.add_installer(installer)
     assert [checkout.run(*INSTALL).returncode for _ in range(2)] == [0, 0]
-    (call,) = checkout.calls(f"{installer} create")
-    assert "--override-channels --channel conda-forge mysql-server=8.4." in call
+    calls = checkout.calls(f"{installer} create")
+    assert len(set(calls)) == len(calls)
+    assert all("--override-channels --channel conda-forge " in call for call in calls)
+    assert checkout.calls("mysql-server=8.4.")
+    assert checkout.calls("--platform win-64 python=3.11")
 
 
 def test_another_version_of_mysql_replaces_the_installed_one(checkout: Checkout) -> None:
