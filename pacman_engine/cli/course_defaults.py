@@ -132,12 +132,13 @@ def image_for_teams(
     library: Library | None,
 ) -> Image | None:
     """Return the image named by `--image`, or else the one that the site uses for these teams."""
+    numpy = any(may_use(team, "numpy", library) for team in teams)
     if course is None or given is not None or sandbox != METERED_BACKEND:
-        return chosen_image(sandbox, given)
+        return chosen_image(sandbox, given, numpy=numpy)
     require_backend(sandbox)
-    sha256 = _course_image(course, teams, library)
+    sha256 = (numpy and course.numpy_image) or _course_image(course, teams, library)
     if not sha256:
-        return chosen_image(sandbox, None)
+        return chosen_image(sandbox, None, numpy=numpy)
     _require_same_versions(course)
     try:
         image = site_image(course.site_url, sha256)
@@ -151,9 +152,7 @@ def image_for_teams(
 def _course_image(
     course: CourseSettings, teams: Sequence[TeamArchive], library: Library | None
 ) -> str:
-    """Return the SHA-256 of the site's image for these teams, or "" to use this computer's."""
-    if course.numpy_image and any(may_use(team, "numpy", library) for team in teams):
-        return course.numpy_image
+    """Return the SHA-256 of the site's plain image, or "" to use this computer's image."""
     if not course.image:
         log("Note: The site has no runtime image, so times may differ from those on the site.")
     elif any(imports(team, "numpy", library) for team in teams):

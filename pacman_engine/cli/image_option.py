@@ -15,9 +15,10 @@ if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 
-def chosen_image(sandbox: str, text: str | None) -> Image | None:
+def chosen_image(sandbox: str, text: str | None, *, numpy: bool = True) -> Image | None:
     """Return the runtime image named by `--image`, or else the newest image.
 
+    As on a site, the image with numpy is used only if `numpy` says that the teams may need it.
     Return None if the backend `sandbox` needs no image. The image is built and compiled if
     necessary, with a message on stderr for each step.
 
@@ -29,7 +30,7 @@ def chosen_image(sandbox: str, text: str | None) -> Image | None:
     require_backend(sandbox)
     if sandbox != METERED_BACKEND:
         return None
-    image = _newest_image() if text is None else given_image(text)
+    image = _newest_image(numpy) if text is None else given_image(text)
     ensure_compiled(image)
     return image
 
@@ -42,11 +43,11 @@ def given_image(text: str) -> Image:
         raise UsageError(str(error)) from error
 
 
-def _newest_image() -> Image:
+def _newest_image(numpy: bool) -> Image:
     from pacman_engine import numpy_image
     from pacman_engine.runtime.images import released_image
 
-    return numpy_image.find() or released_image() or own_image()
+    return (numpy_image.find() if numpy else None) or released_image() or own_image()
 
 
 def own_image() -> Image:

@@ -45,7 +45,7 @@ _GAMES = (
 _MATCH = "a replay file, or the ID or URL of a match on the site"
 _NUMPY = (
     "build the image that includes numpy, from PyPI packages. This takes several minutes at low "
-    "priority. Later matches use this image automatically"
+    "priority. Later matches use this image if a team may need numpy"
 )
 _GROUPS = {
     "Write and test a team": ("new", "play", "check", "compare", "debug"),

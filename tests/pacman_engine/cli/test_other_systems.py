@@ -18,10 +18,12 @@ import pytest
 
 from pacman_engine.check.background_call import BackgroundCall
 from pacman_engine.cli import view
+from pacman_engine.cli.course_defaults import image_for_teams
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.new import starter
 from pacman_engine.runtime import Image, ImageError, expected, images
 from pacman_engine.teams.backends import BackendUnavailable, require_backend
+from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.atomic_file import write_atomically
 from pymw_bridge.interpreter import build, wasm
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
@@ -226,3 +228,12 @@ def test_a_host_that_cannot_build_is_pointed_to_the_sites_image(capsys, monkeypa
     monkeypatch.setattr(build, "_build", fail_with(ImageError("No builder.")))
     assert run("play", "--red", "baseline", *SHORT) == 2
     assert "login" in capsys.readouterr().err
+
+
+@pytest.mark.usefixtures("other_host")
+@pytest.mark.parametrize("code", [b"import math", b"import numpy"])
+def test_a_computer_with_the_numpy_image_chooses_between_images_like_a_site(monkeypatch, code):
+    with_numpy = images.store().keep(b"\0asm with numpy")
+    monkeypatch.setattr("pacman_engine.numpy_image.find", lambda: with_numpy)
+    team = TeamArchive({"myTeam.py": code}, "myTeam.py")
+    assert (image_for_teams("wasm", None, None, [team], None) == with_numpy) == (b"numpy" in code)
