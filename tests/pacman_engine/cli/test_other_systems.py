@@ -195,7 +195,7 @@ def test_a_long_debugging_session_keeps_its_folder_without_proc(monkeypatch, tmp
 
 
 def test_the_viewer_does_not_wait_for_the_computers_name(monkeypatch):
-    monkeypatch.setattr(socket, "getfqdn", fail_with(AssertionError("takes 30 s on macOS")))
+    monkeypatch.setattr(socket, "getfqdn", fail_with(AssertionError("can be slow on macOS")))
     with view.create_server("") as server:
         assert server.server_address[1]
 

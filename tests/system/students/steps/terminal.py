@@ -1,4 +1,4 @@
-"""What a student does in a terminal, on any operating system."""
+"""Helpers that run commands as a student does, on any operating system."""
 
 from __future__ import annotations
 
