@@ -41,7 +41,7 @@ test-db: ## Run the database tests on MariaDB
 
 test-mysql: ## Run the database tests on MySQL (needs micromamba, mamba or conda)
 	@scripts/setup.sh test-db
-	@scripts/conda-programs.sh
+	@scripts/conda-programs.sh --no-pythons
 	@scripts/test.sh mysql
 
 test-all: test test-db ## Run all tests, including slow ones and those that need external programs

@@ -4,8 +4,9 @@
 # into var/pythons. Needs micromamba, mamba or conda. Quick when nothing is missing. Exits with
 # code 2 if the programs cannot be installed.
 #
-# Usage: scripts/conda-programs.sh           installs the programs
-#        scripts/conda-programs.sh --check   only reports whether they are installed
+# Usage: scripts/conda-programs.sh                installs the programs
+#        scripts/conda-programs.sh --no-pythons   installs only those in var/conda
+#        scripts/conda-programs.sh --check        only reports whether they are installed
 # MYSQL_VERSION selects another version of MySQL.
 set -eu
 cd "$(dirname "$0")/.."
@@ -38,6 +39,7 @@ install() { # install FOLDER PACKAGES [OPTION...]
 }
 
 install conda "mysql-server=${MYSQL_VERSION:-8.4.2} docker-compose=5.5.1 caddy=2.11.2 actionlint=1.7.12 shellcheck=0.11.0"
+[ "$mode" != --no-pythons ] || exit 0
 install pythons/linux-oldest python=3.11
 install pythons/linux-newest python=3.15
 install pythons/windows-oldest python=3.11 --platform win-64

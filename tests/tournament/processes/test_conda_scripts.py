@@ -70,6 +70,14 @@ def test_another_version_of_mysql_replaces_the_installed_one(checkout: Checkout)
     assert checkout.calls("mysql-server=9.6.0")
 
 
+def test_mysql_can_be_installed_without_the_students_pythons(checkout: Checkout) -> None:
+    checkout.add_installer()
+    assert checkout.run(*INSTALL, "--no-pythons").returncode == 0
+    assert checkout.calls("mysql-server=")
+    assert not checkout.calls("python=")
+    assert checkout.run(*INSTALL, "--check").returncode == 1
+
+
 def test_a_failed_installation_does_not_count_as_installed(checkout: Checkout) -> None:
     checkout.add_installer(exit_code=1)
     assert checkout.run(*INSTALL).returncode == 2
