@@ -9,6 +9,7 @@ from importlib import import_module
 from typing import TypeAlias
 
 from pacman_engine.cli import new
+from pacman_engine.cli.path_arguments import Paths, typed_path
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
     CommandParser,
@@ -17,6 +18,7 @@ from pacman_engine.cli.shared_options import (
     add_fps,
     add_game,
     add_image_option,
+    add_json_file,
     add_layout,
     add_main,
     add_match_library,
@@ -128,7 +130,7 @@ def _command(
 
 def _add_new(commands: Commands) -> None:
     parser = _command(commands, "new", "Create a starter team in a new folder.", new.run)
-    parser.add_argument("team", metavar="TEAM", help="the folder to create")
+    parser.add_argument("team", type=typed_path, metavar="TEAM", help="the folder to create")
     parser.add_argument(
         "--editor-files",
         action="store_true",
@@ -154,6 +156,7 @@ def _add_play(commands: Commands) -> None:
             f"--{side}",
             action=Repeatable,
             required=True,
+            type=typed_path,
             metavar="TEAM",
             help=f"the {side} team: {_TEAM}",
         )
@@ -199,18 +202,18 @@ def _add_play(commands: Commands) -> None:
     parser.add_argument(
         "--logs", action="store_true", help="show the teams' output and how long their moves took"
     )
-    parser.add_argument("--gif", metavar="FILE", help="save the match as an animated GIF")
-    parser.add_argument("--replay", metavar="FILE", help=_REPLAY)
     parser.add_argument(
-        "--json", metavar="FILE|-", help="write the result as JSON (use - for stdout)"
+        "--gif", type=typed_path, metavar="FILE", help="save the match as an animated GIF"
     )
+    parser.add_argument("--replay", type=typed_path, metavar="FILE", help=_REPLAY)
+    add_json_file(parser, "result")
 
 
 def _add_debug(commands: Commands) -> None:
     text = "Play your code against a match's recorded opponent."
     parser = _command(commands, "debug", text, _lazy("debug"))
-    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
-    parser.add_argument("team", metavar="TEAM", help=f"your team: {_TEAM}")
+    parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
+    parser.add_argument("team", type=typed_path, metavar="TEAM", help=f"your team: {_TEAM}")
     add_main(parser, "--main")
     parser.add_argument(
         "--side",
@@ -221,7 +224,7 @@ def _add_debug(commands: Commands) -> None:
     add_match_library(parser)
     add_sandbox(parser)
     add_no_course(parser)
-    parser.add_argument("--save", metavar="FILE", help=_REPLAY)
+    parser.add_argument("--save", type=typed_path, metavar="FILE", help=_REPLAY)
     parser.add_argument("--json", action="store_true", help="print the result as JSON")
 
 
@@ -230,12 +233,13 @@ def _add_check(commands: Commands) -> None:
     parser = _command(
         commands, "check", text, _lazy("check"), "Exits with 1 if the team is rejected."
     )
-    parser.add_argument("team", metavar="TEAM", help=_TEAM)
+    parser.add_argument("team", type=typed_path, metavar="TEAM", help=_TEAM)
     add_main(parser, "--main")
     parser.add_argument(
         "--layout",
         action="append",
         default=[],
+        type=typed_path,
         metavar="NAME",
         help="a layout to check the team on, as a name or a file; can be repeated (default: "
         "those of your course's check, or else built-in layouts)",
@@ -246,26 +250,26 @@ def _add_check(commands: Commands) -> None:
     parser.add_argument(
         "--quick", action="store_true", help="skip the trial matches that follow the check"
     )
-    parser.add_argument(
-        "--json", metavar="FILE|-", help="write the report as JSON (use - for stdout)"
-    )
+    add_json_file(parser, "report")
 
 
 def _add_compare(commands: Commands) -> None:
     text = "Play until it is clear which of two versions is stronger."
     parser = _command(commands, "compare", text, _lazy("compare"))
-    parser.add_argument("old", metavar="OLD", help=f"the old version: {_TEAM}")
-    parser.add_argument("new", metavar="NEW", help=f"the new version: {_TEAM}")
+    parser.add_argument("old", type=typed_path, metavar="OLD", help=f"the old version: {_TEAM}")
+    parser.add_argument("new", type=typed_path, metavar="NEW", help=f"the new version: {_TEAM}")
     add_main(parser, "--main")
     parser.add_argument(
         "--against",
         action="append",
+        type=typed_path,
         metavar="TEAM,TEAM",
         help=f"the opponents that both versions play (default: {','.join(OPPONENTS)})",
     )
     parser.add_argument(
         "--layout",
         action="append",
+        type=typed_path,
         metavar="NAME,NAME",
         help="layout names or files (default: those of your course's game, or else all built-in)",
     )
@@ -283,18 +287,16 @@ def _add_compare(commands: Commands) -> None:
     add_cores(parser)
     add_image_option(parser)
     add_no_course(parser)
-    parser.add_argument(
-        "--json", metavar="FILE|-", help="write the result as JSON (use - for stdout)"
-    )
+    add_json_file(parser, "result")
 
 
 def _add_replays(commands: Commands) -> None:
     _add_verify(commands)
     parser = _command(commands, "gif", "Save a replay as an animated GIF.", _lazy("replays", "gif"))
-    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
-    parser.add_argument("out", metavar="OUT", help="the GIF file to write")
+    parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
+    parser.add_argument("out", type=typed_path, metavar="OUT", help="the GIF file to write")
     parser = _command(commands, "watch", "Show a replay in the terminal.", _lazy("watch"))
-    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
+    parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
     add_fps(parser)
     parser.add_argument(
         "--from",
@@ -307,18 +309,23 @@ def _add_replays(commands: Commands) -> None:
     _add_view(commands)
     text = "Compare this engine with recordings of the original engines."
     parser = _command(commands, "conform", text, _lazy("replays", "conform"), _MISMATCH)
-    parser.add_argument("files", nargs="+", metavar="FILE", help="a recording")
+    parser.add_argument("files", nargs="+", action=Paths, metavar="FILE", help="a recording")
 
 
 def _add_view(commands: Commands) -> None:
     text = "Open a replay in your browser, with output and debug drawings."
     parser = _command(commands, "view", text, _lazy("view"))
-    parser.add_argument("replay", metavar="REPLAY", help=_MATCH)
+    parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
     parser.add_argument(
-        "other", nargs="?", metavar="OTHER", help="a second replay to show side by side"
+        "other",
+        nargs="?",
+        type=typed_path,
+        metavar="OTHER",
+        help="a second replay to show side by side",
     )
     parser.add_argument(
         "--output",
+        type=typed_path,
         metavar="FILE",
         help="write a self-contained HTML file instead of starting a web server",
     )
@@ -339,7 +346,7 @@ def _add_view(commands: Commands) -> None:
 def _add_verify(commands: Commands) -> None:
     text = "Verify replays by re-simulating their moves."
     parser = _command(commands, "verify", text, _lazy("verify"), _MISMATCH)
-    parser.add_argument("replays", nargs="+", metavar="REPLAY", help=_MATCH)
+    parser.add_argument("replays", nargs="+", action=Paths, metavar="REPLAY", help=_MATCH)
     parser.add_argument(
         "--replay-agents",
         action="store_true",
@@ -347,14 +354,22 @@ def _add_verify(commands: Commands) -> None:
         "result. This needs both teams and the runtime image that the replay names",
     )
     for side in ("red", "blue"):
-        parser.add_argument(f"--{side}", metavar="TEAM", help=f"the {side} team: {_TEAM}")
+        parser.add_argument(
+            f"--{side}", type=typed_path, metavar="TEAM", help=f"the {side} team: {_TEAM}"
+        )
         add_main(parser, f"--{side}-main")
     parser.add_argument(
-        "--archives", metavar="DIR", help="a folder of team and library zips, matched by SHA-256"
+        "--archives",
+        type=typed_path,
+        metavar="DIR",
+        help="a folder of team and library zips, matched by SHA-256",
     )
     add_match_library(parser)
     parser.add_argument(
-        "--image", metavar="FILE|SHA", help=f"the runtime image of the match: {IMAGE_HELP}"
+        "--image",
+        type=typed_path,
+        metavar="FILE|SHA",
+        help=f"the runtime image of the match: {IMAGE_HELP}",
     )
     parser.add_argument(
         "--sandbox",
@@ -368,7 +383,9 @@ def _add_lists(commands: Commands) -> None:
     text = "List the available layouts, or check layout files."
     epilog = f"RANDOM<seed> names a generated maze. {OTHER_MAZES} Exits with 1 for a bad layout."
     parser = _command(commands, "layouts", text, _lazy("list_commands", "layouts"), epilog)
-    parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
+    parser.add_argument(
+        "what", nargs="*", action=Paths, metavar="FILE", help="a layout file to check"
+    )
     add_no_course(parser)
     parser = _command(
         commands, "teams", "List the built-in teams.", _lazy("list_commands", "teams")
@@ -405,6 +422,7 @@ def _add_image(commands: Commands) -> None:
     parser.add_argument(
         "target",
         nargs="?",
+        type=typed_path,
         metavar="TARGET",
         help=f"a site's URL; {_MATCH}; an image file; or a SHA-256 (default: the SHA-256 that is "
         "recorded for this version)",

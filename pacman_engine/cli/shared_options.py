@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from itertools import pairwise
 from typing import Any
 
+from pacman_engine.cli.path_arguments import typed_path
 from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.layouts.notes import OTHER_MAZES
@@ -88,6 +89,7 @@ def add_game(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument(
         "--library",
+        type=typed_path,
         metavar="PATH",
         help=f"modules that every team can import: {_LIBRARY} (default: your course's library)",
     )
@@ -96,6 +98,7 @@ def add_game(parser: argparse.ArgumentParser) -> None:
 def add_match_library(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--library",
+        type=typed_path,
         metavar="PATH",
         help=f"the match's course library: {_LIBRARY} (default: download it from the site)",
     )
@@ -105,10 +108,20 @@ def add_layout(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--layout",
         action=Repeatable,
+        type=typed_path,
         metavar="NAME",
         help="a layout name, a layout file, RANDOM for a random maze, or RANDOM with a seed (such "
         f"as RANDOM7) for a repeatable maze. {OTHER_MAZES} (default: {DEFAULT_LAYOUT}, or the "
         "first layout of your course's game if it has no such layout)",
+    )
+
+
+def add_json_file(parser: argparse.ArgumentParser, content: str) -> None:
+    parser.add_argument(
+        "--json",
+        type=typed_path,
+        metavar="FILE|-",
+        help=f"write the {content} as JSON (use - for stdout)",
     )
 
 
@@ -124,6 +137,7 @@ def add_main(parser: argparse.ArgumentParser, option: str) -> None:
     parser.add_argument(
         option,
         default="",
+        type=typed_path,
         metavar="FILE",
         help="the team's main file, if several files define createTeam",
     )
@@ -137,10 +151,11 @@ def add_sandbox(parser: argparse.ArgumentParser) -> None:
 def add_image_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--image",
+        type=typed_path,
         metavar="FILE|SHA",
         help=f"the runtime image to use, such as one downloaded from your site: {IMAGE_HELP} "
-        "(default: your course's image, or else this engine's, with numpy if that image has been "
-        "built)",
+        "(default: your course's image, or else this engine's, with numpy if a team may need it "
+        "and that image has been built)",
     )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from itertools import pairwise
 
 from pacman_engine.cli.files import write_json
+from pacman_engine.cli.path_arguments import typed_path
 from pacman_engine.cli.shared_options import add_main, at_least
 
 AddCommand = Callable[[str, str, str], argparse.ArgumentParser]
@@ -34,6 +35,7 @@ def add_site_commands(add: AddCommand) -> None:
             "--json",
             nargs="?",
             const="-",
+            type=typed_path,
             metavar="FILE.json",
             help="print the result or the error as JSON, or write it to a file",
         )
@@ -67,6 +69,7 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
         "team",
         nargs="?",
         default=".",
+        type=typed_path,
         metavar="TEAM",
         help="a folder, a .zip file or a .py file (default: the current folder)",
     )

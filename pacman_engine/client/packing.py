@@ -46,7 +46,7 @@ def pack(team: str, main: str) -> Package:
 
     The name of a built-in team is not accepted, so that a missing folder is never replaced by one.
     """
-    path = Path(team).expanduser() if team.startswith(("~/", "~\\")) else Path(team)
+    path = Path(team)
     if not team or not path.exists():
         raise ClientError(
             f"Cannot find {quote_name(team)}. Give the path of your team's folder, .zip file or "

@@ -21,6 +21,7 @@ from pacman_engine.cli import view
 from pacman_engine.cli.course_defaults import image_for_teams
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.new import starter
+from pacman_engine.cli.parser import build_parser
 from pacman_engine.runtime import Image, ImageError, expected, images
 from pacman_engine.teams.backends import BackendUnavailable, require_backend
 from pacman_engine.teams.upload.archive import TeamArchive
@@ -237,3 +238,36 @@ def test_a_computer_with_the_numpy_image_chooses_between_images_like_a_site(monk
     monkeypatch.setattr("pacman_engine.numpy_image.find", lambda: with_numpy)
     team = TeamArchive({"myTeam.py": code}, "myTeam.py")
     assert (image_for_teams("wasm", None, None, [team], None) == with_numpy) == (b"numpy" in code)
+
+
+def test_every_command_expands_the_home_folder_if_the_shell_did_not(monkeypatch, tmp_path):
+    (home := tmp_path / "Zoë Müller").mkdir()
+    monkeypatch.setenv("HOME", str(home))
+    assert run("new", "~/mine") == 0
+    files = ("--replay=~/m.json", "--json", "~/r.json")
+    assert run("play", "--red", "~/mine", "--red-name", "~/text", *SHORT, *files) == 0
+    assert run("verify", "~/m.json", "--replay-agents", "--red", "~/mine") == 0
+    assert run("view", "~/m.json", "--output", "~/m.html") == 0
+    assert run("submit", "~/mine", "--dry-run", "--json", "~/s.json") == 0
+    assert {"mine", "r.json", "m.html", "s.json"} < {path.name for path in home.iterdir()}
+    assert '"~/text"' in (home / "m.json").read_text("utf-8")
+
+
+@pytest.mark.parametrize(
+    ("system", "typed", "meant"),
+    [
+        ("win32", "week [1]/*.json", ["week [1]/a.json", "week [1]/bc.json"]),
+        ("win32", "week [1]/?.json", ["week [1]/a.json"]),
+        ("win32", 'week [1]"', ["week [1]"]),
+        ("win32", "none/*.json", None),
+        ("win32", "https://example.org/matches/7/?move=3", None),
+        ("win32", "~root", None),
+        ("linux", "week [1]/*.json", None),
+        ("linux", 'week [1]"', None),
+    ],
+)
+def test_paths_are_read_as_the_systems_shells_pass_them(monkeypatch, system, typed, meant):
+    write({"week [1]/bc.json": "", "week [1]/a.json": "", "week 1/d.json": ""})
+    parser = build_parser()
+    monkeypatch.setattr(sys, "platform", system)
+    assert parser.parse_args(["verify", typed]).replays == (meant or [typed])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import socket
 import subprocess
@@ -84,6 +85,16 @@ def test_a_replay_verifies_with_the_team_in_either_line_ends():
     engine("play", "--red", "mine", *SHORT, "--replay", "match.json")
     path.write_bytes(path.read_bytes().replace(b"\r\n", b"\n"))
     assert "verified" in engine("verify", "match.json", "--replay-agents", "--red", path.parent)
+
+
+def test_the_home_folder_wildcards_and_completed_folders_work_in_the_shell(monkeypatch):
+    (home := Path("home").absolute()).mkdir()
+    monkeypatch.setenv("USERPROFILE" if IS_WINDOWS else "HOME", str(home))
+    paste(f'"{ENGINE}" new {Path("~", "mine")}')
+    (home / "mine").rename("my team")
+    engine("play", "--red", "my team", *SHORT, *NONE, "--replay", home / "a.replay.json")
+    paste(f'"{ENGINE}" verify {Path("~", "*.replay.json")}')
+    paste(f'"{ENGINE}" submit --dry-run "my team{os.sep}"')
 
 
 def test_endless_recursion_is_the_agents_error():
