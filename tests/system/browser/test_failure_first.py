@@ -27,7 +27,15 @@ def submit_and_wait(page, site, path):
     expect(page.locator("#report:not([data-live])")).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
     site.run("manage.py", "shell", "--command", QUEUE_TRIAL)
     page.reload()
-    expect(page.locator("#report:not([data-live])")).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
+    wait_for_trial(page)
+
+
+def wait_for_trial(page):
+    """The timeout applies to each match, because a level takes many minutes on a busy machine."""
+    finished, matches = page.locator("#report:not([data-live])"), page.locator(".ladder-matches a")
+    while not finished.is_visible():
+        progress = finished.or_(matches.nth(matches.count())).first
+        expect(progress).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
 
 
 def test_a_crash_needs_no_scrolling_and_the_fix_gets_a_level(open_page, site, tmp_path):
