@@ -7,6 +7,7 @@ from contextlib import suppress
 import pytest
 
 from tests.tournament.classroom.lti.fake_moodle import Moodle
+from tests.tournament.classroom.lti.fake_platform import SECOND
 from tests.tournament.classroom.lti.steps import SYNC, launch, path_of, signed_in, submit, sync
 from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tournament.classroom.lti import keys
@@ -14,6 +15,7 @@ from tournament.classroom.lti.errors import PlatformUnavailable
 from tournament.classroom.lti.messages import is_active
 from tournament.classroom.lti.models import Platform
 from tournament.classroom.lti.remote import services, transport
+from tournament.classroom.lti.roster import fetch
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.courses.models import Enrolment, InvitationMail
 
@@ -48,6 +50,20 @@ def test_a_sync_previews_and_then_imports_the_students(staff, moodle):
     assert not InvitationMail.objects.exists()
     plan = staff.get(SYNC).context["plan"]
     assert plan.new == plan.changed == plan.missing == []
+
+
+def test_a_sync_is_incomplete_if_one_section_shares_no_member_list(connect, platform):
+    berta = platform.add("Berta", "Lund", "blund", sections=SECOND)
+    first, second = connect(), connect(SECOND)
+    _, origin = fetch([first, second])
+    assert origin.is_complete
+    assert berta in origin.user_ids
+
+    second.members_url = ""
+    table, origin = fetch([first, second])
+    assert not origin.is_complete
+    assert berta not in origin.user_ids
+    assert any(second.title in note for note in table.notes)
 
 
 def test_a_tutor_is_made_staff_in_the_preview(staff, moodle):
