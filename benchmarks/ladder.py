@@ -30,7 +30,7 @@ from pymw_bridge.interpreter.cpus import usable_cpus
 
 MATCHES = int(os.environ.get("LADDER_MATCHES", "96"))
 RUNS = int(os.environ.get("LADDER_RUNS", "10"))
-_STARTER = Path(__file__).parents[1] / "pacman_engine" / "cli" / "starters" / "classic"
+_STARTER = Path(__file__).parents[1] / "pacman_engine" / "cli" / "local" / "starters" / "classic"
 _STUDENTS = Path(__file__).parent / "students"
 TEAMS = {
     "starter": str(_STARTER),

@@ -18,7 +18,7 @@ from typing import Any
 from playwright.sync_api import Page, sync_playwright
 
 from benchmarks.gif import random_walk_match
-from pacman_engine.cli.view import create_server
+from pacman_engine.cli.local.view import create_server
 from pacman_engine.match.playback import as_json, build_playback
 from pacman_engine.match.playback.html_export import viewer_page as page_of
 

@@ -2,8 +2,10 @@
 
 Start with `parser`, which defines the commands and names the module that implements each one. The
 exit code is 0 for success and 1 for a rejected team or a failed verification. It is 2 for invalid
-input or a missing requirement, with a message on stderr that explains what to do. The commands
-that use a site's API are defined in `site_parser`.
+input or a missing requirement, with a message on stderr that explains what to do.
+
+`local/` has the commands that work on this computer, and `site/` those that need a site's API. The
+two do not import each other. The modules beside them parse the command line or serve both.
 """
 
 from __future__ import annotations

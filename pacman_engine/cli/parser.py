@@ -8,7 +8,7 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import TypeAlias
 
-from pacman_engine.cli import new
+from pacman_engine.cli.local import new
 from pacman_engine.cli.path_arguments import Paths, typed_path
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
@@ -91,7 +91,7 @@ def build_parser(name: str = "") -> argparse.ArgumentParser:
     _add_debug(commands)
     _add_check(commands)
     _add_compare(commands)
-    add_site_commands(lambda name, text, module: _command(commands, name, text, _lazy(module)))
+    add_site_commands(lambda name, text: _command(commands, name, text, _lazy(f"site.{name}")))
     _add_replays(commands)
     _add_lists(commands)
     _add_image(commands)
@@ -146,7 +146,7 @@ def _add_new(commands: Commands) -> None:
 
 
 def _play(options: argparse.Namespace) -> int:
-    return _lazy("games" if options.games else "play")(options)
+    return _lazy("local.games" if options.games else "local.play")(options)
 
 
 def _add_play(commands: Commands) -> None:
@@ -211,7 +211,7 @@ def _add_play(commands: Commands) -> None:
 
 def _add_debug(commands: Commands) -> None:
     text = "Play your code against a match's recorded opponent."
-    parser = _command(commands, "debug", text, _lazy("debug"))
+    parser = _command(commands, "debug", text, _lazy("local.debug"))
     parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
     parser.add_argument("team", type=typed_path, metavar="TEAM", help=f"your team: {_TEAM}")
     add_main(parser, "--main")
@@ -231,7 +231,7 @@ def _add_debug(commands: Commands) -> None:
 def _add_check(commands: Commands) -> None:
     text = "Run the site's check and trial matches on your computer."
     parser = _command(
-        commands, "check", text, _lazy("check"), "Exits with 1 if the team is rejected."
+        commands, "check", text, _lazy("local.check"), "Exits with 1 if the team is rejected."
     )
     parser.add_argument("team", type=typed_path, metavar="TEAM", help=_TEAM)
     add_main(parser, "--main")
@@ -255,7 +255,7 @@ def _add_check(commands: Commands) -> None:
 
 def _add_compare(commands: Commands) -> None:
     text = "Play until it is clear which of two versions is stronger."
-    parser = _command(commands, "compare", text, _lazy("compare"))
+    parser = _command(commands, "compare", text, _lazy("local.compare"))
     parser.add_argument("old", type=typed_path, metavar="OLD", help=f"the old version: {_TEAM}")
     parser.add_argument("new", type=typed_path, metavar="NEW", help=f"the new version: {_TEAM}")
     add_main(parser, "--main")
@@ -292,10 +292,12 @@ def _add_compare(commands: Commands) -> None:
 
 def _add_replays(commands: Commands) -> None:
     _add_verify(commands)
-    parser = _command(commands, "gif", "Save a replay as an animated GIF.", _lazy("replays", "gif"))
+    parser = _command(
+        commands, "gif", "Save a replay as an animated GIF.", _lazy("local.replays", "gif")
+    )
     parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
     parser.add_argument("out", type=typed_path, metavar="OUT", help="the GIF file to write")
-    parser = _command(commands, "watch", "Show a replay in the terminal.", _lazy("watch"))
+    parser = _command(commands, "watch", "Show a replay in the terminal.", _lazy("local.watch"))
     parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
     add_fps(parser)
     parser.add_argument(
@@ -308,13 +310,13 @@ def _add_replays(commands: Commands) -> None:
     )
     _add_view(commands)
     text = "Compare this engine with recordings of the original engines."
-    parser = _command(commands, "conform", text, _lazy("replays", "conform"), _MISMATCH)
+    parser = _command(commands, "conform", text, _lazy("local.replays", "conform"), _MISMATCH)
     parser.add_argument("files", nargs="+", action=Paths, metavar="FILE", help="a recording")
 
 
 def _add_view(commands: Commands) -> None:
     text = "Open a replay in your browser, with output and debug drawings."
-    parser = _command(commands, "view", text, _lazy("view"))
+    parser = _command(commands, "view", text, _lazy("local.view"))
     parser.add_argument("replay", type=typed_path, metavar="REPLAY", help=_MATCH)
     parser.add_argument(
         "other",
@@ -345,7 +347,7 @@ def _add_view(commands: Commands) -> None:
 
 def _add_verify(commands: Commands) -> None:
     text = "Verify replays by re-simulating their moves."
-    parser = _command(commands, "verify", text, _lazy("verify"), _MISMATCH)
+    parser = _command(commands, "verify", text, _lazy("local.verify"), _MISMATCH)
     parser.add_argument("replays", nargs="+", action=Paths, metavar="REPLAY", help=_MATCH)
     parser.add_argument(
         "--replay-agents",
@@ -382,13 +384,13 @@ def _add_verify(commands: Commands) -> None:
 def _add_lists(commands: Commands) -> None:
     text = "List the available layouts, or check layout files."
     epilog = f"RANDOM<seed> names a generated maze. {OTHER_MAZES} Exits with 1 for a bad layout."
-    parser = _command(commands, "layouts", text, _lazy("list_commands", "layouts"), epilog)
+    parser = _command(commands, "layouts", text, _lazy("local.list_commands", "layouts"), epilog)
     parser.add_argument(
         "what", nargs="*", action=Paths, metavar="FILE", help="a layout file to check"
     )
     add_no_course(parser)
     parser = _command(
-        commands, "teams", "List the built-in teams.", _lazy("list_commands", "teams")
+        commands, "teams", "List the built-in teams.", _lazy("local.list_commands", "teams")
     )
     parser.add_argument(
         "what", nargs="?", choices=("list",), default="list", help="the default action"
@@ -400,17 +402,21 @@ def _add_image(commands: Commands) -> None:
         commands,
         "image",
         "Build, list, locate or verify the sandbox's runtime images.",
-        _lazy("runtime_image", "build"),
+        _lazy("local.runtime_image", "build"),
     )
     actions = parser.add_subparsers(dest="action", required=True, metavar="ACTION")
     for name, run, what in (
         (
             "build",
-            _lazy("runtime_image", "build"),
+            _lazy("local.runtime_image", "build"),
             "Build this engine's runtime image if it is missing.",
         ),
-        ("list", _lazy("runtime_image", "show"), "List the runtime images on this computer."),
-        ("path", _lazy("runtime_image", "path"), "Print the path of this engine's runtime image."),
+        ("list", _lazy("local.runtime_image", "show"), "List the runtime images on this computer."),
+        (
+            "path",
+            _lazy("local.runtime_image", "path"),
+            "Print the path of this engine's runtime image.",
+        ),
     ):
         parser = actions.add_parser(name, help=what, description=what)
         parser.set_defaults(run=run)
@@ -418,7 +424,7 @@ def _add_image(commands: Commands) -> None:
             parser.add_argument("--numpy", action="store_true", help=_NUMPY)
     what = "Rebuild the runtime image from source, and compare it with another one."
     parser = actions.add_parser("verify", help=what, description=what, epilog=_MISMATCH)
-    parser.set_defaults(run=_lazy("verify_image"))
+    parser.set_defaults(run=_lazy("local.verify_image"))
     parser.add_argument(
         "target",
         nargs="?",

@@ -8,7 +8,6 @@ from itertools import pairwise
 from typing import Any
 
 from pacman_engine.cli.path_arguments import typed_path
-from pacman_engine.cli.terminal_viewer import DEFAULT_FPS
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.layouts.notes import OTHER_MAZES
 from pacman_engine.match.game import DEFAULT_GAME
@@ -16,7 +15,7 @@ from pacman_engine.match.replay import MAX_LENGTH
 from pacman_engine.rules.options import OPTIONS, PRESETS, Rules, UnknownRules
 from pacman_engine.teams.backends import BACKENDS, DEFAULT, OPT_IN_VARIABLE
 
-MIN_FPS, MAX_FPS = 0.1, 1000.0
+MIN_FPS, DEFAULT_FPS, MAX_FPS = 0.1, 20.0, 1000.0
 _SANDBOX = (
     f"where teams run (default: {DEFAULT}). wasm: in the sandbox, which measures time by counting "
     "instructions, so a match has the same result on every computer. native: in a Linux jail, "

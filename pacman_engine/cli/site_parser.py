@@ -1,4 +1,7 @@
-"""The argparse definitions of the commands that use a site's API."""
+"""The argparse definitions of the commands that use a site's API.
+
+This module is outside `site/` because every command imports it.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ from pacman_engine.cli.files import write_json
 from pacman_engine.cli.path_arguments import typed_path
 from pacman_engine.cli.shared_options import add_main, at_least
 
-AddCommand = Callable[[str, str, str], argparse.ArgumentParser]
+AddCommand = Callable[[str, str], argparse.ArgumentParser]
 _COMMANDS = ("login", "logout", "submit", "status", "standings", "matches")
 _TOKEN_PREFIX = "pacman_pat_"  # noqa: S105 - importing `token_format` would slow every command down
 _TOKEN_ARGUMENT = (
@@ -21,7 +24,7 @@ _TIMEOUT, _MATCHES = 1800, 20
 
 
 def add_site_commands(add: AddCommand) -> None:
-    """Define the commands. `add` takes a command's name, its description and its module."""
+    """Define the commands. `add` takes a command's name and its description."""
     for define in (_login, _logout, _submit, _status, _standings, _matches):
         parser = define(add)
         if define is not _logout:
@@ -42,7 +45,7 @@ def add_site_commands(add: AddCommand) -> None:
 
 
 def _login(add: AddCommand) -> argparse.ArgumentParser:
-    parser = add("login", "Log in to your course's site with a personal access token.", "login")
+    parser = add("login", "Log in to your course's site with a personal access token.")
     parser.epilog = "The token is read from PACMAN_TOKEN, from a pipe, or at a hidden prompt."
     parser.add_argument(
         "url",
@@ -55,11 +58,11 @@ def _login(add: AddCommand) -> argparse.ArgumentParser:
 
 
 def _logout(add: AddCommand) -> argparse.ArgumentParser:
-    return add("logout", "Revoke the saved token and remove it from this computer.", "logout")
+    return add("logout", "Revoke the saved token and remove it from this computer.")
 
 
 def _submit(add: AddCommand) -> argparse.ArgumentParser:
-    parser = add("submit", "Submit your team to the site, and show its error or level.", "submit")
+    parser = add("submit", "Submit your team to the site, and show its error or level.")
     parser.epilog = (
         "Exit codes: 0 accepted; 1 rejected; 2 not sent; 3 the result is unknown, for example "
         "because the connection was lost. It is safe to run the command again: unchanged code is "
@@ -99,12 +102,12 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
 
 
 def _status(add: AddCommand) -> argparse.ArgumentParser:
-    return add("status", "Show your team's latest error, level, rank and deadlines.", "status")
+    return add("status", "Show your team's latest error, level, rank and deadlines.")
 
 
 def _standings(add: AddCommand) -> argparse.ArgumentParser:
     text = "Show the course's leaderboard, or a tournament's standings."
-    parser = add("standings", text, "standings")
+    parser = add("standings", text)
     parser.add_argument(
         "tournament", nargs="?", metavar="TOURNAMENT", help="a tournament's slug, name or URL"
     )
@@ -113,7 +116,7 @@ def _standings(add: AddCommand) -> argparse.ArgumentParser:
 
 def _matches(add: AddCommand) -> argparse.ArgumentParser:
     text = "List your team's latest matches, with IDs for view and debug."
-    parser = add("matches", text, "matches")
+    parser = add("matches", text)
     parser.add_argument(
         "--tournament", metavar="TOURNAMENT", help="only this tournament: its slug, name or URL"
     )

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, cast
 from pacman_engine.agent_api import current_rules
 from pacman_engine.agent_api.agent_adapter import make_team
 from pacman_engine.agent_api.from_engine_state import full_state, observed_state
-from pacman_engine.cli.course_defaults import course_layout
 from pacman_engine.cli.course_game import course_rules
-from pacman_engine.cli.saved_course import import_from_library, use_course
+from pacman_engine.cli.local.course_defaults import course_layout
+from pacman_engine.cli.local.saved_course import import_from_library, use_course
 from pacman_engine.layout import DEFAULT_LAYOUT, Layout, load_layout
 from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.observation import match_noise, observe

@@ -22,4 +22,4 @@ def test_a_change_selects_the_tests_of_its_subject(changed, test):
 
 
 def test_other_python_code_is_left_to_testmon():
-    assert files_for(["tournament/urls.py", "pacman_engine/cli/new.py"], recipe().files) == []
+    assert files_for(["tournament/urls.py", "pacman_engine/cli/local/new.py"], recipe().files) == []

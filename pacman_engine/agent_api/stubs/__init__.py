@@ -9,7 +9,7 @@ The stubs are needed because the snake_case names exist only at run time.
 """
 
 from pacman_engine.agent_api import importing as _importing
-from pacman_engine.cli.saved_course import prepare_imports as _prepare_imports
+from pacman_engine.cli.local.saved_course import prepare_imports as _prepare_imports
 
 _importing.install(first=False)  # a student's own util.py must stay importable
 _prepare_imports()

@@ -15,7 +15,7 @@ import pytest
 
 from pacman_engine.agent_api.spelling import Spelling
 from pacman_engine.cli import main
-from pacman_engine.cli.new import STYLES
+from pacman_engine.cli.local.new import STYLES
 from scripts.api_stubs import FOLDER, ROOT, StubWriter
 from tests.timeouts import LONG_TIMEOUT
 

@@ -13,7 +13,7 @@ import pytest
 from pacman_engine.agent_api import agent_adapter, importing
 from pacman_engine.agent_api.from_engine_state import full_state, observed_state
 from pacman_engine.cli import main
-from pacman_engine.cli.report import print_fault
+from pacman_engine.cli.local.report import print_fault
 from pacman_engine.layout import load_layout
 from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.observation import match_noise, observe

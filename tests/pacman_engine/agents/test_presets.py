@@ -8,7 +8,7 @@ import pytest
 
 from pacman_engine.agent_api import current_rules
 from pacman_engine.agents import good_team_names
-from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN, Rules

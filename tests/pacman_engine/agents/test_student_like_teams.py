@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from pacman_engine.agent_api.from_engine_state import full_state
-from pacman_engine.cli import shared_rng
+from pacman_engine.cli.local import shared_rng
 from pacman_engine.layout import load_layout
 from pacman_engine.match.game import Game
 from pacman_engine.match.referee import Contestant, MatchSpec, play_match

@@ -13,7 +13,7 @@ from importlib.util import find_spec
 import pytest
 
 from pacman_engine.agents import team_path
-from pacman_engine.cli.play import find_layout
+from pacman_engine.cli.local.play import find_layout
 from pacman_engine.match.replay import parse_replay, verify
 from tests.pacman_engine.cli.cli_runner import run
 from tests.timeouts import LONG_TIMEOUT
@@ -446,7 +446,7 @@ def test_an_interrupt_shows_the_line_where_an_in_process_agent_hangs(tmp_path, r
 
 
 def test_play_does_not_import_the_modules_of_other_commands(request):
-    code = "import sys, pacman_engine.cli.play; print(*sys.modules)"
+    code = "import sys, pacman_engine.cli.local.play; print(*sys.modules)"
     command, root = [sys.executable, "-c", code], request.config.rootpath
     done = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True)
     loaded = done.stdout.split()
@@ -454,7 +454,8 @@ def test_play_does_not_import_the_modules_of_other_commands(request):
     others = (
         "agent_api.game_state",
         "check",
-        "cli.original_recordings",
+        "cli.local.original_recordings",
+        "cli.site",
         "match.shared_rng_game",
         "numpy_image",
         "render",

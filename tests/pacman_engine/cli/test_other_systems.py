@@ -17,10 +17,10 @@ from pathlib import Path
 import pytest
 
 from pacman_engine.check.background_call import BackgroundCall
-from pacman_engine.cli import view
-from pacman_engine.cli.course_defaults import image_for_teams
-from pacman_engine.cli.image_option import chosen_image
-from pacman_engine.cli.new import starter
+from pacman_engine.cli.local import view
+from pacman_engine.cli.local.course_defaults import image_for_teams
+from pacman_engine.cli.local.image_option import chosen_image
+from pacman_engine.cli.local.new import starter
 from pacman_engine.cli.parser import build_parser
 from pacman_engine.runtime import Image, ImageError, expected, images
 from pacman_engine.teams.backends import BackendUnavailable, require_backend

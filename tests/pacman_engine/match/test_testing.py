@@ -7,7 +7,7 @@ from types import ModuleType
 import pytest
 
 from pacman_engine.agent_api import current_rules, importing
-from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.layout import LayoutError, load_layout
 from pacman_engine.match.testing import first_turn
 from pacman_engine.rules import MODERN

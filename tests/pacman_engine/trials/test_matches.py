@@ -205,7 +205,7 @@ def test_ctrl_c_prints_the_level_so_far(late, capsys, monkeypatch):
             return ended(match, letter)
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("pacman_engine.cli.trial.play", play)
+    monkeypatch.setattr("pacman_engine.cli.local.trial.play", play)
     assert main(["check", "late.py", "--sandbox", "none"]) == 130
     assert "beats 2 of 8 so far" in capsys.readouterr().out
 

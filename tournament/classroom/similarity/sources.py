@@ -10,7 +10,7 @@ from typing import BinaryIO
 
 from django.db.models import QuerySet
 
-from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from tournament.core.cache import cached
 from tournament.core.files import store

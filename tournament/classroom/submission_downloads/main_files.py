@@ -6,7 +6,7 @@ import hashlib
 import re
 from functools import cache
 
-from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.import_graph import imported_files
 from pacman_engine.teams.upload.main_file import FRAMEWORK

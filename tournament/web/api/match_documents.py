@@ -10,7 +10,7 @@ from typing import Any, Literal
 from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Field, Schema
 
-from pacman_engine.cli.logs_file import LOGS_FORMAT
+from pacman_engine.cli.local.logs_file import LOGS_FORMAT
 from pacman_engine.match.log import LogDoc, log_for_display, stored_log
 from pacman_engine.match.replay import FORMAT, End, ReplayError
 from pacman_engine.teams.faults import Side

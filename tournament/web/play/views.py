@@ -12,7 +12,7 @@ from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from pacman_engine.agents import BASELINE
-from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.match.replay import ReplayError
 from pacman_engine.teams.faults import Side

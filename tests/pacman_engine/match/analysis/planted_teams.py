@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pacman_engine.cli.new import starter
+from pacman_engine.cli.local.new import starter
 from pacman_engine.layout import load_layout
 from pacman_engine.match.analysis import Pattern
 from pacman_engine.match.referee import Contestant, MatchSpec, play_match

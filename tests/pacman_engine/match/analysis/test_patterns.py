@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.cli.report import print_summary
+from pacman_engine.cli.local.report import print_summary
 from pacman_engine.match.analysis import Pattern, analyse, loss_sentence
 from pacman_engine.match.playback import build_playback
 from pacman_engine.teams.faults import Fault, FaultKind, Side

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from pacman_engine.cli.report import print_fault
+from pacman_engine.cli.local.report import print_fault
 from pacman_engine.teams.diagnosis.hint_codes import MAX_HINT_LENGTH, HintCode, parse_hint
 from pacman_engine.teams.diagnosis.hints import hint_for
 from pacman_engine.teams.diagnosis.newer_python import SANDBOX_PYTHON

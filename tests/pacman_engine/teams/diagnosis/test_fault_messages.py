@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.cli.report import print_output
+from pacman_engine.cli.local.report import print_output
 from pacman_engine.match.clock import Clock, TimeLimitExceeded
 from pacman_engine.match.log import TeamLog, log_for_display, stored_log
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr

@@ -14,7 +14,7 @@ import pytest
 
 from pacman_engine.runtime import expected
 from pymw_bridge.interpreter.file_lock import try_lock
-from tests.pacman_engine.cli.editor_debugger import launch
+from tests.pacman_engine.cli.local.editor_debugger import launch
 
 from .teams import RECURSION, team
 from .terminal import (

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from pacman_engine import distances
-from pacman_engine.cli.new import starter
+from pacman_engine.cli.local.new import starter
 from pacman_engine.layouts import mazes
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.canonical_zip import TeamArchive

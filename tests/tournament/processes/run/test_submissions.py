@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.cli.local.new import STYLES, starter
 from tests.tournament.classroom.submission_downloads.downloads import agent, sha, write, zipped
 from tournament.processes.run import output
 from tournament.processes.run.errors import RunError

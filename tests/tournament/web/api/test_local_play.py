@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from pacman_engine.cli import compare, course_defaults
+from pacman_engine.cli.local import compare, course_defaults
 from pacman_engine.client import transport
 from pacman_engine.client.course_settings import forget_course_settings, save_course_settings
 from pacman_engine.client.errors import ClientError, NetworkError

@@ -7,7 +7,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from pacman_engine.cli.logs_file import LOGS_FORMAT
+from pacman_engine.cli.local.logs_file import LOGS_FORMAT
 from pacman_engine.job.documents import MATCH_SCHEMAS, RESULT_FORMAT
 from pacman_engine.match.log import TeamLog, stored_log
 from pacman_engine.match.playback import as_json, build_debug_log

@@ -6,7 +6,7 @@ import pytest
 from django.forms import model_to_dict
 from django.utils import timezone
 
-from pacman_engine.cli.status import _describe_deadline
+from pacman_engine.cli.site.status import _describe_deadline
 from tests.tournament.factories import add_agent, make_played_tournament, make_teams
 from tests.tournament.simulated_term import notifications_of, utc
 from tests.tournament.web.api.clients import API, api_client, problem_of

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from pacman_engine.agents import good_team_names
-from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.layout import load_layout
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
