@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from pacman_engine.match.text import format_count as counted
 
-def counted(number: int, noun: str, plural: str = "") -> str:
-    """Return text such as "1 pairing" or "3 pairings". Pass `plural` for an irregular noun."""
-    return f"1 {noun}" if number == 1 else f"{number} {plural or noun + 's'}"
+__all__ = ["counted", "listed"]
 
 
 def listed(names: Sequence[str], limit: int = 10) -> str:

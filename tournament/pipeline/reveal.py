@@ -6,12 +6,12 @@ requests may be repeated, arrive out of order, or come from several projector vi
 
 from __future__ import annotations
 
-import hashlib
 from itertools import takewhile
 
 from django.db import transaction
 from django.utils import timezone
 
+from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
@@ -30,7 +30,7 @@ def results_version(knockout: Knockout) -> str:
         )
         for one in knockout.bracket.pairings
     ]
-    return hashlib.sha256(repr(state).encode()).hexdigest()[:16]
+    return repr_digest(state)[:16]
 
 
 def revealed_count(knockout: Knockout) -> int:

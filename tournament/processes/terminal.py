@@ -7,6 +7,7 @@ import unicodedata
 from collections.abc import Mapping
 
 from pacman_engine.cli.progress import Progress
+from pacman_engine.cli.tables import align_columns
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.progress import progress
@@ -73,8 +74,7 @@ def format_standings(
     if previous_ranks is not None:
         changes = ["change", *(_change(line, previous_ranks) for line in lines)]
         rows = [[*row, change] for row, change in zip(rows, changes, strict=True)]
-    widths = [max(map(_width, column)) for column in zip(*rows, strict=True)]
-    table = [_format_row(row, widths) for row in rows]
+    table = align_columns(rows, [_TEAM_COLUMN], _width)
     return "\n".join([f"{tournament.name}, final standings", *table])
 
 
@@ -96,14 +96,6 @@ def _change(line: StandingsLine, previous_ranks: Mapping[int, int]) -> str:
         return "new"
     gained = previous_ranks[line.entry.team_id] - line.rank
     return f"{'up' if gained > 0 else 'down'} {abs(gained)}" if gained else ""
-
-
-def _format_row(cells: list[str], widths: list[int]) -> str:
-    padding = [" " * (width - _width(cell)) for cell, width in zip(cells, widths, strict=True)]
-    return "  ".join(
-        cell + spaces if column == _TEAM_COLUMN else spaces + cell
-        for column, (cell, spaces) in enumerate(zip(cells, padding, strict=True))
-    ).rstrip()
 
 
 def _width(text: str) -> int:

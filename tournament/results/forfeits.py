@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from django.urls import reverse
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.faults import Side
@@ -21,7 +22,6 @@ from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.standings.aggregates import COUNTED_FAULTS, OWN_FAULTS
 from tournament.results.standings.selectors import Participation
 
-from .agent_status import MATCHES_PER_JOB
 from .fault_groups import (
     Cause,
     LoggedFault,

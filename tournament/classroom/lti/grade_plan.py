@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
@@ -14,6 +13,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.released import Released
 from tournament.classroom.marks.text import rounded
 from tournament.core.database.folding import fold
+from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
@@ -123,7 +123,7 @@ class Plan:
             for one in self.sections
         ]
         rows = [(r.key, r.value, r.fingerprint, r.obstacle, r.risk) for r in self.rows]
-        return hashlib.sha256(repr((columns, rows)).encode()).hexdigest()
+        return repr_digest((columns, rows))
 
     @property
     def left_out(self) -> list[Row]:

@@ -5,10 +5,11 @@ Such code is either starter code or a solution that has spread, and only staff c
 
 from __future__ import annotations
 
-import hashlib
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+
+from tournament.core.digests import repr_digest
 
 from .fingerprints import ALWAYS_REPORT_SHARED, MIN_SHARED
 
@@ -27,7 +28,7 @@ class Group:
     @property
     def key(self) -> str:
         """A digest of the code, so that a request can never refer to code that was not shown."""
-        return hashlib.sha256(repr(sorted(self.fingerprints)).encode()).hexdigest()[:16]
+        return repr_digest(sorted(self.fingerprints))[:16]
 
 
 def groups_of(widespread: Mapping[int, Sequence[int]]) -> list[Group]:

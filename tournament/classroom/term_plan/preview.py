@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import date
@@ -12,6 +11,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.release import Source
 from tournament.classroom.series.models import Series
 from tournament.classroom.teams.baselines import inheritable
+from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
 from tournament.domain.games.comparison import GameFields
@@ -60,7 +60,7 @@ class TermPlan:
         copies = [one.digest_values for one in self.tournaments]
         columns = [one.digest_values for one in self.columns]
         values = (self.former.pk, self.shift.new_zone.key, self.baselines, copies, columns)
-        return hashlib.sha256(repr(values).encode()).hexdigest()
+        return repr_digest(values)
 
 
 def has_plan(course: Course) -> bool:

@@ -8,12 +8,12 @@ from dataclasses import dataclass, replace
 
 from django.db.models import Count, F, Subquery, Sum
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.domain.courses.models import AnyCourse, Course
 from tournament.domain.tournaments.labels import format_estimate
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.time_estimates import (
-    MATCHES_PER_JOB,
     Estimate,
     estimate_remaining,
 )

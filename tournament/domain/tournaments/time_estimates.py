@@ -16,6 +16,7 @@ from typing import Any
 from django.conf import settings
 from django.db.models import Avg, Count, StdDev
 
+from pacman_engine.job.documents import MATCHES_PER_JOB as MATCHES_PER_JOB
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.cache import cached
 from tournament.core.cpu_affinity import core_count
@@ -25,7 +26,6 @@ from tournament.domain.tournaments.states import JobState
 # Measured with our sample teams on one core; used until this site has matches of its own.
 DEFAULT_SECONDS_PER_MOVE = 0.003
 DEFAULT_SECONDS_PER_JOB = 3.0
-MATCHES_PER_JOB = 3
 RECENT_MATCHES = 300
 
 

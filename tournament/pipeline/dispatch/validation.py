@@ -23,6 +23,7 @@ from typing import Any, TypeVar
 
 from pacman_engine.job import check_result
 from pymw_bridge.interpreter.pool_worker import follow_parent
+from tournament.core.process_pools import kill_pool
 
 VALIDATION_TIMEOUT = 120.0
 T = TypeVar("T")
@@ -115,9 +116,7 @@ class _Process:
 
     def kill(self) -> None:
         """Kill the process without waiting for its current validation, which may be stuck."""
-        for process in list((self._pool._processes or {}).values()):
-            process.kill()
-        self._pool.shutdown(wait=True, cancel_futures=True)
+        kill_pool(self._pool)
 
 
 def _single_process_pool() -> ProcessPoolExecutor:

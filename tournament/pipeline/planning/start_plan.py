@@ -8,6 +8,7 @@ from functools import cached_property
 
 from django.db.models import Q
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.sandbox_backends import backend_status, missing_numpy, request_numpy
 from tournament.core.sentences import (
@@ -18,7 +19,6 @@ from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason, ag
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.models import Backend, Tournament
 from tournament.domain.tournaments.time_estimates import (
-    MATCHES_PER_JOB,
     Estimate,
     estimate_duration,
 )

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.state import AGENTS
-from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB
 
 SECONDS_PER_HOUR = 3600
 

@@ -17,6 +17,7 @@ from django.db.models import QuerySet
 from pymw_bridge.interpreter.pool_worker import follow_parent
 from tournament.core.background import work
 from tournament.core.background.transient_errors import transient_cause
+from tournament.core.process_pools import kill_pool
 from tournament.processes.run.errors import RunError
 from tournament.processes.terminal import count_progress, progress_bar
 
@@ -68,9 +69,7 @@ def _outcomes(
     except BrokenProcessPool:
         pass
     finally:
-        for process in list((pool._processes or {}).values()):
-            process.kill()
-        pool.shutdown(cancel_futures=True)
+        kill_pool(pool)
     if len(keys) == 1:
         yield from ((key, PROCESS_DIED) for key in unfinished)
     else:  # A process died. Run the rest one by one, so that one task cannot fail the others.

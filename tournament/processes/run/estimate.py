@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from statistics import fmean
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.state import AGENTS
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Agent
@@ -17,7 +18,7 @@ def estimate_line(agents: Sequence[Agent], schedule: Schedule, length: int, work
     """Return the number of pairings and their duration, from the times measured in the checks."""
     baselines = sum(agent.team.is_baseline for agent in agents)
     jobs = schedule.jobs(len(agents) - baselines, baselines)
-    mean = time_estimates.MATCHES_PER_JOB * fmean(_match_seconds(one, length) for one in agents)
+    mean = MATCHES_PER_JOB * fmean(_match_seconds(one, length) for one in agents)
     estimate = time_estimates.estimate_jobs(
         jobs=jobs, mean=mean, deviation=mean / 2, measured=0, side_by_side=workers
     )

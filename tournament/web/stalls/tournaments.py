@@ -8,6 +8,7 @@ from django.conf import settings
 from django.db.models import Max, Q
 from django.urls import reverse
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.classroom.queues import QUEUEING_ACTIONS, queue_progress
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.core.plurals import counted
@@ -17,7 +18,7 @@ from tournament.domain.tournaments.entrants import awaited_agents
 from tournament.domain.tournaments.labels import effective_computed_by, uses_volunteers
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
-from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB, longest_match
+from tournament.domain.tournaments.time_estimates import longest_match
 from tournament.web.volunteers.queries.availability import count_working_hosts
 
 from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, elapsed

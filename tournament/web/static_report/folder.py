@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from tournament import __version__
+from tournament.core.digests import repr_digest
 
 _PATH = re.compile(r"[a-z0-9][\w.-]*(/[a-z0-9][\w.-]*)*", re.ASCII)
 _TEMP_PREFIX = ".pacman-partial-"
@@ -61,7 +62,7 @@ Files = dict[str, OutputFile]
 
 def key_of(*values: object) -> str:
     """Return a short digest of values whose `repr` describes them completely."""
-    return hashlib.sha256(repr(values).encode()).hexdigest()[:20]
+    return repr_digest(values)[:20]
 
 
 def is_report(path: Path) -> bool:

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from django.conf import settings
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.tournaments.formats import Schedule
-from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB
 from tournament.pipeline.planning.worst_case import WorstCase
 
 LIMITS = TimeLimits().document()

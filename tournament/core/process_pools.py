@@ -1,0 +1,15 @@
+"""Stopping a process pool whose calls may never return."""
+
+from __future__ import annotations
+
+from concurrent.futures import ProcessPoolExecutor
+
+
+def kill_pool(pool: ProcessPoolExecutor) -> None:
+    """Kill the pool's processes and wait until they have ended. The pool may be shut down already.
+
+    Before Python 3.14, only the private `_processes` gives access to them.
+    """
+    for process in list((pool._processes or {}).values()):
+        process.kill()
+    pool.shutdown(cancel_futures=True)
