@@ -1,6 +1,7 @@
 """The states of tournaments, entries and jobs, and the allowed transitions between them.
 
-The tables here are only data. `transitions.move` performs every state change and enforces them.
+The tables here are only data. `transitions` enforces them for every state change but one: deleting
+a course cancels all its tournaments, even the finished ones.
 """
 
 from __future__ import annotations
