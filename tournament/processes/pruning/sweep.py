@@ -7,23 +7,29 @@ next run continues the work.
 from __future__ import annotations
 
 import contextlib
+import os
+import re
 from dataclasses import dataclass, field
 from datetime import timedelta
+from pathlib import Path
 
+from django.conf import settings
+from django.contrib.sessions.models import Session
 from django.utils import timezone
 
+from pymw_bridge.atomic_file import TEMP_PREFIX
 from tournament.classroom import retention
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.files.models import ReleasedFile
 
-from . import leftovers
 from .plan import File, Plan, make_plan
 
 GRACE = timedelta(hours=1)
 TEMPORARY = "temporary files"
 _BATCH_SIZE = 500
+_TEMP_NAME = re.compile(rf"{TEMP_PREFIX}[a-z0-9_]{{8}}")  # as `tempfile.mkstemp` makes them
 
 
 @dataclass
@@ -75,7 +81,7 @@ def prune(
         else:
             _delete_files(plan, report)
         _delete_temporary_files(report, dry_run=dry_run)
-        sessions = leftovers.expired_sessions(now)
+        sessions = Session.objects.filter(expire_date__lt=now)
         report.sessions = sessions.count() if dry_run else atomically(sessions.delete)[0]
         return report
 
@@ -96,7 +102,7 @@ def _delete_files(plan: Plan, report: Report) -> None:
 
 
 def _delete_temporary_files(report: Report, *, dry_run: bool) -> None:
-    for path in leftovers.temporary_files():
+    for path in _temporary_files():
         try:
             size = path.stat().st_blocks * 512
             if not dry_run:
@@ -107,3 +113,15 @@ def _delete_temporary_files(report: Report, *, dry_run: bool) -> None:
             report.errors.append(str(error))
         else:
             report.deleted.append(File(str(path), TEMPORARY, size, 0.0))
+
+
+def _temporary_files() -> list[Path]:
+    """Return the unfinished files that killed processes left in the store and among the images."""
+    images = Path(settings.IMAGES)
+    return [
+        file
+        for folder in (*store.folders(), images, images / "compiled")
+        if os.access(folder, os.W_OK)
+        for file in store.abandoned_files(folder)
+        if _TEMP_NAME.fullmatch(file.name)
+    ]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse
@@ -9,8 +11,8 @@ from django.shortcuts import render
 
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.classroom.lti import connections
-from tournament.domain.agents.models import BY_STRENGTH
-from tournament.domain.agents.selectors import team_rows
+from tournament.domain.agents.models import BY_STRENGTH, Agent, Team
+from tournament.domain.agents.selectors import TeamRow, team_rows
 from tournament.domain.games.labels import game_summary
 from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
@@ -19,8 +21,27 @@ from tournament.web.agents.forms import BaselineForm
 from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of
 
-from .baseline_rows import baseline_rows
 from .forms import CourseSettingsForm
+
+
+@dataclass(frozen=True)
+class BaselineRow:
+    team: Team
+    latest: Agent | None
+    can_move: bool
+
+    @property
+    def notes(self) -> str:
+        is_published = self.latest and self.latest.published
+        source = "source code published" if is_published else "source code private"
+        return f"{source}, retired" if self.team.retired else source
+
+
+def baseline_rows(baselines: Sequence[TeamRow]) -> list[BaselineRow]:
+    return [
+        BaselineRow(one.team, one.latest, can_move=len(baselines) > 1 and not one.team.retired)
+        for one in baselines
+    ]
 
 
 def render_settings(

@@ -6,9 +6,9 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.selectors import TeamRow
 from tournament.domain.courses.models import CourseRole, Enrolment
-from tournament.web.courses.baseline_rows import baseline_rows
 from tournament.web.courses.duplicate_search import Candidate
 from tournament.web.courses.person_controls import PersonControls
+from tournament.web.courses.settings_page import baseline_rows
 
 
 def student(**fields):
