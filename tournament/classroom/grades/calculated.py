@@ -8,7 +8,6 @@ changes results or people does not have to report its changes.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
@@ -102,11 +101,9 @@ def _is_cheap(grading: Grading) -> bool:
     return not (grading.series_id or grading.needs_ratings)
 
 
-def stored(grading: Grading, people: Collection[int] | None = None) -> list[Grade]:
-    """Return the stored calculation as unsaved grades, of all enrolments or only of `people`."""
+def stored(grading: Grading) -> list[Grade]:
+    """Return the stored calculation as unsaved grades."""
     rows = grading.calculated.select_related("person__user", "entry__team").order_by("pk")
-    if people is not None:
-        rows = rows.filter(person__in=people)
     common = {"grading": grading, "most": rounded(grading.most)}
     return [
         Grade(

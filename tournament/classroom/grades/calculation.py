@@ -19,6 +19,7 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from .explanations import Explanation, Kind
 from .models import Grade, Grading
+from .rules import best_runs
 from .team_marks import TeamMarks, team_marks
 
 ABSENT = "Not a member of any team that played in this tournament."
@@ -183,13 +184,10 @@ def _average_of_best(
     """Return one student's average over their best runs, with the entry of their latest run.
 
     `days` has the date of every run, and `played` has the runs that the student took part in. Both
-    start with the newest run. A missed run is worth 0.
+    start with the newest run.
     """
-    by_marks = sorted(played, key=lambda run: -played[run].value)
-    best = set([*by_marks, *(run for run in days if run not in played)][: grading.best_runs])
-    value = rounded(
-        sum((played[run].value for run in best if run in played), Decimal()) / len(best)
-    )
+    marks = {run: team.value for run, team in played.items()}
+    value, best = best_runs(days, marks, grading.best_runs)
     rule = f"The grade is the average of the best {len(best)} of {counted(len(days), 'run')}."
     lines, others = [Explanation.line(f"Best runs: {score(value, grading.most)}.", rule)], []
     for run, day in reversed(days.items()):

@@ -7,7 +7,7 @@ can decide.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
@@ -18,8 +18,8 @@ from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Entry, Participant
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
-from .grade_record import AnyGrade
-from .models import Grading, Override
+from .models import Grade, Grading, Override
+from .rules import Mark
 
 
 class Disqualification(NamedTuple):
@@ -33,7 +33,7 @@ class Disqualification(NamedTuple):
     def is_graded_by(self, grading: Grading) -> bool:
         if not (self.day and self.series and self.series == grading.series_id):
             return self.tournament == grading.tournament_id
-        return (grading.first_day or date.min) <= self.day <= (grading.last_day or date.max)
+        return grading.covers(self.day)
 
 
 ByStudent = Mapping[int, Sequence[Disqualification]]
@@ -61,14 +61,12 @@ def describe(own: Sequence[Disqualification]) -> str:
     return f"disqualified from {listed([one.name for one in own], 2)}" if own else ""
 
 
-def warning(course: int, grades: Iterable[AnyGrade]) -> str:
+def warning(course: int, grades: Mapping[int, Grade | Mark]) -> str:
     """Return a sentence about the disqualified students whom `grades` give marks, or ""."""
     found = of_course(course)
-    cases = [
-        f"{one.person} ({one}; {describe(found[one.person_id])})"
-        for one in grades
-        if one.person_id in found and (one.value or one.is_excused)
-    ]
+    marked = [pk for pk, one in grades.items() if pk in found and (one.value or one.is_excused)]
+    people = Enrolment.objects.select_related("user").in_bulk(marked)
+    cases = [f"{people[pk]} ({grades[pk]}; {describe(found[pk])})" for pk in marked]
     return f"These students were disqualified, but do not get 0: {listed(cases)}." if cases else ""
 
 

@@ -12,7 +12,8 @@ from tournament.core.errors import Refusal
 from tournament.core.number_parsing import as_thousands, format_number, parse_score
 
 from .models import Override
-from .overrides import EXCUSED, ZERO
+from .overrides import EXCUSED
+from .rules import ZERO
 
 MAX_MARKS = 9999
 _EXCUSES = (EXCUSED.lower(), "excused")

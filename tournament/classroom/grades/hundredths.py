@@ -9,10 +9,10 @@ from __future__ import annotations
 from decimal import Decimal
 from functools import lru_cache
 
-from django.db.models import Field, Func
+from django.db.models import Expression, Field, Func
 
 
-def hundredths(name: str) -> Func:
+def hundredths(name: str | Expression) -> Func:
     """Return an expression for a decimal field in hundredths. It keeps NULL."""
     # A plain `Field` has no converter that would run for each row.
     template = "CAST(ROUND(%(expressions)s * 100) AS SIGNED INTEGER)"  # SQLite and MySQL

@@ -18,7 +18,7 @@ from tournament.classroom.marks.document import read_parts, write_parts
 from tournament.classroom.marks.scheme import BY_BEATING, Measure, Part, Scheme
 from tournament.core.background.work import Work
 
-from . import stored_parts
+from . import rules, stored_parts
 from .explanations import Explanation
 
 MAX_COMMENT = 300
@@ -168,10 +168,6 @@ class Grading(models.Model):
         return str(self.tournament or self.series or "")
 
 
-def grade_text(value: Decimal, most: Decimal, *, is_excused: bool) -> str:
-    return "Excused" if is_excused else f"{value} of {most.normalize():f}"
-
-
 class Grade(models.Model):
     """One person's grade under a grading scheme.
 
@@ -200,7 +196,7 @@ class Grade(models.Model):
     base_outline = models.TextField(default="")
     # The next three fields are None for grades of earlier releases.
     published_at = models.DateTimeField(null=True)
-    sanctions = models.JSONField(null=True)  # see `team_marks.Sanctions`
+    sanctions = models.JSONField(null=True)  # see `rules.Sanctions`
     runs = models.JSONField(null=True)  # primary keys of the tournaments that the grade reveals
     # In a series, the marks of each run that the student played, as text by the run's primary key.
     run_marks = models.JSONField(null=True)
@@ -209,7 +205,7 @@ class Grade(models.Model):
         constraints = [models.UniqueConstraint(fields=["grading", "person"], name="graded_once")]
 
     def __str__(self) -> str:
-        return grade_text(self.value, self.most, is_excused=self.is_excused)
+        return str(rules.Mark(self.value, self.most, is_excused=self.is_excused))
 
     @property
     def explanation(self) -> Explanation:
@@ -254,9 +250,9 @@ class Override(models.Model):
     """A change that staff made to the grade of either one person or one team."""
 
     class Kind(models.TextChoices):
-        SET = "set", "Set the grade"
-        ADJUST = "adjust", "Add or deduct marks"
-        EXCUSE = "excuse", "Excuse"
+        SET = rules.SET, "Set the grade"
+        ADJUST = rules.ADJUST, "Add or deduct marks"
+        EXCUSE = rules.EXCUSE, "Excuse"
 
     grading = models.ForeignKey(Grading, on_delete=models.CASCADE, related_name="overrides")
     person = models.ForeignKey(

@@ -20,9 +20,11 @@ from tournament.domain.agents.models import CourseEvent, Team
 from tournament.domain.courses.models import CourseRole, Enrolment
 
 from . import team_members, unreleased
+from .decision_text import describe
 from .entries import Entry, parse_entry
 from .models import Grading, Override, OverrideEvent, OverrideMember
-from .overrides import EXCUSED, ZERO, describe
+from .overrides import EXCUSED
+from .rules import ZERO
 from .services import lock_scheme
 
 Target = Enrolment | Team

@@ -7,18 +7,16 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import replace
 from decimal import Decimal
 from functools import cached_property
 from statistics import median
 
-from tournament.domain.agents.models import Membership, Team
-from tournament.domain.courses.models import CourseRole, Enrolment
+from tournament.domain.courses.models import CourseRole
 
-from . import calculated, overrides
+from . import overrides, unreleased
 from .gradebook.cells import Columns, load_cells
 from .models import Grading
-from .preview import Change, compare
+from .preview import Change
 
 
 class Overview:
@@ -78,31 +76,5 @@ class Overview:
 
     def rows(self, keys: Sequence[int]) -> list[Change]:
         """Return the rows of the full preview for these enrolments, in the same order."""
-        grading, course = self.grading, self.grading.course_id
-        people = Enrolment.objects.select_related("user").in_bulk(keys)
-        results = calculated.stored(grading, people)
-        released = list(grading.grades.filter(person__in=keys).select_related("entry"))
-        users = [one.user_id for one in people.values()]
-        members = Membership.objects.filter(course=course, user__in=users)
-        current_teams = dict(members.values_list("user", "team"))
-        used = {one.entry.team_id for one in (*results, *released) if one.entry}
-        used |= {one.team_id for one in released if one.team_id} | {*current_teams.values()}
-        own = self._overrides_of(set(people))
-        teams = Team.objects.in_bulk({*used, *own.members.values()})
-        rows = compare(grading, released, results, own, people, teams, current_teams)
+        rows = unreleased.rows(self.grading, only=keys, with_users=True)
         return sorted(rows, key=lambda row: keys.index(row.person.pk))
-
-    def _overrides_of(self, people: set[int]) -> overrides.SchemeOverrides:
-        """Apply the condition of `overrides.apply` for which it needs all calculated grades."""
-        every = self._overrides
-        with_team = self.grading.calculated.filter(entry__team__in=every.teams)
-        graded = set() if every.is_series else set(with_team.values_list("entry__team", flat=True))
-        return replace(
-            every,
-            people={pk: one for pk, one in every.people.items() if pk in people},
-            members={
-                pk: team
-                for pk, team in every.members.items()
-                if pk in people and team not in graded
-            },
-        )

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import NamedTuple
 
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
@@ -20,6 +19,7 @@ from .gradebook.totals import PERCENT, Total
 from .hundredths import from_hundredths, hundredths
 from .models import Grade, Grading
 from .platform_export.fill import EXCUSED_NOTE
+from .rules import Mark
 from .selectors import grade_warnings
 
 
@@ -34,16 +34,11 @@ class Released:
     warnings: list[str] = field(default_factory=list)
 
 
-class Value(NamedTuple):
-    value: Decimal
-    most: Decimal
-
-
 @dataclass
 class Values:
     """The numbers of `Released` by enrolment ID, which are much cheaper than its explanations."""
 
-    grades: dict[int, Value] = field(default_factory=dict)
+    grades: dict[int, Mark] = field(default_factory=dict)
     left_out: dict[int, str] = field(default_factory=dict)
 
 
@@ -55,14 +50,14 @@ def column_values(course: int, schemes: Collection[int]) -> dict[int, Values]:
         if reason := _withheld((pk, person) in hidden, is_excused):
             found[pk].left_out[person] = reason
         else:
-            found[pk].grades[person] = Value(from_hundredths(value), from_hundredths(most))
+            found[pk].grades[person] = Mark(from_hundredths(value), from_hundredths(most))
     return found
 
 
 def total_values(course: Course, *, missing_as_zero: bool, book: Gradebook | None = None) -> Values:
     """Raises Refusal if no released column has a weight. Pass the `book` if you have it."""
     _, given, left_out = _totals(course, missing_as_zero, book)
-    return Values({pk: Value(total.value, total.most) for pk, total in given.items()}, left_out)
+    return Values({pk: Mark(total.value, total.most) for pk, total in given.items()}, left_out)
 
 
 def of_scheme(grading: Grading) -> Released:

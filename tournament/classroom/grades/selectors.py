@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cache
@@ -27,10 +27,9 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 
 from . import calculated, disqualifications, missing_baselines, overrides, unreleased
 from .calculation import graded_tournaments, is_public, source_tournaments
-from .grade_record import AnyGrade
 from .models import Grade, Grading
-from .overview import Overview
 from .preview import Change, Preview
+from .rules import Mark
 
 PROVISIONAL_WARNING = (
     "These grades are provisional. They follow the results, up or down, until you release them"
@@ -129,7 +128,8 @@ def preview_for(grading: Grading, target: Enrolment | Team) -> Preview:
         rows, is_pending = whole.rows, whole.is_pending
     else:
         keys = own.union(_linked_to(grading, target)) if isinstance(target, Team) else own
-        rows, is_pending = Overview(grading).rows(sorted(keys)), False
+        rows, is_pending = unreleased.rows(grading, only=keys, with_users=True), False
+        rows.sort(key=lambda row: row.person.pk)
     return Preview([row for row in rows if row.person.pk in own or row.team == target], is_pending)
 
 
@@ -162,10 +162,11 @@ def hidden_runs_note(grading: Grading) -> str:
     return f"The grades leave out {counted(len(hidden), 'run')} whose results are not public yet."
 
 
-def grade_warnings(course: int, grades: Sequence[AnyGrade]) -> list[str]:
+def grade_warnings(course: int, grades: Sequence[Grade] | Mapping[int, Mark]) -> list[str]:
     """Return the warnings for staff who release, export or send these grades."""
-    found = [disqualifications.warning(course, grades)]
-    if any(one.is_provisional for one in grades):
+    by_person = grades if isinstance(grades, Mapping) else {one.person_id: one for one in grades}
+    found = [disqualifications.warning(course, by_person)]
+    if any(one.is_provisional for one in by_person.values()):
         found.append(PROVISIONAL_WARNING)
     return list(filter(None, found))
 
@@ -218,7 +219,7 @@ def grades_to_export(grading: Grading) -> list[Grade]:
     """Return the published grades, or the current ones with overrides if none are published."""
     if grading.published_at:
         return published(grading)
-    return [one.to_model() for one in preview_of(grading, calculated.read(grading)).grades]
+    return preview_of(grading, calculated.read(grading)).grades
 
 
 def export_warning(grading: Grading) -> str:
@@ -242,7 +243,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
     preview = preview_of(grading, calculated.read(grading))
     kept = {row.person.pk for row in preview.kept}
     disqualified = disqualifications.of_course(grading.course_id)
-    grades: Sequence[AnyGrade] = published(grading) if grading.published_at else preview.grades
+    grades = published(grading) if grading.published_at else preview.grades
     return [
         {
             "full_name": str(one.person),

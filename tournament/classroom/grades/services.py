@@ -88,7 +88,7 @@ def publish(
     now, runs = timezone.now(), [run.pk for run in graded_tournaments(grading)]
     kept = grading.grades.filter(person__in=[row.person.pk for row in rows if row.is_kept])
     kept_runs = {one.person_id: runs_revealed_by(one, grading) for one in kept}
-    grades = [row.new.to_model(now, kept_runs.get(row.person.pk, runs)) for row in rows if row.new]
+    grades = [row.to_model(now, kept_runs.get(row.person.pk, runs)) for row in rows if row.new]
     run_marks = {one.person_id: one.run_marks for one in (*current, *kept)}
     for grade in grades:
         grade.run_marks = run_marks.get(grade.person_id)
@@ -140,12 +140,7 @@ def _selected_rows(
             f"You chose to lower {counted(outside, 'grade')} in teams that you did not select."
             " Select those teams, or keep their grades."
         )
-    return [
-        Change(row.person, row.team, row.old, row.recalculated, row.recalculated)
-        if ALL in lower or row.keys & lower
-        else row
-        for row in allowed
-    ]
+    return [row.without_keeping() if ALL in lower or row.keys & lower else row for row in allowed]
 
 
 def _log(grading: Grading, actor: User, sentence: str) -> str:

@@ -1,82 +1,115 @@
-"""Loading all of a scheme's grades with their students and teams.
-
-Joins would create a student, an entry and a team for each grade, which takes most of a page's time
-in a large course. Here each is created once, and shared.
-"""
+"""Loading released and calculated grades as the values that `rules` compares."""
 
 from __future__ import annotations
 
-from decimal import Decimal
-from typing import NamedTuple
+import json
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping
+from functools import cache
+from typing import Any
 
-from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.models import Entry
+from django.db.models import Case, Field, Q, QuerySet, TextField, When
+from django.db.models.functions import Cast, Coalesce
 
-from .grade_record import GradeRecord
+from tournament.classroom.marks.text import rounded
+
+from .explanations import Explanation
 from .hundredths import from_hundredths, hundredths
-from .models import Grading
-from .team_marks import Sanctions
+from .models import CalculatedGrade, Grade, Grading
+from .rules import Mark, Overrides
 
-_CALCULATED = ("reason", "outline", "is_provisional", "sanctions")
-_RELEASED = (
-    *("reason", "outline", "base_reason", "base_outline"),
-    *("is_excused", "is_provisional", "sanctions", "runs"),
-)
-
-
-class Result(NamedTuple):
-    """A calculated grade before overrides, with the fields of `Grade` that a comparison reads."""
-
-    person_id: int
-    entry: Entry | None
-    value: Decimal
-    reason: str
-    outline: str
-    is_provisional: bool
-    sanctions: Sanctions | None
-    team_id: None = None
+Marks = defaultdict[int, dict[int, Mark]]
+"""Grades by scheme ID, and then by enrolment ID. Equal grades in a column are one object."""
+# As text, so that equal rows are recognised before they are parsed.
+_SANCTIONS, _RUNS = Cast("sanctions", TextField()), Cast("runs", TextField())
 
 
-class StoredGrades(NamedTuple):
-    published: list[GradeRecord]
-    results: list[Result]
-    people: dict[int, Enrolment]
-    teams: dict[int, Team]
+def released(
+    schemes: Iterable[Grading], people: Collection[int] | None = None, *, explains: bool = False
+) -> Marks:
+    """Unless `explains`, the grades lack their explanations, entries and runs, which are large."""
+    rows = Grade.objects.filter(grading__in=[one.pk for one in schemes])
+    if people is not None:
+        rows = rows.filter(person__in=people)
+    result = Case(When(base_reason=None, then="value"), default="base_value")
+    team = Coalesce("team", "entry__team", output_field=Field())
+    numbers = hundredths("value"), hundredths("most"), hundredths(result)
+    fields: list[Any] = [*numbers, team, "is_provisional", "is_excused", _SANCTIONS]
+    if explains:
+        fields += ["reason", "outline", "base_reason", "base_outline", "entry", _RUNS]
+    else:  # see `rules.new_sanctions`
+        fields.append(Case(When(sanctions__isnull=True, then="reason")))
+    return _load(rows.order_by("pk") if explains else rows, fields, _released)
 
 
-def load(grading: Grading, *, with_results: bool, with_users: bool) -> StoredGrades:
-    # The grades are read first, so that everyone whom they refer to is found.
-    numbers = map(hundredths, ("value", "most", "base_value"))
-    stored = grading.grades.order_by("pk")
-    released = list(stored.values_list("person", "entry", "team", *numbers, *_RELEASED))
-    columns = ("person", "entry", hundredths("value"), *_CALCULATED)
-    rows = list(grading.calculated.order_by("pk").values_list(*columns)) if with_results else []
-    used = {row[1] for row in (*released, *rows)}
-    entries = Entry.objects.in_bulk(used - {None})
-    enrolled = Enrolment.objects.filter(course=grading.course_id)
-    people = {one.pk: one for one in (enrolled.select_related("user") if with_users else enrolled)}
-    teams = {one.pk: one for one in Team.objects.filter(course=grading.course_id)}
-    for entry in entries.values():
-        if team := teams.get(entry.team_id):
-            entry.team = team
-    published = [
-        GradeRecord(
-            grading,
-            people[person],
-            entries.get(entry),
-            teams.get(team),
-            value=from_hundredths(value),
-            most=from_hundredths(most),
-            base_value=None if base is None else from_hundredths(base),
-            **dict(zip(_RELEASED, others, strict=True)),
+def _released(_: int, value: int, most: int, result: int | None, *others: Any) -> Mark:
+    team, is_provisional, is_excused, sanctions, reason, *details = others
+    outline, base_reason, base_outline, entry, runs = details or ("", None, "", None, None)
+    return Mark(
+        from_hundredths(value),
+        from_hundredths(most),
+        None if result is None else from_hundredths(result),
+        team,
+        is_provisional,
+        is_excused,
+        _parsed(sanctions),
+        Explanation(reason or "", outline),
+        None if base_reason is None else Explanation(base_reason, base_outline),
+        entry,
+        _parsed(runs),
+    )
+
+
+def calculated(
+    schemes: Iterable[Grading],
+    overrides: Mapping[int, Overrides],
+    people: Collection[int] | None = None,
+    *,
+    explains: bool = False,
+) -> Marks:
+    """With `people`, this also has the other students whom `rules.decide` needs."""
+    most = {one.pk: rounded(one.most) for one in schemes}
+    rows = CalculatedGrade.objects.filter(grading__in=most)
+    if people is not None:
+        teams = {team for own in overrides.values() for team in own.teams}
+        rows = rows.filter(Q(person__in=people) | Q(entry__team__in=teams))
+
+    def mark(scheme: int, number: int, *others: Any) -> Mark:
+        team, is_provisional, sanctions, *details = others
+        value, (entry, *texts) = from_hundredths(number), details or [None]
+        numbers = (value, most[scheme], value, team, is_provisional, False, _parsed(sanctions))
+        return Mark(*numbers, Explanation(*texts), entry=entry)
+
+    fields = [hundredths("value"), "entry__team", "is_provisional", _SANCTIONS]
+    if explains:
+        return _load(rows.order_by("pk"), [*fields, "entry", "reason", "outline"], mark)
+    return _load(rows, fields, mark)
+
+
+def unsaved(grades: Iterable[Grade]) -> dict[int, Mark]:
+    """Convert the grades of `calculate_grades`."""
+    return {
+        one.person_id: Mark(
+            one.value,
+            one.most,
+            one.value,
+            one.entry.team_id if one.entry else None,
+            one.is_provisional,
+            sanctions=one.sanctions,
+            explanation=one.explanation,
+            entry=one.entry_id,
         )
-        for person, entry, team, value, most, base, *others in released
-        if person in people
-    ]
-    results = [
-        Result(person, entries.get(entry), from_hundredths(value), *others)
-        for person, entry, value, *others in rows
-        if person in people
-    ]
-    return StoredGrades(published, results, people, teams)
+        for one in grades
+    }
+
+
+def _load(rows: QuerySet[Any], fields: list[Any], mark: Callable[..., Mark]) -> Marks:
+    found: Marks = defaultdict(dict)
+    shared = cache(mark)
+    for row in rows.values_list("person", "grading", *fields):
+        found[row[1]][row[0]] = shared(*row[1:])
+    return found
+
+
+def _parsed(text: str | None) -> Any:
+    return {} if text == "{}" else text and json.loads(text)

@@ -9,7 +9,7 @@ from decimal import Decimal
 
 from tournament.classroom.marks.calculation import PartMarks, calculate
 from tournament.classroom.marks.scheme import Names
-from tournament.classroom.marks.text import marks, plain, rounded
+from tournament.classroom.marks.text import marks, plain
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -19,10 +19,7 @@ from tournament.results.standings.selectors import StandingsLine, standings
 from .entry_results import results_by_entry
 from .explanations import Explanation
 from .models import Grading
-
-DISQUALIFIED, LATE = "disqualified-", "late-"  # prefixes of the keys in `Sanctions`
-Sanctions = dict[str, float]
-"""The disqualifications and late penalties in a grade, each with its size in percent."""
+from .rules import DISQUALIFIED, LATE, Sanctions, late_penalty
 
 
 @dataclass(frozen=True)
@@ -97,14 +94,13 @@ def _late_penalty(
     grading: Grading, value: Decimal, days: int
 ) -> tuple[Decimal, Decimal, Explanation]:
     """Return the penalty in percent, the marks to deduct from `value`, and the explanation."""
-    uncapped = grading.late_penalty * days
-    percent = min(uncapped, grading.late_penalty_cap or uncapped)
-    full = rounded(grading.most * percent / 100)
+    daily = grading.late_penalty
+    percent, full = late_penalty(grading.most, days, daily, grading.late_penalty_cap)
     deducted = min(full, value)
     details = (
-        f"The submission was {counted(days, 'day')} late, at {plain(grading.late_penalty)}% of the"
+        f"The submission was {counted(days, 'day')} late, at {plain(daily)}% of the"
         " maximum per day."
-        + (f" The penalty is limited to {plain(percent)}%." if percent < uncapped else "")
+        + (f" The penalty is limited to {plain(percent)}%." if percent < daily * days else "")
         + (" A grade cannot go below 0." if full > value else "")
     )
     summary = f"Late penalty: {marks(deducted)} deducted."

@@ -6,29 +6,54 @@ happened in between, so a change that is undone leaves nothing to release.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
-from tournament.domain.agents.models import Membership
+from tournament.classroom.marks.text import rounded
+from tournament.domain.agents.models import Membership, Team
+from tournament.domain.courses.models import Enrolment
 
 from . import overrides, stored_grades
+from .decision_text import explained
 from .models import Grade, Grading
-from .preview import Change, compare
+from .preview import Change, Column
+from .rules import decide
 
 
 def rows(
-    grading: Grading, grades: Sequence[Grade] | None = None, *, with_users: bool = False
+    grading: Grading,
+    grades: Sequence[Grade] | None = None,
+    *,
+    only: Collection[int] | None = None,
+    with_users: bool = False,
 ) -> list[Change]:
-    """Compare the released grades with `grades`, which default to the stored calculation."""
-    stored = stored_grades.load(grading, with_results=grades is None, with_users=with_users)
-    return compare(
-        grading,
-        stored.published,
-        stored.results if grades is None else grades,
-        overrides.of_scheme(grading),
-        stored.people,
-        stored.teams,
-        dict(Membership.objects.filter(course=grading.course_id).values_list("user", "team")),
-    )
+    """Compare the released grades with `grades`, which default to the stored calculation.
+
+    `only` has the IDs of the enrolments to compare.
+    """
+    pk, own = grading.pk, overrides.of_scheme(grading)
+    released = stored_grades.released([grading], only, explains=True)[pk]
+    if grades is None:
+        results = stored_grades.calculated([grading], {pk: own}, only, explains=True)[pk]
+    else:
+        results = stored_grades.unsaved(grades)
+    # The grades are read first, so that everyone whom they refer to is found.
+    enrolled = Enrolment.objects.filter(course=grading.course_id)
+    people = (enrolled.select_related("user") if with_users else enrolled).in_bulk(only)
+    members = Membership.objects.filter(course=grading.course_id)
+    if only is not None:
+        members = members.filter(user__in=[one.user_id for one in people.values()])
+    current = dict(members.values_list("user", "team"))
+    marks = [*released.values(), *results.values()]
+    used = {*(mark.team for mark in marks), *current.values(), *own.members.values()} - {None}
+    column, found = Column(grading, Team.objects.in_bulk(used), marks), []
+    for key, decision in decide(released, results, own, rounded(grading.most)).items():
+        if person := people.get(key):
+            old, new, _ = decision = explained(decision, is_manual=grading.is_manual)
+            team = (new and new.team) or (old and old.team) or current.get(person.user_id)
+            found.append(
+                Change(column, person, column.teams.get(team), decision, key in own.people)
+            )
+    return found
 
 
 def update_status(grading: Grading) -> None:

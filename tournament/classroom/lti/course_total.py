@@ -62,9 +62,8 @@ def course_totals(plan: Plan) -> list[CourseTotal]:
                 points = sum((values[person.pk] for _, values in graded), Decimal())
                 most = sum((maximum for maximum, _ in graded), Decimal())
                 here = own.grades.get(person.pk)
-                totals.append(
-                    CourseTotal(person, part.section, points, most, here and percent_of(*here))
-                )
+                percent = here and percent_of(here.value, here.most)
+                totals.append(CourseTotal(person, part.section, points, most, percent))
     return sorted(totals, key=lambda one: (-one.difference, fold(str(one.person)), one.person.pk))
 
 

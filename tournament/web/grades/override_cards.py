@@ -6,9 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
+from tournament.classroom.grades.causes import cause_of
+from tournament.classroom.grades.decision_text import describe
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.override_services import Target
-from tournament.classroom.grades.overrides import describe
 from tournament.classroom.grades.preview import Change
 from tournament.classroom.grades.selectors import TeamIssue
 from tournament.domain.agents.models import Team
@@ -31,6 +32,10 @@ class ChangeCard:
     @property
     def shows_released_grade(self) -> bool:
         return bool(self.change.old) and self.change.changes_value
+
+    @property
+    def cause(self) -> str:
+        return cause_of(self.change)
 
     @property
     def links_to_matches(self) -> bool:

@@ -14,7 +14,7 @@ from tournament.classroom.grades.override_services import (
     value_problem,
     version_of,
 )
-from tournament.classroom.grades.overrides import scaled_value
+from tournament.classroom.grades.rules import scaled_value
 from tournament.core.number_parsing import format_number
 from tournament.web.common.form_fields import ReasonField
 from tournament.web.common.number_fields import DecimalField

@@ -101,7 +101,7 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
         "change_cards": [ChangeCard(row, is_team) for row in rows],
         "expects_result": not (is_team or grading.is_manual),
         "release": ReleaseOffer(rows, blocker, issues, may(request, Resource.MANAGE)),
-        "sanction": disqualifications.warning(grading.course_id, preview.grades),
+        "sanction": disqualifications.warning(grading.course_id, preview.marks),
         "recipients": _recipients(grading, target, override) if isinstance(target, Team) else "",
         "preview": preview,
         "override_card": OverrideCard(grading, target, override),

@@ -13,6 +13,7 @@ from django.views.decorators.http import require_safe
 
 from tournament.classroom.grades import calculated, description
 from tournament.classroom.grades.calculation import source_tournaments
+from tournament.classroom.grades.causes import cause_of
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.overview import Overview
 from tournament.domain.permissions import Resource
@@ -50,7 +51,9 @@ def _table(overview: Overview, number: str | None) -> dict[str, Any]:
     for group in page:
         if (rows := [changes[pk] for pk in group if pk in changes]) and (new := rows[0].new):
             parts = new.explanation.summary
-            grades.append((rows[0], rows, parts if len(parts) > 1 or new.base_value else []))
+            shows_parts = len(parts) > 1 or (new.result_explanation and new.result)
+            cause = cause_of(rows[0]) if rows[0].is_kept else ""
+            grades.append((rows[0], rows, parts if shows_parts else [], cause))
     return {"page": page, "grades": grades, "has_parts": any(one[2] for one in grades)}
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from django.db.models import prefetch_related_objects
 
+from tournament.classroom.grades.causes import cause_of
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.preview import Change
 from tournament.classroom.grades.selectors import causes_of_changes
@@ -36,7 +37,7 @@ class Reasons:
             is_corrected = any(_is_about(one, row) for one in events)
             others = {_EVENTS.get(one.action, "Another team's result changed") for one in events}
             other = others.pop() if len(others) == 1 else ""
-            return row.cause_given("Corrected result" if is_corrected else "", other)
+            return cause_of(row, "Corrected result" if is_corrected else "", other)
         return "Becomes final" if new and old.is_provisional and not new.is_provisional else ""
 
 

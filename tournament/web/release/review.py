@@ -111,7 +111,7 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
         selection.warning,
         *missing_baselines.warnings(grading),
         selectors.hidden_runs_note(grading),
-        *selectors.grade_warnings(grading.course_id, preview.grades),
+        *selectors.grade_warnings(grading.course_id, preview.marks),
     ]
     return {
         "grading": grading,

@@ -10,9 +10,9 @@ from typing import NamedTuple
 from django.core.paginator import Paginator
 from django.db.models import prefetch_related_objects
 
-from tournament.classroom.grades.grade_record import AnyGrade
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.preview import Change, Preview, rescaled
+from tournament.classroom.grades.preview import Change, Preview
+from tournament.classroom.grades.rules import Mark, rescaled
 from tournament.classroom.grades.selectors import Group
 from tournament.classroom.marks.text import rounded
 from tournament.core.number_parsing import format_number
@@ -124,11 +124,11 @@ class GradeTable:
 def _order(group: Group) -> tuple[bool, bool, bool]:
     """Changes come first, starting with those that need a decision, and then those that fall."""
     is_kept = any(row.is_kept for row in group.rows)
-    falls = any(row.changes_value and row.is_lowered for row in group.rows)
+    falls = any(row.is_lowered for row in group.rows)
     return not (is_kept or group.changes), not (is_kept or group.issues), not falls
 
 
-def _text(grade: AnyGrade | None, most: Decimal) -> str:
+def _text(grade: Mark | None, most: Decimal) -> str:
     if grade is None:
         return "none"
     return str(grade) if grade.is_excused or grade.most != most else f"{grade.value:.2f}"

@@ -9,9 +9,9 @@ from typing import NamedTuple
 from django.db.models import Count
 
 from tournament.classroom.grades.calculation import graded_tournaments
-from tournament.classroom.grades.grade_record import AnyGrade
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.preview import Change
+from tournament.classroom.grades.rules import Mark
 from tournament.classroom.grades.selectors import Group
 from tournament.domain.tournaments.models import Participant
 
@@ -46,7 +46,7 @@ def _equal_grades(group: Group) -> list[list[Change]]:
     return list(parts.values())
 
 
-def _value(grade: AnyGrade | None) -> tuple[object, ...]:
+def _value(grade: Mark | None) -> tuple[object, ...]:
     return (grade.value, grade.most, grade.is_excused) if grade else ()
 
 

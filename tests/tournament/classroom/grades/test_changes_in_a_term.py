@@ -23,6 +23,7 @@ from tests.tournament.web.api.test_tournament_management import post
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated, override_services, released, selectors
+from tournament.classroom.grades.causes import cause_of
 from tournament.classroom.grades.explanations import Explanation, Kind
 from tournament.classroom.grades.gradebook.exports import table_rows, total_source
 from tournament.classroom.grades.manual import services as manual
@@ -413,7 +414,7 @@ def test_after_the_upgrade_staff_decide_about_a_final_grade_from_week_one(
     migrate(course)
     (row,) = preview(staff, league).kept
     assert (row.new.value, row.recalculated.value) == (100, 60)
-    assert "last run" in row.cause
+    assert "last run" in cause_of(row)
     assert publish(staff, league, lower="all")["bob"] == 60
 
 
@@ -450,7 +451,7 @@ def test_after_the_upgrade_staff_decide_about_a_mark_that_followed_a_student(
     migrate(course, lambda: wrong.update(value=19, team=rivals[0]))
     assert selectors.todo_items(course)
     (row,) = preview(staff, marked).kept
-    assert rivals[0].name in row.cause
+    assert rivals[0].name in cause_of(row)
     assert publish(staff, marked)["vic"] == 19
     assert publish(staff, marked, lower="all").get("vic") == (6 if has_played else None)
 

@@ -63,7 +63,9 @@ def test_each_page_of_the_table_has_the_rows_of_the_full_preview(
     override(staff, grading, eve, 50)
 
     def summary(rows):
-        return [(row.person, row.team, str(row.old), str(row.new), row.new.reason) for row in rows]
+        return [
+            (row.person, row.team, str(row.old), str(row.new), row.new.explanation) for row in rows
+        ]
 
     pages = [staff.get(grading.get_absolute_url(), {"page": n}).context for n in (1, 2)]
     full = sorted(preview(staff, grading).rows, key=lambda row: -row.new.value)

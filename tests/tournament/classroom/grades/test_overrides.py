@@ -17,6 +17,7 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.models import Grading, Override
+from tournament.classroom.grades.rules import decide
 from tournament.classroom.grades.selectors import export_rows, todo_items
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.domain.agents.models import Membership
@@ -111,7 +112,7 @@ def test_a_scheme_without_a_tournament_is_graded_by_overrides(
     override(staff, grading, vic, 3, "adjust")
     with django_assert_num_queries(1):
         loaded = overrides.of_course(course.pk)[grading.pk]
-        assert len(overrides.apply(loaded, {}, Decimal(10))) == 2
+        assert len(decide({}, {}, loaded, Decimal(10))) == 2
     assert publish(staff, grading) == {"bob": 8, "vic": 3}
     Membership.objects.filter(user=bob).delete()
     assert publish(staff, grading) == {"bob": 8, "vic": 3}

@@ -16,11 +16,11 @@ from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated
+from tournament.classroom.grades.decision_text import KEPT
 from tournament.classroom.grades.gradebook.cells import KEPT as KEPT_LABEL
 from tournament.classroom.grades.gradebook.cells import OUTDATED
 from tournament.classroom.grades.gradebook.exports import table_rows
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.preview import KEPT
 from tournament.classroom.grades.selectors import (
     export_rows,
     export_warning,

@@ -14,6 +14,7 @@ from django.utils.text import Truncator, capfirst
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.entries import EXCUSE, Entry, is_entry, parse_entry
 from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
+from tournament.classroom.grades.rules import decide
 from tournament.classroom.rosters.headings import PERSONAL
 from tournament.classroom.rosters.import_questions import Question, Questions
 from tournament.classroom.rosters.row_parser import EMPTY_MARKS
@@ -235,7 +236,8 @@ def _note_empty_cells(plan: Plan, layout: Layout, column: int) -> None:
 def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:
     """A correction without a comment keeps the comment of the grade that it corrects."""
     grading = plan.column
-    current = overrides.apply(overrides.of_scheme(grading), {}, grading.most)
+    decisions = decide({}, {}, overrides.of_scheme(grading), grading.most)
+    current = {pk: one.new for pk, one in decisions.items()}
     rows = grading.overrides.exclude(person=None).values_list("person", "kind", "comment")
     stored = {person: (kind, comment) for person, kind, comment in rows}
     for person, award in plan.awards.items():

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.calculation import graded_tournaments, reason_for_zero
+from tournament.classroom.grades.decision_text import explained
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.rules import ZERO, Decision, Mark, with_overrides
 from tournament.classroom.grades.team_marks import team_marks
 from tournament.classroom.marks.text import rounded
 from tournament.domain.tournaments.lateness import days_late
@@ -32,7 +34,10 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
         if one.entry.pk in memberless:
             team = one.entry.team_id
             is_graded = reason_for_zero(grading) or not one.is_withdrawn
-            base = overrides.Mark(one.value, team, one.explanation) if is_graded else None
-            if mark := overrides.apply_to_student(changes, _NOBODY, team, base, most):
-                found[team] = Grade(value=mark.value, most=most, reason=mark.explanation.text)
+            base = Mark(one.value, most, one.value, explanation=one.explanation)
+            mark = with_overrides(
+                base if is_graded else Mark(ZERO, most), changes.of(_NOBODY, team)
+            )
+            if new := explained(Decision(None, mark, mark), is_manual=False).new:
+                found[team] = Grade(value=new.value, most=most, reason=new.explanation.text)
     return found

@@ -8,14 +8,14 @@ from typing import Any
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
-from tournament.classroom.grades import calculated, disqualifications, overrides, selectors
+from tournament.classroom.grades import calculated, disqualifications, models, selectors
 from tournament.classroom.grades.disqualifications import ByStudent
-from tournament.classroom.grades.grade_record import AnyGrade
 from tournament.classroom.grades.gradebook import listing, totals
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.student import Item, report_for
 from tournament.classroom.grades.gradebook.table import Row, load_rows
 from tournament.classroom.grades.preview import Change
+from tournament.classroom.grades.rules import Mark
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource
 from tournament.web.api.access import BearerToken
@@ -127,7 +127,7 @@ def list_grades(request: HttpRequest, id: int, query: Query[PageQuery]) -> dict[
         detail = "The grades are being calculated. Try again in a moment."
         raise Problem(409, "grades-pending", detail, {"Retry-After": "5"})
     disqualified = disqualifications.of_course(grading.course_id)
-    describe = partial(_grade, overrides.of_scheme(grading), disqualified)
+    describe = partial(_grade, disqualified)
     return paginate(request, query, preview.rows, lambda rows: map(describe, rows))
 
 
@@ -183,19 +183,19 @@ def _marks(marks: totals.Marks) -> Marks:
     return Marks(value=float(marks.value), out_of=float(marks.most))
 
 
-def _explained(grade: AnyGrade | None) -> ExplainedMarks | None:
+def _explained(grade: models.Grade | Mark | None) -> ExplainedMarks | None:
     if grade is None:
         return None
     marks = _marks(grade).model_dump()
     return ExplainedMarks(
         **marks,
-        explanation=grade.reason,
+        explanation=grade.explanation.text,
         is_excused=grade.is_excused,
         is_provisional=grade.is_provisional,
     )
 
 
-def _grade(changes: overrides.SchemeOverrides, disqualified: ByStudent, row: Change) -> Grade:
+def _grade(disqualified: ByStudent, row: Change) -> Grade:
     new = row.new
     return Grade(
         student=_student(row.person),
@@ -203,9 +203,7 @@ def _grade(changes: overrides.SchemeOverrides, disqualified: ByStudent, row: Cha
         published=_explained(row.old),
         current=_explained(new),
         is_outdated=bool(row.old) and row.changes_value,
-        is_overridden=bool(
-            new and (new.person_id in changes.people or changes.of_team(new.person_id, new.team_id))
-        ),
+        is_overridden=bool(new and new.overrides),
         is_kept=row.is_kept,
         disqualified_from=[one.name for one in disqualified.get(row.person.pk, ())],
     )

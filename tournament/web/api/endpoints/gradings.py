@@ -201,7 +201,7 @@ def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
         **_describe([grading])[0],
         "obstacle": selectors.publication_blocker(grading),
         "issues": list(map(str, selectors.team_issues(grading))),
-        "warnings": selectors.grade_warnings(grading.course_id, preview.grades),
+        "warnings": selectors.grade_warnings(grading.course_id, preview.marks),
         "unpublished_changes": None if preview.is_pending else len(preview.changes),
         "digest": None if preview.is_pending else preview.digest,
     }
@@ -239,7 +239,7 @@ def publish_grades(
         only=[one.key for one in selected] if groups or body.teams is not None else None,
     )
     return outcome._asdict() | {
-        "warnings": selectors.grade_warnings(grading.course_id, chosen.grades)
+        "warnings": selectors.grade_warnings(grading.course_id, chosen.marks)
     }
 
 

@@ -10,7 +10,7 @@ from ninja import Field, Query, Router, Schema, Status
 
 from tournament.classroom.grades import models, override_services
 from tournament.classroom.grades.override_services import Target, override_of, version_of
-from tournament.classroom.grades.overrides import scaled_value
+from tournament.classroom.grades.rules import scaled_value
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource
 from tournament.web.api.access import BearerToken

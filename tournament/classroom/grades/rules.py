@@ -1,0 +1,238 @@
+"""What happens to a grade. Everything here is a pure function of its arguments.
+
+1. A team earns marks in each part of the column's scheme (`classroom.marks`).
+2. A late team loses some of them (`late_penalty`).
+3. In a series, a student gets the average of their best runs (`best_runs`). The number so far is
+   the student's *result*.
+4. The team's override applies to the result, and then the student's own (`with_overrides`).
+5. A released final result is kept if the new one would give a lower grade (`decide`).
+
+A provisional result is never kept, or the first release of a series would be a minimum for all
+later ones. Only the result is kept, so adding, changing or removing an override always takes
+effect. So does a new disqualification or late penalty, because staff decided it. An excuse is an
+override, so the result beneath it stays protected for the day when the excuse is removed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
+
+from tournament.classroom.marks.text import rounded
+
+from .explanations import Explanation
+
+if TYPE_CHECKING:
+    from .models import Override
+
+ZERO = Decimal("0.00")
+SET, ADJUST, EXCUSE = "set", "adjust", "excuse"
+DISQUALIFIED, LATE = "disqualified-", "late-"  # prefixes of the keys in `Sanctions`
+Sanctions = dict[str, float]
+"""The disqualifications and late penalties in a grade, each with its size in percent."""
+_NOTHING = Decimal(-1)  # no grade is lower than a grade of 0
+_Run = TypeVar("_Run")
+
+
+class Rule(NamedTuple):
+    """The fields of an `Override` that affect a grade. A manual column has one for each student."""
+
+    kind: str
+    value: Decimal
+    maximum: Decimal | None = None
+    is_extra_credit: bool = False
+    comment: str = ""
+    team_id: int | None = None
+
+
+@dataclass
+class Overrides:
+    """The overrides of one column, by the ID of the enrolment or team."""
+
+    people: dict[int, Rule] = field(default_factory=dict)
+    teams: dict[int | None, Rule] = field(default_factory=dict)
+    members: dict[int, int] = field(default_factory=dict)  # the `OverrideMember` rows' teams
+    is_series: bool = False
+
+    def of(self, person: int, team: int | None) -> tuple[Rule, ...]:
+        """Return the overrides of a student who is graded with `team`, in their order.
+
+        In a series that team changes from run to run, so only the recorded members count.
+        """
+        team = self.members.get(person) if self.is_series else team
+        return tuple(filter(None, (self.teams.get(team), self.people.get(person))))
+
+
+class Mark(NamedTuple):
+    """One student's grade, whether it is calculated, released or about to be released.
+
+    `result` is the value before overrides, or None if the grade comes from overrides alone.
+    `overrides` is empty in a stored grade. The other fields are as in `Grade`, with IDs for rows,
+    because creating a model for each of a large course's grades would take most of a page's time.
+    """
+
+    value: Decimal
+    most: Decimal
+    result: Decimal | None = None
+    team: int | None = None
+    is_provisional: bool = False
+    is_excused: bool = False
+    sanctions: Sanctions | None = None
+    explanation: Explanation = Explanation()
+    result_explanation: Explanation | None = None  # None if it is the whole explanation
+    entry: int | None = None
+    runs: list[int] | None = None
+    overrides: tuple[Rule, ...] = ()
+
+    def __str__(self) -> str:
+        return "Excused" if self.is_excused else f"{self.value} of {self.most.normalize():f}"
+
+
+class Decision(NamedTuple):
+    """A student's released grade, and the grade that a release would give. None means no grade.
+
+    `recalculated` follows the current results. `new` is the same object, unless the released result
+    is kept.
+    """
+
+    old: Mark | None
+    new: Mark | None
+    recalculated: Mark | None
+
+    @property
+    def changes_value(self) -> bool:
+        return not _is_same(self.old, self.new)
+
+    @property
+    def is_kept(self) -> bool:
+        """False if an override hides the difference between the two results."""
+        return not _is_same(self.new, self.recalculated)
+
+    @property
+    def is_lowered(self) -> bool:
+        """True if a release lowers or removes the grade. An excuse does not."""
+        old, new = self.old, self.new
+        if not (old and new):
+            return old is not None
+        return not new.is_excused and new.value < rescaled(old.value, old.most, new.most)
+
+
+def late_penalty(
+    most: Decimal, days: int, daily: Decimal, cap: Decimal | None
+) -> tuple[Decimal, Decimal]:
+    """Return the penalty as a percentage of the column's maximum, and in marks."""
+    percent = min(daily * days, cap) if cap else daily * days
+    return percent, rounded(most * percent / 100)
+
+
+def best_runs(
+    runs: Iterable[_Run], played: Mapping[_Run, Decimal], count: int
+) -> tuple[Decimal, set[_Run]]:
+    """Return the average of the `count` best runs, and those runs. A missed run is worth 0.
+
+    Among equal runs, one that was played counts first, and then the first in `runs`.
+    """
+    best = sorted(runs, key=lambda run: -played.get(run, _NOTHING))[:count]
+    return rounded(sum((played.get(run, ZERO) for run in best), ZERO) / len(best)), set(best)
+
+
+def with_overrides(mark: Mark, overrides: tuple[Rule, ...]) -> Mark | None:
+    """Return the grade that `mark.result` gives, or None without a result and an override."""
+    if mark.result is None and not overrides:
+        return None
+    value, is_excused = mark.result or ZERO, False
+    for override in overrides:
+        value, is_excused = value_after(override, value, mark.most), override.kind == EXCUSE
+    return mark._replace(value=value, is_excused=is_excused, overrides=overrides)
+
+
+def value_after(override: Rule, before: Decimal, most: Decimal) -> Decimal:
+    """Added marks stop at the maximum, but never take away extra credit that was earned."""
+    if override.kind == EXCUSE:
+        return ZERO
+    value = scaled_value(override, most)
+    if override.kind == SET:
+        return value
+    exact = before + value
+    return rounded(max(exact if override.is_extra_credit else min(exact, max(before, most)), ZERO))
+
+
+def scaled_value(override: Override | Rule, most: Decimal) -> Decimal:
+    """Return the override's value in proportion to the column's current maximum.
+
+    Unlike `rescaled`, this divides first, which rounds a few exact halves down. Released grades
+    depend on that.
+    """
+    return rounded(override.value * (most / override.maximum if override.maximum else 1))
+
+
+def decide(
+    released: Mapping[int, Mark],
+    calculated: Mapping[int, Mark],
+    overrides: Overrides,
+    most: Decimal,
+) -> dict[int, Decision]:
+    """Return a decision for each student who has or would have a grade, by enrolment ID.
+
+    A team's override applies to its recorded members. In a single tournament, the students who are
+    graded with the team take their place, so that a correction of the participants moves the
+    override too. `calculated` must therefore include those students.
+
+    Students who share their `Mark` objects and have no override share their decision too.
+    """
+    graded = set() if overrides.is_series else {mark.team for mark in calculated.values()}
+    teams = {person: team for person, team in overrides.members.items() if team not in graded}
+    no_result = Mark(ZERO, most, sanctions={})
+    shared: dict[object, Decision] = {}
+    found = {}
+    for person in dict.fromkeys([*calculated, *teams, *overrides.people, *released]):
+        old, now = released.get(person), calculated.get(person, no_result)
+        key = person if person in teams or person in overrides.people else (id(old), id(now))
+        if key not in shared:
+            now = now if now.team else now._replace(team=teams.get(person))
+            shared[key] = _decide(old, now, overrides, person)
+        found[person] = shared[key]
+    return found
+
+
+def _decide(old: Mark | None, now: Mark, overrides: Overrides, person: int) -> Decision:
+    own = overrides.of(person, now.team)
+    recalculated = with_overrides(now, own) if own or now.result is None else now
+    if not old or old.is_provisional or new_sanctions(old, now):
+        return Decision(old, recalculated, recalculated)
+    if (old.result, old.most, old.team) == (now.result, now.most, now.team):  # the usual case
+        return Decision(old, recalculated, recalculated)
+    result = old.result and rescaled(old.result, old.most, now.most)
+    earlier = old._replace(result=result, most=now.most)
+    kept = with_overrides(earlier, overrides.of(person, old.team))
+    return Decision(old, max(recalculated, kept, key=_order), recalculated)
+
+
+def new_sanctions(old: Mark, new: Mark) -> list[str]:
+    """Return the keys of the sanctions that the released grade lacks, or has only in part."""
+    if not new.sanctions:
+        return []
+    if old.sanctions is None:  # releases up to 0.2.0 recorded them only in the explanation
+        wording = {LATE: "Late penalty: ", DISQUALIFIED: "The team was disqualified."}
+        known = tuple(prefix for prefix, text in wording.items() if text in old.explanation.text)
+        return [key for key in new.sanctions if not key.startswith(known)]
+    return [key for key, size in new.sanctions.items() if size > old.sanctions.get(key, 0)]
+
+
+def rescaled(value: Decimal, old_most: Decimal, most: Decimal) -> Decimal:
+    """Return marks in proportion to the column's current maximum."""
+    return rounded(value * most / old_most) if old_most else value
+
+
+def _order(mark: Mark | None) -> tuple[Decimal, ...]:
+    return (mark.value, _NOTHING if mark.result is None else mark.result) if mark else ()
+
+
+def _is_same(one: Mark | None, other: Mark | None) -> bool:
+    if not (one and other):
+        return one is other
+    if one.is_excused or other.is_excused:
+        return one.is_excused == other.is_excused
+    return (one.value, one.most) == (other.value, other.most)
