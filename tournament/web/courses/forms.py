@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from functools import cache
 from typing import Any
 from zoneinfo import ZoneInfo, available_timezones
@@ -11,7 +11,6 @@ from django import forms
 from django.conf import settings
 from django.forms import model_to_dict
 from django.http import QueryDict
-from django.utils.datastructures import MultiValueDict
 
 from tournament.classroom.courses.access import Access
 from tournament.classroom.courses.lifecycle import NAME_TAKEN
@@ -22,7 +21,7 @@ from tournament.domain.courses.models import (
     MAX_NAME,
     Course,
 )
-from tournament.web.common import markdown
+from tournament.web.common import earlier_posts, markdown
 from tournament.web.common.form_fields import CourseDateTimeField
 from tournament.web.common.number_fields import IntegerField
 from tournament.web.courses.plan_form import CourseSelect, PlanFields
@@ -87,17 +86,8 @@ class CourseForm(NameAndAccessForm):
         return {**data.pop("access").course_fields(), **data}
 
 
-def _is_ticked(data: Mapping[str, Any], name: str) -> bool:
-    """Read a checkbox of an earlier release's form, which had two boxes instead of `access`."""
-    return bool(forms.CheckboxInput().value_from_datadict(data, MultiValueDict(), name))
-
-
 class CourseSettingsForm(CourseForm, PracticeLimitsForm):
-    """The settings of an existing course.
-
-    An earlier release's form lacks the fields that this class adds, and must not reset them.
-    Browsers also omit unticked boxes, so the hidden field `complete` tells the two cases apart.
-    """
+    """The settings of an existing course."""
 
     ADVANCED = ("hides_names", "teams_lock_at", *PracticeLimitsForm.base_fields)
 
@@ -117,19 +107,10 @@ class CourseSettingsForm(CourseForm, PracticeLimitsForm):
     def __init__(self, data: QueryDict | None = None, *, course: Course) -> None:
         current = model_to_dict(course) | {"access": Access.of(course)}
         self._omitted: set[str] = set()
-        if data is None:
-            super().__init__(initial=current)
-            return
-        newer = {*PracticeLimitsForm.base_fields}
-        if "complete" not in data:
-            newer |= {"is_private", *self.base_fields} - CourseForm.base_fields.keys()
-        self._omitted = newer - data.keys()
-        # The stored values fill the gaps, in case the form is shown again with errors.
-        given = data.dict() | {name: current.get(name, True) for name in self._omitted}
-        boxes = {name: _is_ticked(given, name) for name in ("anyone_joins", "is_private")}
-        super().__init__({"access": Access.combining(**boxes), **given}, initial=current)
-        if "access" in data:
-            self._omitted.discard("is_private")
+        given = None
+        if data is not None:
+            given, self._omitted = earlier_posts.course_settings(data, current, self.base_fields)
+        super().__init__(given, initial=current)
 
     def values(self) -> dict[str, Any]:
         """Return the keyword arguments for `change_course`. The form must be valid."""
@@ -178,10 +159,11 @@ class NewCourseForm(CourseForm, PlanFields):
         self, data: QueryDict | None, *, taught: Sequence[int], initial: dict[str, Any]
     ) -> None:
         courses = Course.objects.filter(pk__in=taught)
-        given = None if data is None else {"access": _access_of_boxes(data, courses), **data.dict()}
+        follows = str((data or initial).get("follows"))
+        followed = [one for one in courses if str(one.pk) == follows]
+        given = None if data is None else earlier_posts.new_course(data, followed)
         super().__init__(given, initial=initial)
         self.plan: TermPlan | None = None
-        followed = _followed(data or initial, courses)
         # Until a course to copy from is chosen, default to the strictest setting of all candidates.
         models = followed or courses
         is_open = all(Access.of(one) is Access.OPEN for one in models)
@@ -229,17 +211,3 @@ class NewCourseForm(CourseForm, PlanFields):
         """Return the keyword arguments for `create_course`. The form must be valid."""
         fields = self._course_fields() | dict.fromkeys(PlanFields.base_fields)
         return {name: value for name, value in fields.items() if value is not None}
-
-
-def _followed(data: Mapping[str, Any], courses: Iterable[Course]) -> list[Course]:
-    return [one for one in courses if str(one.pk) == str(data.get("follows"))]
-
-
-def _access_of_boxes(data: QueryDict, courses: Iterable[Course]) -> Access | None:
-    """Return the access that an earlier release's form for a new course asks for, if any."""
-    anyone_joins = _is_ticked(data, "anyone_joins")
-    automatic = not anyone_joins or any(one.is_private for one in _followed(data, courses))
-    is_private = {"": automatic, "on": True, "off": False}.get(data.get("is_private", ""))
-    if is_private is None:
-        return None
-    return Access.combining(anyone_joins=anyone_joins, is_private=is_private)

@@ -30,8 +30,6 @@ class CourseSelect(forms.Select):
 
 
 class PlanFields(forms.Form):
-    """An earlier release's form has none of these fields, so it copies no plan."""
-
     copies_plan = forms.BooleanField(
         label="Copy the plan too: tournaments, marks, gradebook columns and weights",
         required=False,

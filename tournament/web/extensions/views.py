@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django.http import HttpRequest, HttpResponse, QueryDict
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.utils.http import url_has_allowed_host_and_scheme
@@ -12,6 +12,7 @@ from tournament.classroom.series import run_extensions
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Extension, PlannedExtension
 from tournament.pipeline.planning import accommodations, extensions
+from tournament.web.common import earlier_posts
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
@@ -27,7 +28,7 @@ def give(request: SignedInRequest) -> HttpResponse:
     """Give extra time in any of the course's tournaments, to a team or to a `student`."""
     if request.method != "POST":
         return redirect(_teams_with_extra_time())
-    course, data = course_of(request), _with_current_names(request.POST)
+    course, data = course_of(request), earlier_posts.extra_time(request.POST, EVERY_DEADLINE)
     key, student = data.get("student", ""), None
     if key:
         key = key if key.isdecimal() and len(key) < 10 else "0"
@@ -74,17 +75,6 @@ def revoke_accommodation(request: SignedInRequest, number: int) -> HttpResponse:
     with flash_result(request, _REVOKED):
         accommodations.revoke(accommodation=accommodation, actor=request.user)
     return _back(request)
-
-
-def _with_current_names(posted: QueryDict) -> QueryDict:
-    """Translate the accommodation form of earlier releases, whose holder is "p12" or "t3"."""
-    data = posted.copy()
-    if (holder := posted.get("accommodation-holder")) is not None:
-        data["student" if holder.startswith("p") else "team"] = holder[1:]
-        data["tournament"] = EVERY_DEADLINE
-        for name in ("hours", "reason"):
-            data[name] = posted.get(f"accommodation-{name}", "")
-    return data
 
 
 def _teams_with_extra_time() -> str:

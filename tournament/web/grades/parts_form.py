@@ -44,8 +44,8 @@ class PartsForm(forms.Form):
 
     The editor's buttons post `preview=ACTION:VALUE`, which changes the parts and saves nothing.
 
-    The forms of earlier releases had no `parts` field, and one `for_*` field for each kind of
-    marks. Each such field in a post replaces the part of its kind, and the other parts are kept.
+    The API and the forms of earlier releases send no `parts` field, and one `for_*` field for each
+    kind of marks. Each such field replaces the part of its kind, and the other parts are kept.
 
     `plan` is given if the tournament is being created, and otherwise follows from `source`.
     """

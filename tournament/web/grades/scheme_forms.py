@@ -13,6 +13,7 @@ from tournament.classroom.series.models import Series
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.web.common import earlier_posts
 
 from .marks_form import RUN_FIELDS, MarksForm
 
@@ -24,11 +25,7 @@ def _key(source: Source) -> str:
 
 
 class GradingForm(MarksForm):
-    """The settings of a grading. After validation, `settings` has the values to save.
-
-    The form of earlier releases had no `seen` field. A post without that field changes only the
-    optional settings that it contains.
-    """
+    """The settings of a grading. After validation, `settings` has the values to save."""
 
     seen = forms.CharField(widget=forms.HiddenInput, required=False)
     name = forms.CharField(label="Name in the gradebook", max_length=60)
@@ -75,9 +72,7 @@ class GradingForm(MarksForm):
 
     def clean(self) -> None:
         data = self.cleaned_data
-        if not self.was_posted("seen"):
-            kept = ("source", "is_shown_to_students")
-            data |= {name: self.initial[name] for name in kept if not self.was_posted(name)}
+        data |= earlier_posts.grading_settings(self.data, self.initial)
         source = self.source = self.sources.get(data.get("source", ""))
         if isinstance(source, Series):
             held = source.nights.exclude(night=None).values_list("night", flat=True)

@@ -193,17 +193,13 @@ class SeriesForm(TournamentForm):
         return self.series
 
     def _has_weekly_rule(self) -> bool:
-        return self._withholds() and self.cleaned_data.get("publish_weekday") is not None
-
-    def _withholds(self) -> bool:
-        return self.cleaned_data.get("results") in ("frozen", "hidden")
+        withholds = self.cleaned_data.get("results") in ("frozen", "hidden")
+        return withholds and self.cleaned_data.get("publish_weekday") is not None
 
     def _rule_values(self) -> dict[str, Any]:
         if self._has_weekly_rule():
             return {name: self.cleaned_data[name] for name in RULE_FIELDS}
-        # An earlier release's form has no fields for the rule, and must not remove it.
-        is_kept = self._withholds() and "publish_weekday" not in self.data
-        return {} if is_kept else dict.fromkeys(RULE_FIELDS)
+        return dict.fromkeys(RULE_FIELDS)
 
     def _date_values(self) -> dict[str, Any]:
         return {name: self.cleaned_data[name] for name in SCHEDULE_FIELDS}

@@ -17,6 +17,7 @@ from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Resource, course_access
 from tournament.domain.tournaments.deadlines import format_moment
+from tournament.web.common import earlier_posts
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
@@ -55,7 +56,8 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
         return _settings_tab(request, series, form)
     about_dates = [*form.game_warnings, *form.warnings_about_dates()]
     with flash_result(request, "Settings saved."):
-        about_dates += services.change(series=series, actor=request.user, **form.values())
+        values = earlier_posts.series_settings(request.POST, form.values())
+        about_dates += services.change(series=series, actor=request.user, **values)
         series.refresh_from_db()
         for warning in filter(
             None, [*about_dates, _kept_runs_warning(series), _overrides_warning(series)]

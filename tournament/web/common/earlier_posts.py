@@ -1,0 +1,78 @@
+"""Translation of posts from the forms of earlier releases, with one function per form.
+
+A page can stay open in a browser during an upgrade. Its post lacks the newer fields, and must not
+reset the settings that they stand for.
+
+`ReleaseFields` and `PartsForm` read their earlier fields themselves, because the API sends them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from django import forms
+from django.http import QueryDict
+from django.utils.datastructures import MultiValueDict
+
+from tournament.classroom.courses.access import Access
+from tournament.domain.courses.models import Course
+
+_PRACTICE_LIMITS = {"practice_matches", "comparisons", "comparison_matches"}
+_FIRST_COURSE_FIELDS = {"name", "access", "time_zone", "students_choose_teams"}
+
+
+def course_settings(
+    posted: QueryDict, stored: Mapping[str, Any], fields: Iterable[str]
+) -> tuple[dict[str, Any], set[str]]:
+    """Return a post with today's `fields`, and the names of the settings that must not be saved.
+
+    Browsers also omit unticked boxes, so the hidden field `complete` tells the two cases apart.
+    The stored values fill the gaps, in case the form is shown again with errors.
+    """
+    newer = _PRACTICE_LIMITS if "complete" in posted else {"is_private", *fields}
+    kept = newer - _FIRST_COURSE_FIELDS - posted.keys()
+    data = posted.dict() | {name: stored.get(name, True) for name in kept}
+    if "access" in posted:
+        return data, kept - {"is_private"}
+    boxes = {name: _is_ticked(data, name) for name in ("anyone_joins", "is_private")}
+    return data | {"access": Access.combining(**boxes)}, kept
+
+
+def new_course(posted: QueryDict, followed: Iterable[Course]) -> dict[str, Any]:
+    """Derive `access` from the two fields that it replaced. Such a post copies no plan."""
+    anyone_joins, access = _is_ticked(posted, "anyone_joins"), None
+    automatic = not anyone_joins or any(one.is_private for one in followed)
+    is_private = {"": automatic, "on": True, "off": False}.get(posted.get("is_private", ""))
+    if is_private is not None:
+        access = Access.combining(anyone_joins=anyone_joins, is_private=is_private)
+    return {"access": access, **posted.dict()}
+
+
+def extra_time(posted: QueryDict, every_deadline: str) -> QueryDict:
+    """Translate the form for an accommodation, whose holder is "p12" or "t3"."""
+    data = posted.copy()
+    if (holder := posted.get("accommodation-holder")) is not None:
+        data["student" if holder.startswith("p") else "team"] = holder[1:]
+        data["tournament"] = every_deadline
+        for name in ("hours", "reason"):
+            data[name] = posted.get(f"accommodation-{name}", "")
+    return data
+
+
+def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[str, Any]:
+    """Return the `values` to save. A form without the weekly release does not remove it."""
+    withholds = posted.get("results") in ("frozen", "hidden")
+    if "release" in posted or "publish_weekday" in posted or not withholds:
+        return values
+    return {name: values[name] for name in values.keys() - {"publish_weekday", "publish_time"}}
+
+
+def grading_settings(posted: Mapping[str, Any], stored: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the stored settings that a post keeps because its form had no `seen` field."""
+    newer = () if "seen" in posted else ("source", "is_shown_to_students")
+    return {name: stored[name] for name in newer if name not in posted}
+
+
+def _is_ticked(data: Mapping[str, Any], name: str) -> bool:
+    return bool(forms.CheckboxInput().value_from_datadict(data, MultiValueDict(), name))
