@@ -11,6 +11,7 @@ from tournament.core.plurals import counted
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.deadline_rule import minute_of
 from tournament.domain.tournaments.lateness import PENALISED, days_late_with
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -31,7 +32,7 @@ def penalties_of(agent: Agent) -> list[LatePenalty]:
     entered = Entry.objects.filter(
         tournament=OuterRef("tournament"), team=agent.team_id, agent__sha256=agent.sha256
     )
-    may_enter = Q(outcome="", until__gte=deadlines.minute_of(agent.uploaded_at))
+    may_enter = Q(outcome="", until__gte=minute_of(agent.uploaded_at))
     extensions = (
         Extension.objects.filter(PENALISED, may_enter | Exists(entered), team=agent.team_id)
         .exclude(tournament__state=TournamentState.CANCELLED)
@@ -44,7 +45,7 @@ def penalties_of(agent: Agent) -> list[LatePenalty]:
 def _message(extension: Extension, days: int) -> str:
     tournament = extension.tournament
     late = f"This code is {counted(days, 'day')} late for {tournament}"
-    if free := deadlines.penalty_free_deadline(extension):
+    if free := deadlines.deadline_of(extension).free_until:
         late += f" (due {deadlines.format_moment(free, tournament.course.zone)})"
     applies = "applies" if extension.outcome else "applies if it plays there"
     graded = Q(tournament=tournament) | Q(series=tournament.series_id or 0)
@@ -61,13 +62,14 @@ def _message(extension: Extension, days: int) -> str:
 
 def _way_back(extension: Extension) -> str:
     """A team may upload in a late window without meaning to, such as for a league's next run."""
-    if extension.window_until is None or not deadlines.is_open(extension.until):
+    own = deadlines.deadline_of(extension)
+    if not own.is_late_window or not deadlines.is_open(own.closes):
         return ""
     tournament = extension.tournament
     entry = tournament.entries.filter(team=extension.team_id).select_related("agent").first()
     if entry is None or days_late_with(extension, entry.agent):
         return ""
-    ends = deadlines.format_moment(extension.until, tournament.course.zone)
+    ends = deadlines.format_moment(own.closes, tournament.course.zone)
     return (
         f" To keep the results of v{entry.agent.version} without a penalty, make it your active"
         f" submission again by {ends}."

@@ -20,7 +20,8 @@ from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.actions import Action
-from tournament.domain.tournaments.deadlines import minute_of, penalty_free_deadline, team_deadline
+from tournament.domain.tournaments.deadline_rule import minute_of
+from tournament.domain.tournaments.deadlines import common_deadline, deadline_of
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -41,14 +42,14 @@ CALENDAR_ACTIONS = (
 """The audit actions that can change a calendar event. Each one increments the event's SEQUENCE."""
 
 
-class Deadline(NamedTuple):
+class _Event(NamedTuple):
     uid: str
     name: str
     at: datetime
     sequence: int
     is_cancelled: bool = False
 
-    def with_penalty_after(self, free: datetime | None) -> Iterator[Deadline]:
+    def with_penalty_after(self, free: datetime | None) -> Iterator[_Event]:
         """Yield one event, or two if a late penalty applies after the deadline `free`."""
         if free is None:
             yield self
@@ -119,10 +120,10 @@ def render_calendar(course: Course, team: int | None) -> bytes:
     return bytes(calendar.to_ical())
 
 
-def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
+def _deadlines(course: Course, team: int | None) -> Iterator[_Event]:
     series = course.series.in_bulk()
-    own = Extension.objects.filter(team=team or 0).select_related("tournament")
-    extensions = {one.tournament_id: one for one in own}
+    rows = Extension.objects.filter(team=team or 0).select_related("tournament")
+    extensions = {one.tournament_id: one for one in rows}
     chosen = {*extensions, *Tournament.objects.filter(teams=team or 0).values_list("pk", flat=True)}
     changes = Count("events", filter=Q(events__action__in=CALENDAR_ACTIONS))
     now = timezone.now()
@@ -130,8 +131,9 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
     recent |= Q(late_until__gt=now - MAX_EVENT_AGE)
     for one in course.tournaments.filter(recent).annotate(changes=changes):
         uid = _uid(one.series_id, one.night) if one.night else f"tournament-{one.pk}"
-        extension = late_window.offered(one, team, extensions.get(one.pk)) or extensions.get(one.pk)
-        at = team_deadline(one, extension.until if extension else None)
+        row = extensions.get(one.pk)
+        own = late_window.offered(one, team, row) or (deadline_of(row) if row else None)
+        at = own.closes if own else common_deadline(one)
         if (
             at is None
             or at <= now - MAX_EVENT_AGE
@@ -140,15 +142,11 @@ def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
             continue
         if one.all_ready or one.pk in chosen:
             sequence = one.changes + (series[one.series_id].revision if one.series_id else 0)
-            event = Deadline(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
-            yield from event.with_penalty_after(
-                penalty_free_deadline(extension) if extension else None
-            )
-    for planned in planned_deadlines(course, team):
-        rule, day = planned.run
-        closes, penalty_after = planned.with_window()
-        event = Deadline(_uid(rule.pk, day), str(planned.run), closes, rule.revision)
-        yield from event.with_penalty_after(penalty_after)
+            event = _Event(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
+            yield from event.with_penalty_after(own.free_until if own else None)
+    for run, _, own in planned_deadlines(course, team):
+        event = _Event(_uid(run.series.pk, run.day), str(run), own.closes, run.series.revision)
+        yield from event.with_penalty_after(own.free_until)
 
 
 def _uid(series: int | None, day: date) -> str:

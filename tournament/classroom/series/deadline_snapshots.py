@@ -48,8 +48,8 @@ def _planned(course: Course) -> Iterator[tuple[FutureRun, Deadlines]]:
     for run in runs:
         given, extended = granted[run.series.pk, run.day], {}
         for team in {*given, *accommodations} & teams[run.series]:
-            own = PlannedDeadline.of(run, given.get(team), accommodations.get(team, []))
+            own = PlannedDeadline.of(run, given.get(team), accommodations.get(team, [])).own
             if own.closes > run.deadline:
-                extended[team] = OwnDeadline(own.closes, own.penalty_after)
+                extended[team] = OwnDeadline(own.closes, own.free_until)
         fixed = {one.team: one.until for one in given.values() if not one.hours}
         yield run, Deadlines(str(run), run.deadline, teams[run.series], extended, fixed)

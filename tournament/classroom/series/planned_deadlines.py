@@ -7,6 +7,13 @@ from datetime import date, datetime
 from typing import NamedTuple
 
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.deadline_rule import (
+    CommonDeadline,
+    Deadline,
+    Grant,
+    Window,
+    team_deadline,
+)
 from tournament.domain.tournaments.extra_time import accommodated, accommodations_by_team
 from tournament.domain.tournaments.late_window import end_after
 from tournament.domain.tournaments.models import Accommodation, PlannedExtension
@@ -46,9 +53,11 @@ def future_runs(course: Course) -> list[FutureRun]:
 
 
 class PlannedDeadline(NamedTuple):
+    """A team's deadline for a future run, without and with the late window."""
+
     run: FutureRun
-    extension: PlannedExtension | None
-    accommodated_until: datetime | None
+    own: Deadline
+    with_window: Deadline
 
     @classmethod
     def of(
@@ -57,34 +66,15 @@ class PlannedDeadline(NamedTuple):
         extension: PlannedExtension | None,
         accommodations: Iterable[Accommodation],
     ) -> PlannedDeadline:
-        zone = run.series.course.zone
-        return cls(run, extension, accommodated(run.deadline, accommodations, zone))
-
-    @property
-    def closes(self) -> datetime:
-        """The team's deadline, including any extension and accommodation."""
-        extended_until = self.extension.until if self.extension else None
-        return max(filter(None, (self.run.deadline, extended_until, self.accommodated_until)))
-
-    @property
-    def penalty_after(self) -> datetime | None:
-        """The deadline after which the late penalty applies, or None if it never does."""
-        free = self.accommodated_until or self.run.deadline
-        is_penalised = self.extension and self.extension.is_penalised
-        return free if is_penalised and free < self.closes else None
-
-    @property
-    def is_late_window(self) -> bool:
-        """True if the late window ends after the team's own deadline."""
-        end = self.run.late_until
-        return end is not None and end > self.closes
-
-    def with_window(self) -> tuple[datetime, datetime | None]:
-        """Return `closes` and `penalty_after` for a team that may use the late window."""
-        end = self.run.late_until
-        if end and self.is_late_window:
-            return end, self.penalty_after or self.closes
-        return self.closes, self.penalty_after
+        grant = Grant()
+        if extension:
+            grant = Grant(extension.until, extension.is_penalised, extension.reason)
+        common, end = CommonDeadline(run.deadline), run.late_until
+        accommodation = accommodated(run.deadline, accommodations, run.series.course.zone)
+        own = team_deadline(common, grant, accommodation, None)
+        if end and own.closes_before(end):
+            return cls(run, own, team_deadline(common, grant, accommodation, Window(end)))
+        return cls(run, own, own)
 
 
 def planned_deadlines(course: Course, team: int | None) -> list[PlannedDeadline]:

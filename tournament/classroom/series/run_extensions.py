@@ -12,7 +12,8 @@ from django.db.models import F
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.tournaments.deadlines import format_moment, hours_after, penalty_note
+from tournament.domain.tournaments.deadline_rule import hours_after
+from tournament.domain.tournaments.deadlines import format_moment, penalty_note
 from tournament.domain.tournaments.extra_time import accommodations_by_team
 from tournament.domain.tournaments.models import PlannedExtension
 from tournament.pipeline.controls import Actor
@@ -90,9 +91,10 @@ def _plan(
     fields = {"until": until, "hours": hours, "reason": reason}
     fields |= {"is_penalised": is_penalised, "counts_for_all": counts_for_all}
     planned, _ = series.planned_extensions.update_or_create(day=run.day, team=team, defaults=fields)
-    own = PlannedDeadline.of(run, planned, accommodations_by_team(team.course_id).get(team.pk, []))
+    accommodations = accommodations_by_team(team.course_id).get(team.pk, [])
+    own = PlannedDeadline.of(run, planned, accommodations).own
     message = extensions.granted_message(
-        team, format_moment(own.closes, zone), reason, penalty_note(own.penalty_after, zone)
+        team, format_moment(own.closes, zone), reason, penalty_note(own.free_until, zone)
     )
     _announce(run, team, message)
     return extensions.Outcome(message)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from tournament.classroom.series.models import Series
 from tournament.domain.tournaments.actions import Action
-from tournament.domain.tournaments.deadlines import minute_of
+from tournament.domain.tournaments.deadline_rule import minute_of
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.states import TournamentState
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from copy import copy
 from dataclasses import dataclass
+from datetime import datetime
 from enum import StrEnum
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -107,15 +108,15 @@ def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entran
     return sorted(entrants, key=lambda entrant: (fold(entrant.team.name), entrant.team.pk))
 
 
-def entrant_after_extension(extension: Extension) -> Entrant:
+def entrant_after_extension(tournament: Tournament, team: int, until: datetime) -> Entrant:
     """Return the team and the submission that plays for it as of its extended deadline.
 
     This works even if the tournament has already started.
     """
-    extended = copy(extension.tournament)
-    extended.submissions_close_at = extension.until
+    extended = copy(tournament)
+    extended.submissions_close_at = until
     extended.start_asked_at = extended.started_at = None
-    return _entrants(extended, Team.objects.filter(pk=extension.team_id))[0]
+    return _entrants(extended, Team.objects.filter(pk=team))[0]
 
 
 def entrant_before_deadline(team: int, backend: str) -> Entrant:

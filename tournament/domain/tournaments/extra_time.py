@@ -10,7 +10,7 @@ from django.db.models import IntegerField, OuterRef, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Membership
-from tournament.domain.tournaments.deadlines import hours_after
+from tournament.domain.tournaments.deadline_rule import hours_after
 from tournament.domain.tournaments.models import Accommodation
 
 

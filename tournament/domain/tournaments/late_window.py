@@ -7,13 +7,19 @@ submit must therefore check `open_windows` as well as the extensions.
 
 from __future__ import annotations
 
-from copy import copy
 from datetime import datetime, tzinfo
 
 from django.db.models import Q, QuerySet
 
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.deadline_rule import (
+    Deadline,
+    Grant,
+    Window,
+    hours_after,
+    team_deadline,
+)
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import Extension, Participant, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
@@ -25,7 +31,7 @@ EARLY_START = (
 
 
 def end_after(deadline: datetime | None, hours: int | None, zone: tzinfo) -> datetime | None:
-    return deadlines.hours_after(deadline, hours, zone) if deadline and hours else None
+    return hours_after(deadline, hours, zone) if deadline and hours else None
 
 
 def open_filter() -> Q:
@@ -54,21 +60,20 @@ def eligible_teams(tournament: Tournament) -> QuerySet[Team]:
     return teams.filter(may_enter | Q(pk__in=entries.values("team"))).exclude(pk__in=removed)
 
 
-def offered(tournament: Tournament, team: int | None, own: Extension | None) -> Extension | None:
-    """Return the extension that a team would have after submitting in the window. Never save it.
+def offered(tournament: Tournament, team: int | None, own: Extension | None) -> Deadline | None:
+    """Return the deadline that a team would have after submitting in the window.
 
     `own` is the team's stored extension. The result is None if the window gives the team no more
     time. Without a team, it has the terms for a team that is yet to be formed.
     """
     end = tournament.late_until
-    if end is None or (own and own.until >= end):
+    if end is None or (own and not deadlines.deadline_of(own).closes_before(end)):
         return None
     if team and not eligible_teams(tournament).filter(pk=team).exists():
         return None
-    extension = copy(own) if own else Extension(team_id=team or 0)
-    extension.tournament, extension.outcome = tournament, ""
-    extension.set_window(end)
-    return extension
+    if own:
+        return deadlines.deadline_of(own, end)
+    return team_deadline(deadlines.common_of(tournament), Grant(), None, Window(end))
 
 
 def window_note(until: datetime | None, zone: tzinfo) -> str:

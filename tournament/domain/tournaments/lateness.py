@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime, tzinfo
+from datetime import datetime
 
 from django.db.models import OuterRef, Q, QuerySet, Subquery
 
@@ -12,7 +12,7 @@ from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 
 PENALISED = Q(window_until=None, is_penalised=True) | Q(window_until__isnull=False, is_waived=False)
-"""Filter for the extensions whose `has_penalty` is true."""
+"""Filter for the extensions whose `Deadline.has_penalty` is true."""
 
 
 def days_late(tournaments: Iterable[Tournament]) -> dict[int, int]:
@@ -35,20 +35,7 @@ def days_late_with(extension: Extension, agent: Agent) -> int:
 
 
 def _days_late_at(extension: Extension, moment: datetime) -> int:
-    tournament, excused = extension.tournament, extension.penalty_after
-    times = (deadlines.cutoff(tournament), excused and deadlines.end_of(excused))
-    due = max(filter(None, times), default=None)
-    return started_days(due, moment, tournament.course.zone) if due else 0
-
-
-def started_days(due: datetime, moment: datetime, zone: tzinfo) -> int:
-    """Count days by the clock in `zone`. A day has 23 or 25 hours when the clocks change."""
-    if moment <= due:
-        return 0
-    days = max((moment - due).days, 1)
-    while deadlines.hours_after(due, 24 * days, zone) < moment:
-        days += 1
-    return days
+    return deadlines.deadline_of(extension).days_late(moment, extension.tournament.course.zone)
 
 
 def _uploads(team: int | OuterRef, code: str | OuterRef) -> QuerySet[Agent, tuple[datetime]]:

@@ -12,6 +12,7 @@ from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import deadlines, late_window
+from tournament.domain.tournaments.deadline_rule import Deadline, end_of, latest
 from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
@@ -36,27 +37,27 @@ class TeamDeadline:
     tournament: Tournament
     entrant: Entrant | None = None
     played: int | None = None
-    extension: Extension | None = None
+    extension: Deadline | None = None
     extended_until: datetime | None = None  # set even if the extension has ended
 
     @property
     def closes(self) -> datetime | None:
         """The team's deadline, including any extension."""
         if self.extension:
-            return self.extension.until
+            return self.extension.extra_until
         if self.tournament.submissions_close_at is None and self.extended_until is None:
             return None
-        return deadlines.team_deadline(self.tournament, self.extended_until)
+        return deadlines.common_of(self.tournament).closes(self.extended_until)
 
     @property
     def is_late_window(self) -> bool:
         """True if `closes` is the end of the late window, and not of the team's own extra time."""
-        return self.extension is not None and self.extension.window_until is not None
+        return self.extension is not None and self.extension.is_late_window
 
     @property
     def penalty_after(self) -> datetime | None:
         """The deadline after which the team's extra time has a late penalty, if it has one."""
-        return deadlines.penalty_free_deadline(self.extension) if self.extension else None
+        return self.extension.free_until if self.extension else None
 
     @property
     def is_penalty_ahead(self) -> bool:
@@ -81,7 +82,7 @@ class TeamDeadline:
         if self.closes is None:
             return False
         is_common = self.closes == deadlines.common_deadline(self.tournament)
-        cutoff = deadlines.cutoff(self.tournament) if is_common else deadlines.end_of(self.closes)
+        cutoff = deadlines.cutoff(self.tournament) if is_common else end_of(self.closes)
         is_late = cutoff is not None and cutoff < agent.uploaded_at
         return is_late and self.played != agent.version
 
@@ -126,12 +127,8 @@ def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
         .order_by("pk")
     )
     team_deadlines = (
-        _in_window(one, team)
-        or (
-            _extended(one, team)
-            if one.extended
-            else _team_deadline(one, team, newest, one.played, one.extended_until)
-        )
+        _extended(one, team, has_extension=one.extended)
+        or _team_deadline(one, team, newest, one.played, one.extended_until)
         for one in found
     )
     return sorted(filter(None, team_deadlines), key=lambda deadline: deadline.next_due or now)
@@ -150,7 +147,8 @@ def open_deadlines(course: Course, team: int | None) -> list[TeamDeadline]:
         extensions = deadlines.active_extensions().filter(team=team, until__gte=since)
         extensions = extensions.exclude(tournament__state=TournamentState.CANCELLED)
         for one in extensions.select_related("tournament"):
-            team_deadlines[one.tournament_id] = TeamDeadline(one.tournament, extension=one)
+            own = deadlines.deadline_of(one)
+            team_deadlines[one.tournament_id] = TeamDeadline(one.tournament, extension=own)
     for tournament in found:
         if extension := _window_extension(tournament, team):
             team_deadlines[tournament.pk] = TeamDeadline(tournament, extension=extension)
@@ -185,26 +183,21 @@ def _will_play(entrant: Entrant | None, agent: Agent) -> bool:
     return expected is not None and expected.pk == agent.pk
 
 
-def _window_extension(tournament: Tournament, team: int | None) -> Extension | None:
+def _window_extension(tournament: Tournament, team: int | None) -> Deadline | None:
     if not (tournament.late_until and deadlines.is_open(tournament.late_until)):
         return None
     own = tournament.extensions.filter(team=team).first() if team else None
     return late_window.offered(tournament, team, own)
 
 
-def _in_window(tournament: Tournament, team: Team) -> TeamDeadline | None:
-    if extension := _window_extension(tournament, team.pk):
-        return TeamDeadline(tournament, entrant_after_extension(extension), extension=extension)
-    return None
-
-
-def _extended(tournament: Tournament, team: Team) -> TeamDeadline | None:
-    extension = tournament.extensions.filter(team=team).first()
-    return (
-        TeamDeadline(tournament, entrant_after_extension(extension), extension=extension)
-        if extension
-        else None
-    )
+def _extended(tournament: Tournament, team: Team, *, has_extension: bool) -> TeamDeadline | None:
+    own = _window_extension(tournament, team.pk)
+    if not own and has_extension and (row := tournament.extensions.filter(team=team).first()):
+        own = deadlines.deadline_of(row)
+    if own is None:
+        return None
+    entrant = entrant_after_extension(tournament, team.pk, own.extra_until)
+    return TeamDeadline(tournament, entrant, extension=own)
 
 
 def _team_deadline(
@@ -220,7 +213,7 @@ def _team_deadline(
     if newest is None or played == newest.version:
         return None
     if tournament.late_until and not deadlines.is_open(tournament.late_until):
-        extended_until = max(tournament.late_until, extended_until or tournament.late_until)
+        extended_until = latest(tournament.late_until, extended_until)
     deadline = TeamDeadline(tournament, played=played, extended_until=extended_until)
     was_submitted = newest.uploaded_at <= tournament.started_at
     return deadline if played or was_submitted or deadline.was_missed_by(newest) else None

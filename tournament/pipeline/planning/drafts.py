@@ -21,7 +21,7 @@ from tournament.domain.games.comparison import GameFields
 from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.deadlines import hours_after
+from tournament.domain.tournaments.deadline_rule import hours_after
 from tournament.domain.tournaments.models import GRANTED, Extension, PlannedExtension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.errors import NotADraft

@@ -26,6 +26,7 @@ from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH, record
+from tournament.domain.tournaments.deadline_rule import end_of, hours_after
 from tournament.domain.tournaments.entrants import agents_of, entrant_after_extension, entrants_of
 from tournament.domain.tournaments.extra_time import accommodations_by_team
 from tournament.domain.tournaments.models import GRANTED, Backend, Entry, Extension, Tournament
@@ -74,7 +75,7 @@ def extend(
     with transaction.atomic():
         row = _lock(tournament)
         zone, closes = row.course.zone, deadlines.common_deadline(row)
-        until = deadlines.hours_after(closes, hours, zone) if hours and closes else until or now
+        until = hours_after(closes, hours, zone) if hours and closes else until or now
         _validate_extension(row, team, until)
         extension = row.extensions.filter(team=team).first() or Extension(tournament=row, team=team)
         previous = extension.one_off_until if extension.pk else None
@@ -95,7 +96,8 @@ def extend(
         extension.refresh_from_db()
         if extension.until > until:
             ends = deadlines.format_moment(extension.until, zone)
-        message = granted_message(team, ends, reason, _penalty_note(extension))
+        penalty = deadlines.penalty_note(deadlines.deadline_of(extension).free_until, zone)
+        message = granted_message(team, ends, reason, penalty)
         _announce(extension, Action.EXTEND, message, actor)
     is_over = row.started_at and extension.until <= now
     return (retried(partial(settle, extension)) if is_over else None) or Outcome(message)
@@ -119,11 +121,6 @@ def check_version(team: Team, until: datetime | None, seen: str | None, zone: tz
 def granted_message(team: Team, ends: str, reason: str, penalty: str) -> str:
     granted = mention(team) + f" has extra time until {ends}.{penalty}"
     return granted + private_reason(f" Reason: {reason}", team)
-
-
-def _penalty_note(extension: Extension) -> str:
-    zone = extension.tournament.course.zone
-    return deadlines.penalty_note(deadlines.penalty_free_deadline(extension), zone)
 
 
 @transaction.atomic
@@ -165,7 +162,7 @@ def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
         raise Refusal("This extra time was revoked, or applies to every deadline.")
     message = f"The late penalty {'applies' if applies else 'was waived'} for "
     message += mention(extension.team)
-    if free := deadlines.penalty_free_deadline(row.get()):
+    if free := deadlines.deadline_of(row.get()).free_until:
         message += f" after {deadlines.format_moment(free, tournament.course.zone)}"
     _announce(extension, Action.PENALTY, message + ".", actor)
 
@@ -200,9 +197,9 @@ def _may_enter() -> Q:
 
 def settle(extension: Extension) -> Outcome | None:
     """Enter the team's submission after its extension. Return None if that must wait."""
-    stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
+    stored = (extension.tournament.course_id, end_of(extension.until))
     seen = uploads_during_start.stored_count(*stored, team=extension.team_id)
-    entrant = entrant_after_extension(extension)
+    entrant = entrant_after_extension(extension.tournament, extension.team_id, extension.until)
     agent = next(iter(agents_of([entrant])), None)
     lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
     if lacks_numpy and missing_numpy():

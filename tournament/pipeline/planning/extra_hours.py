@@ -8,6 +8,7 @@ from tournament.core.sentences import mention
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.deadline_rule import hours_after
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning import accommodations
 from tournament.pipeline.submissions import window_use
@@ -32,10 +33,10 @@ def recalculate_extensions(tournament: Tournament) -> None:
     for one in tournament.extensions.filter(in_hours).select_related("team"):
         zone, before = tournament.course.zone, one.until
         if one.hours:
-            until = deadlines.hours_after(deadline, one.hours, zone)
+            until = hours_after(deadline, one.hours, zone)
             one.set_deadlines(until, one.accommodated_until)
         if one.excused_hours:
-            one.excused_until = deadlines.hours_after(deadline, one.excused_hours, zone)
+            one.excused_until = hours_after(deadline, one.excused_hours, zone)
         one.save()
         if one.until != before:
             ends = deadlines.format_moment(one.until, zone)

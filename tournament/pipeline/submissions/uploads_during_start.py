@@ -28,6 +28,7 @@ from tournament.domain.courses.models import TEACHING, Enrolment
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.deadline_rule import MINUTE, minute_of
 from tournament.domain.tournaments.entrants import may_take_part
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
@@ -80,7 +81,7 @@ def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
     These are the course's tournaments that had not started by then, and those in which the team
     still had an extension or a late window.
     """
-    minute = deadlines.minute_of(since)
+    minute = minute_of(since)
     extended = Extension.objects.filter(team=team, until__gte=minute).values("tournament")
     affected = (
         Q(state__in=UPCOMING_STATES)
@@ -101,9 +102,7 @@ def _handle_missed_start(
     if tournament.state in UPCOMING_STATES and first_byte >= arrival:
         return
     extension = tournament.extensions.filter(team=team).first()
-    common = deadlines.cutoff(tournament)
-    own = deadlines.end_of(extension.until) if extension else None
-    cutoff = max(filter(None, (common, own)), default=None)
+    cutoff = deadlines.common_of(tournament).cutoff(extension.until if extension else None)
     if cutoff is None or first_byte >= cutoff or not (extension or may_take_part(tournament, team)):
         return
     if tournament.state == TournamentState.CANCELLED:
@@ -117,7 +116,7 @@ def _handle_missed_start(
     elif arrival > cutoff:
         message = (
             mention(team) + " began an upload on time, but it took more than"
-            f" {MAX_REQUEST_AGE // deadlines.MINUTE} minutes and counts as late. An instructor "
+            f" {MAX_REQUEST_AGE // MINUTE} minutes and counts as late. An instructor "
             "can give extra time."
         )
         _announce(tournament, team, message)
@@ -126,7 +125,7 @@ def _handle_missed_start(
 
 
 def _grant_extension(tournament: Tournament, team: Team, settled: Extension | None) -> None:
-    until = deadlines.team_deadline(tournament, settled.until if settled else None)
+    until = deadlines.common_of(tournament).closes(settled.until if settled else None)
     fields = {"until": until, "outcome": ""}
     # A new row counts for all teams, because the submission was on time.
     new = fields | {"reason": REASON, "is_on_time": True}

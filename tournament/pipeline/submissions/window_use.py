@@ -12,6 +12,7 @@ from django.db.models import Max
 
 from tournament.domain.agents.models import Agent, Choice
 from tournament.domain.tournaments import deadlines, late_window
+from tournament.domain.tournaments.deadline_rule import end_of
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -39,7 +40,7 @@ def _update_rows(tournament: Tournament, of_team: dict[str, int]) -> None:
     for team in sorted({*rows, *(one.pk for one in teams)}):
         row = rows.get(team) or Extension(tournament=tournament, team_id=team)
         own, last = row.own_until, submitted.get(team)
-        is_used = last is not None and (own is None or last > deadlines.end_of(own))
+        is_used = last is not None and (own is None or last > end_of(own))
         may_use = row.window_until or any(one.pk == team for one in teams)
         end = tournament.late_until if is_used and may_use else None
         if end == row.window_until:
@@ -59,7 +60,7 @@ def _last_submissions(tournament: Tournament, of_team: dict[str, int]) -> dict[i
         return {}
     found: dict[int, datetime] = {}
     for model, time in ((Agent, "uploaded_at"), (Choice, "chosen_at")):
-        during = {f"{time}__gt": opens, f"{time}__lte": deadlines.end_of(end)}
+        during = {f"{time}__gt": opens, f"{time}__lte": end_of(end)}
         rows = model.objects.filter(team__course=tournament.course_id, **of_team, **during)
         for team, last in rows.order_by().values_list("team").annotate(Max(time)):
             found[team] = max(last, found.get(team, last))

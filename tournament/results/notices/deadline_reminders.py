@@ -11,8 +11,8 @@ from django.utils import timezone
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.deadlines import (
     active_extensions,
+    deadline_of,
     format_moment,
-    penalty_free_deadline,
     penalty_note,
 )
 from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
@@ -85,8 +85,8 @@ def remind_of_extension(extension: Extension) -> None:
     Each member is reminded once, and again if the end of the extension is moved. If there is a late
     penalty, they are also reminded of the last deadline without it.
     """
-    tournament, free, now = extension.tournament, penalty_free_deadline(extension), timezone.now()
-    due_at = free if free and free >= now else extension.until
+    tournament, own, now = extension.tournament, deadline_of(extension), timezone.now()
+    due_at = own.free_until if own.free_until and own.free_until >= now else own.extra_until
     if due_at > now + REMINDER_LEAD_TIME:
         return
     key = f"{DEADLINE_PREFIX}-extension-{tournament.pk}-{due_at.timestamp():.0f}"
@@ -96,11 +96,12 @@ def remind_of_extension(extension: Extension) -> None:
     if not people or removed.exists():
         return
     zone = tournament.course.zone
-    when = f"{penalty_note(free, zone)} Your extra time ends on ".lstrip()
-    when += f"{format_moment(extension.until, zone)}."
-    if tournament.late_until and tournament.late_until > extension.until:
+    when = f"{penalty_note(own.free_until, zone)} Your extra time ends on ".lstrip()
+    when += f"{format_moment(own.extra_until, zone)}."
+    if tournament.late_until and own.closes_before(tournament.late_until):
         when += window_note(tournament.late_until, zone)
-    notification = _reminder(tournament, key, when, entrant_after_extension(extension))
+    entrant = entrant_after_extension(tournament, extension.team_id, own.extra_until)
+    notification = _reminder(tournament, key, when, entrant)
     with transaction.atomic():
         notify_users(tournament.course_id, {one.user_id: notification for one in people})
 

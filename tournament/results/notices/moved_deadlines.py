@@ -17,6 +17,7 @@ from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.deadline_rule import minute_of
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import Tournament
@@ -59,9 +60,9 @@ def deadlines_of(draft: Tournament) -> Deadlines:
         common,
         set(candidates(draft).values_list("pk", flat=True)),
         {
-            one.team_id: OwnDeadline(one.until, deadlines.penalty_free_deadline(one))
+            one.team_id: OwnDeadline(own.closes, own.free_until)
             for one in extensions
-            if common and one.until > common
+            if common and (own := deadlines.deadline_of(one)).closes > common
         },
         {one.team: one.one_off_until for one in extensions if one.one_off_until and not one.hours},
     )
@@ -96,7 +97,7 @@ def announce(course: Course, moves: Iterable[Move]) -> list[str]:
 
 
 def _minutes(moments: Iterable[datetime | None]) -> list[datetime | None]:
-    return [one and deadlines.minute_of(one) for one in moments]
+    return [one and minute_of(one) for one in moments]
 
 
 def _sentence(team: int, moves: list[Move], zone: tzinfo) -> str:

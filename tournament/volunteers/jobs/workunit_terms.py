@@ -16,7 +16,7 @@ from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.task import Task
 from tournament.domain.agents.models import Membership, MergedAccount
-from tournament.domain.tournaments.deadlines import end_of
+from tournament.domain.tournaments.deadline_rule import end_of
 from tournament.domain.tournaments.labels import still_private, uses_external_project
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import JobState

@@ -16,7 +16,8 @@ from tournament.core.database.folding import Folded
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
-from tournament.domain.tournaments.deadlines import common_deadline, hours_after
+from tournament.domain.tournaments.deadline_rule import hours_after
+from tournament.domain.tournaments.deadlines import common_deadline
 from tournament.domain.tournaments.models import (
     GRANTED,
     MAX_EXTRA_HOURS,

@@ -63,7 +63,7 @@ class ExtraTimeRow:
     @property
     def is_penalised(self) -> bool:
         if isinstance(self.source, Extension):
-            return self.source.has_penalty
+            return deadlines.deadline_of(self.source).has_penalty
         return isinstance(self.source, PlannedExtension) and self.source.is_penalised
 
     @property

@@ -11,7 +11,8 @@ from django.utils import timezone
 from tournament.core.background.backlog import Backlog
 from tournament.core.times import age
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.deadlines import GRACE, end_of
+from tournament.domain.tournaments.deadline_rule import end_of
+from tournament.domain.tournaments.deadlines import GRACE
 from tournament.domain.tournaments.master_lease import current_master
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.selectors import course_todos

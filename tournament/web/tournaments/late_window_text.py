@@ -11,7 +11,7 @@ from django.utils import timezone
 from tournament.classroom.marks.text import plain
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
-from tournament.domain.tournaments.deadlines import hours_after
+from tournament.domain.tournaments.deadline_rule import hours_after
 from tournament.domain.tournaments.formats import System
 from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm

@@ -15,8 +15,7 @@ from tournament.classroom.series import run_extensions, services
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.month_grid import month_grid
 from tournament.classroom.series.planned_deadlines import FutureRun
-from tournament.domain.tournaments.deadlines import end_of, hours_after
-from tournament.domain.tournaments.lateness import started_days
+from tournament.domain.tournaments.deadline_rule import end_of, hours_after, started_days
 from tournament.domain.tournaments.models import Extension, PlannedExtension, Tournament
 from tournament.pipeline.planning import accommodations, extensions
 from tournament.pipeline.planning.drafts import create_tournament, update_draft

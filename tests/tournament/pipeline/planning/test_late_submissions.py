@@ -16,7 +16,7 @@ from tests.tournament.web.api.clients import token_for
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
 from tournament.domain.agents.models import Check, Membership
-from tournament.domain.tournaments.lateness import started_days
+from tournament.domain.tournaments.deadline_rule import started_days
 from tournament.pipeline.planning.extensions import extend
 
 NEW_CODE = "cd" * 32

@@ -255,6 +255,7 @@ def test_every_run_has_the_window_and_its_days_go_by_the_clock(clock, rivals):
     )  # fmt: skip
     assert series.nights.get().late_until == utc("2027-03-21T22:59")
     (planned,) = planned_deadlines(course, rivals[0].pk)
-    assert planned.with_window() == (utc("2027-03-28T21:59"), utc("2027-03-26T22:59"))
+    own = planned.with_window
+    assert (own.closes, own.free_until) == (utc("2027-03-28T21:59"), utc("2027-03-26T22:59"))
     series_services.change(series=series, actor=None, pattern=pattern | {"late_hours": None})
     assert series.nights.get().late_until is None

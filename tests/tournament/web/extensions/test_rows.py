@@ -6,7 +6,12 @@ import pytest
 from django.utils import timezone
 
 from tournament.domain.agents.models import Team
-from tournament.domain.tournaments.models import Accommodation, Extension, PlannedExtension
+from tournament.domain.tournaments.models import (
+    Accommodation,
+    Extension,
+    PlannedExtension,
+    Tournament,
+)
 from tournament.web.extensions.rows import ExtraTimeRow
 
 END = datetime(2030, 1, 7, 12, tzinfo=UTC)
@@ -24,7 +29,7 @@ UNTIL = "Until Mon 7 Jan, 13:00 CET"
             ["Late penalty"],
         ),
         (
-            Extension(hours=2, accommodated_until=END),
+            Extension(tournament=Tournament(), hours=2, accommodated_until=END),
             END,
             UNTIL,
             ["Counts for all teams", "For every deadline"],

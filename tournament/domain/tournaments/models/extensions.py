@@ -9,6 +9,7 @@ from django.db.models import Q
 from django.utils import timezone
 
 from tournament.domain.courses.models import Course, Enrolment
+from tournament.domain.tournaments.deadline_rule import Grant, latest
 from tournament.domain.tournaments.models.tournament import MAX_REASON, Tournament
 
 GRANTED = Q(accommodated_until=None, window_until=None) | Q(granted_until__isnull=False)
@@ -25,7 +26,8 @@ class Extension(models.Model):
     """An extended deadline for one team. The reason is visible only to that team and to staff.
 
     The row combines a one-off extension, the team's accommodation, and the tournament's late window
-    if the team has used it. `until` is the latest of these deadlines.
+    if the team has used it. `until` is the latest of these deadlines, for use in queries.
+    `deadlines.deadline_of` returns the team's deadline and penalty.
 
     Time that was given in hours is stored in `hours` or `excused_hours`, from which the matching
     moment is recalculated whenever the tournament's deadline moves. Without hours, the moment is
@@ -39,7 +41,7 @@ class Extension(models.Model):
     reason = models.CharField(max_length=MAX_REASON)
     # Set if the site itself added the row, for an upload that was still arriving at the start.
     is_on_time = models.BooleanField(default=False, db_default=False)
-    # If set, the late penalty applies to the one-off extension. See also `has_penalty`.
+    # If set, the late penalty applies to the one-off extension. See also `is_waived`.
     is_penalised = models.BooleanField(default=False, db_default=False)
     # The end of an earlier extension without a penalty, which this one has replaced.
     excused_until = models.DateTimeField(null=True)
@@ -74,29 +76,15 @@ class Extension(models.Model):
     @property
     def own_until(self) -> datetime | None:
         """The end of the team's own extra time, which leaves out the late window."""
-        return max(filter(None, (self.one_off_until, self.accommodated_until)), default=None)
+        return latest(self.one_off_until, self.accommodated_until)
 
     @property
     def is_personal(self) -> bool:
         return self.own_until is not None
 
     @property
-    def has_penalty(self) -> bool:
-        """True if a grading scheme's late penalty applies to code from after `penalty_after`."""
-        return not self.is_waived if self.window_until else self.is_penalised
-
-    @property
-    def penalty_after(self) -> datetime | None:
-        """The end of any extra time without a penalty, from an accommodation or an excuse.
-
-        The late window adds a one-off extension without a penalty, and the announced deadline,
-        which an early start does not bring forward.
-        """
-        free = [self.accommodated_until, self.excused_until]
-        if self.window_until:
-            free.append(self.tournament.submissions_close_at)
-            free.append(None if self.is_penalised else self.one_off_until)
-        return max(filter(None, free), default=None)
+    def grant(self) -> Grant:
+        return Grant(self.one_off_until, self.is_penalised, self.reason, self.excused_until)
 
     def set_window(self, until: datetime | None) -> None:
         """Add or remove the late window without saving. Some deadline must remain."""

@@ -12,6 +12,7 @@ from ninja import Field, Query, Router, Schema
 
 from tournament.classroom.series.planned_deadlines import PlannedDeadline, planned_deadlines
 from tournament.domain.permissions import Resource
+from tournament.domain.tournaments import deadline_rule
 from tournament.domain.tournaments.deadlines import is_open
 from tournament.domain.tournaments.entrants import Entrant, entrant_before_deadline
 from tournament.domain.tournaments.team_deadlines import TeamDeadline, open_deadlines
@@ -76,41 +77,37 @@ def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -
     found = [_existing(one, entrant_for) for one in open_deadlines(access.course, access.team)]
     if not access.course.archived_at:
         planned = planned_deadlines(access.course, access.team)
-        found += [_planned(one, entrant_for) for one in planned if is_open(one.closes)]
+        found += [_planned(one, entrant_for) for one in planned if is_open(one.own.closes)]
     return paginate(request, query, sorted(found, key=lambda one: one["deadline"]))
 
 
 def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
-    terms = (one.penalty_after, one.is_late_window)
-    extension = one.extension and _extension(one.extension.reason, *terms)
     return {
         "name": one.tournament.name,
         "tournament": one.tournament,
         "deadline": one.closes,
-        "extension": extension,
+        "extension": one.extension and _extension(one.extension),
         **_submission(entrant_for(one.tournament.backend)),
     }
 
 
 def _planned(one: PlannedDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
-    reason = one.extension.reason if one.extension else ""
-    closes, penalty_after = one.with_window()
-    extension = _extension(reason, penalty_after, one.is_late_window)
+    own = one.with_window
     return {
         "name": str(one.run),
         "tournament": None,
-        "deadline": closes,
-        "extension": extension if closes > one.run.deadline else None,
+        "deadline": own.closes,
+        "extension": _extension(own) if own.closes > one.run.deadline else None,
         **_submission(entrant_for(one.run.series.pattern.get("backend", ""))),
     }
 
 
-def _extension(reason: str, penalty_after: datetime | None, is_late_window: bool) -> OwnExtension:
+def _extension(own: deadline_rule.Deadline) -> OwnExtension:
     return OwnExtension(
-        reason=reason,
-        is_late_window=is_late_window,
-        is_penalised=penalty_after is not None,
-        penalty_after=penalty_after,
+        reason=own.reason,
+        is_late_window=own.is_late_window,
+        is_penalised=own.free_until is not None,
+        penalty_after=own.free_until,
     )
 
 

@@ -13,6 +13,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import models
+from tournament.domain.tournaments.deadlines import deadline_of
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.extension_preview import possible_changes
 from tournament.web.api.access import BearerToken
@@ -145,15 +146,16 @@ def _extension_of(tournament: models.Tournament, team: str) -> models.Extension:
 
 
 def _describe(extension: models.Extension) -> dict[str, Any]:
+    own = deadline_of(extension)
     return {
         "team": extension.team,
-        "deadline": extension.until,
+        "deadline": own.extra_until,
         "hours": extension.hours,
         "reason": extension.reason,
-        "has_late_penalty": extension.has_penalty,
+        "has_late_penalty": own.has_penalty,
         "counts_for_all": extension.counts_for_all,
         "accommodation_deadline": extension.accommodated_until,
-        "uses_late_window": extension.window_until is not None,
+        "uses_late_window": own.is_late_window,
         "is_settled": bool(extension.outcome),
         "note": row_of(extension).status,
     }

@@ -12,6 +12,7 @@ from tournament.classroom.series import run_extensions
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.planned_deadlines import FutureRun
 from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.deadlines import deadline_of
 from tournament.domain.tournaments.models import Extension, PlannedExtension
 from tournament.pipeline.planning import extensions
 from tournament.web.api.access import BearerToken
@@ -100,12 +101,13 @@ def _day(one: _Granted) -> date | None:
 
 
 def _describe(one: _Granted) -> dict[str, Any]:
+    has_penalty = deadline_of(one).has_penalty if isinstance(one, Extension) else one.is_penalised
     return {
         "day": _day(one),
         "team": one.team,
         "deadline": one.until,
         "hours": one.hours,
         "reason": one.reason,
-        "has_late_penalty": one.has_penalty if isinstance(one, Extension) else one.is_penalised,
+        "has_late_penalty": has_penalty,
         "counts_for_all": one.counts_for_all,
     }

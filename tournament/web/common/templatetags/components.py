@@ -15,6 +15,7 @@ from django.utils import timezone
 
 from tournament.core.sanitize import plain_text
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.deadline_rule import MINUTE, minute_of
 from tournament.results.agent_status import CHECK_FAILED, FAILING, display_status
 from tournament.web.common.check_steps import CheckSteps
 from tournament.web.common.deadline_item import announced_time, closing_words
@@ -221,7 +222,7 @@ def closing_time(deadline: datetime) -> datetime:
 
     A deadline includes its whole minute, so a deadline of 23:59 closes at midnight.
     """
-    return deadlines.minute_of(deadline) + deadlines.MINUTE
+    return minute_of(deadline) + MINUTE
 
 
 def _age(when: datetime) -> str:

@@ -1,0 +1,121 @@
+"""Tests for the late penalties that a team is shown with a submission."""
+
+from datetime import time
+
+import pytest
+
+from tests.tournament.domain.tournaments.moments import DUE, TICK, at, end
+from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
+from tournament.classroom.grades.late_penalties import penalties_of
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Tournament
+
+
+@pytest.fixture
+def teams(db, clock):
+    return make_teams(2)
+
+
+@pytest.fixture
+def team(teams):
+    return teams[1]
+
+
+@pytest.fixture
+def cup(teams, team):
+    """Both teams entered on time, and may submit with a penalty until 04:59 two days later."""
+    Course.objects.update(time_zone="Europe/Berlin")
+    cup = make_tournament(state="running", submissions_close_at=DUE, started_at=DUE)
+    add_agent(team)
+    enter_teams(cup, teams)
+    for one in teams:
+        cup.extensions.create(team=one, until=at(30), is_penalised=True)
+    return cup
+
+
+@pytest.fixture
+def late(cup, team):
+    return add_agent(team, uploaded_at=at(1))
+
+
+def message(agent):
+    (penalty,) = penalties_of(agent)
+    return penalty.message
+
+
+def test_a_submission_has_a_penalty_between_the_two_deadlines(cup, team):
+    for moment, days in ((end(0), 0), (end(0) + TICK, 1), (end(30), 2), (end(30) + TICK, 0)):
+        found = penalties_of(add_agent(team, uploaded_at=moment))
+        assert [(one.tournament, one.days) for one in found] == ([(cup, days)] if days else [])
+
+
+def test_there_is_no_penalty_if_the_code_cannot_play(team, late):
+    assert penalties_of(add_agent(team, uploaded_at=at(1), state="rejected")) == []
+    Tournament.objects.update(state="cancelled", finished_at=DUE)
+    assert penalties_of(late) == []
+
+
+def test_free_extra_time_has_no_penalty(cup, late):
+    cup.extensions.update(is_penalised=False)
+    assert penalties_of(late) == []
+
+
+def test_after_the_extra_time_only_the_code_that_entered_has_a_penalty(cup, teams, team, late):
+    assert " if " in message(late)
+    cup.extensions.update(outcome="Ended.")
+    enter_teams(make_tournament("Other", state="running"), [team])
+    cup.entries.filter(team=teams[0]).update(agent=add_agent(teams[0], sha256=late.sha256))
+    assert penalties_of(late) == []
+    cup.entries.filter(team=team).update(agent=late)
+    assert " if " not in message(late)
+
+
+def test_the_message_has_the_days_the_tournament_and_the_local_deadline(cup, late):
+    assert all(fact in message(late) for fact in ("1 day ", cup.name, "23:59"))
+    assert "None" not in message(late)
+
+
+@pytest.mark.parametrize(
+    ("schemes", "rates"),
+    [
+        ([{}], ["1%"]),
+        ([{"late_penalty_cap": 40}], ["1%", "40%"]),
+        ([{"is_shown_to_students": False}], []),
+        ([{"is_shown_to_students": False, "published_at": DUE}], ["1%"]),
+        ([{"tournament": None}], []),
+        ([{}, {}, {"late_penalty": 0}], ["1%"]),
+        ([{}, {"late_penalty": 2}], []),
+    ],
+)
+def test_the_rate_is_given_if_students_know_exactly_one(cup, course, late, schemes, rates):
+    shown = {"tournament": cup, "late_penalty": 1, "is_shown_to_students": True}
+    for number, fields in enumerate(schemes):
+        course.gradings.create(name=f"Marks {number}", **shown | fields)
+    assert [word.strip("()") for word in message(late).split() if "%" in word] == rates
+
+
+def test_a_run_has_the_rate_of_its_series(course, late):
+    series = course.series.create(name="League", at=time(2), pattern={})
+    course.gradings.create(name="League", series=series, late_penalty=5, published_at=DUE)
+    assert "%" not in message(late)
+    Tournament.objects.update(series=series, night=DUE.date())
+    assert "5%" in message(late)
+
+
+def test_a_team_is_told_of_its_punctual_code_while_the_window_is_open(cup, late, clock):
+    plain = message(late)
+    assert "v2" not in plain
+    cup.extensions.update(window_until=at(30))
+    clock.move_to(at(30))
+    assert all(fact in message(late) for fact in (plain, "v2", "04:59"))
+    clock.shift(60)
+    assert message(late) == plain
+
+
+def test_a_team_without_punctual_code_has_none_to_return_to(cup, team, late):
+    plain = message(late)
+    cup.extensions.update(window_until=at(30))
+    cup.entries.filter(team=team).update(agent=late)
+    assert message(late) == plain
+    cup.entries.filter(team=team).update(team=make_teams(1)[0])
+    assert message(late) == plain
