@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 import pytest
 from django.test import Client
 
-from pacman_engine.cli.site_check import result_lines
+from pacman_engine.cli.site.check import result_lines
 from tests.tournament.factories import SHA, add_agent
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, HOUR, play_quickly, play_to_completion
