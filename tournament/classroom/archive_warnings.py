@@ -16,10 +16,9 @@ def archive_warnings(course: Course) -> list[TodoItem]:
     warnings = []
     for tournament in course.tournaments.filter(state__in=STARTED_STATES).order_by("pk"):
         if tournament.withholds:
-            status = "hidden" if tournament.is_hidden else "frozen"
             at = tournament.public_at
             until = f" until {format_moment(at, course.zone)}" if at else ""
-            message = f"The results of {tournament} are {status}{until}."
+            message = f"The results of {tournament} are {tournament.visibility.status}{until}."
             warnings.append(TodoItem(message, tournament.get_absolute_url()))
     extensions = active_extensions().filter(
         tournament__course=course, tournament__state__in=STARTED_STATES

@@ -6,8 +6,7 @@ from collections.abc import Collection, Iterable, Sequence
 from copy import copy
 
 from django.db import transaction
-from django.db.models import F, Q, QuerySet
-from django.utils import timezone
+from django.db.models import QuerySet
 
 from tournament.classroom.grades import services
 from tournament.classroom.grades.calculation import source_tournaments
@@ -18,6 +17,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.visibility import withholding
 from tournament.pipeline import controls
 
 Source = Tournament | Series
@@ -34,11 +34,9 @@ def hidden_runs(source: Source) -> QuerySet[Tournament]:
 
     A run that is still being played is released only from its own page.
     """
-    withholds = Q(shown_until__lt=F("finished_at"))
     if isinstance(source, Series):
-        return source.nights.filter(withholds, state=TournamentState.FINISHED).order_by("pk")
-    withholds |= Q(finished_at=None, shown_until__lt=timezone.now())
-    return Tournament.objects.filter(withholds, pk=source.pk).exclude(started_at=None)
+        return source.nights.filter(withholding(), state=TournamentState.FINISHED).order_by("pk")
+    return Tournament.objects.filter(withholding(), pk=source.pk).exclude(started_at=None)
 
 
 def after_release(grading: Grading, runs: Iterable[Tournament]) -> Grading:

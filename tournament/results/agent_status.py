@@ -21,7 +21,7 @@ from tournament.domain.courses.models import Course, DeletedTournament
 from tournament.domain.games.models import Recheck
 from tournament.domain.tournaments.models import AuditEvent, Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
-from tournament.domain.tournaments.visibility import SETTLED, not_hidden, public_jobs
+from tournament.domain.tournaments.visibility import RESTRICTED, SETTLED, not_hidden, public_jobs
 from tournament.results.standings.aggregates import COUNTED_FAULTS, COUNTS_FOR
 
 CHECK_FAILED, FAILING = "unchecked", "failing"
@@ -83,7 +83,7 @@ def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
 
     def compute() -> frozenset[int]:
         # Hidden results have no stored totals, so only the latest ones are counted.
-        withheld = started.exclude(SETTLED).exclude(shown_until=None).order_by("-started_at")
+        withheld = started.exclude(SETTLED).filter(RESTRICTED).order_by("-started_at")
         recent = list(withheld.values_list("pk", flat=True)[:MAX_HIDDEN_TOURNAMENTS])
         entries = Entry.objects.filter(tournament__in=recent, agent__in=keys).order_by()
         hidden = _in_jobs(dict(entries.values_list("pk", "agent")), only_public=False)

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from datetime import datetime
 
 from django.db import transaction
-from django.db.models import F, Q, QuerySet
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from tournament.domain.courses.enrolment import lock
@@ -19,23 +19,18 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.visibility import withholding
+from tournament.domain.tournaments.visibility_settings import current_fields
 from tournament.pipeline import controls
 
 from .models import Series
-
-
-def visibility(series: Series) -> dict[str, datetime | None]:
-    """Return the `shown_until` and `public_at` of a new run."""
-    if series.public_at and series.public_at <= timezone.now():
-        return {"shown_until": None, "public_at": None}
-    return {"shown_until": series.shown_until, "public_at": series.public_at}
 
 
 def apply_visibility(series: Series, actor: controls.Actor) -> None:
     """Apply the series' visibility to its runs, except to the results that are already public."""
     for key in series.nights.order_by("pk").values_list("pk", flat=True):
         with _locked(series) as current:
-            wanted = visibility(current)
+            wanted = current_fields(current)
             for run in current.nights.select_for_update().filter(pk=key):
                 until = _cutoff(run, wanted["shown_until"])
                 public_at = until and wanted["public_at"]
@@ -96,10 +91,10 @@ def _waiting_runs(series: Series, until: datetime) -> QuerySet[Tournament]:
     """
     return (
         series.nights.filter(
+            withholding(),
             Q(public_at=None) | Q(public_at=series.public_at),
             state=TournamentState.FINISHED,
             finished_at__lte=until,
-            shown_until__lt=F("finished_at"),
         )
         .exclude(events__action=Action.WEEKLY_PUBLICATION)
         .order_by("finished_at", "pk")

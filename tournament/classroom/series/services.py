@@ -22,6 +22,7 @@ from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import GRANTED, AuditEvent, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.visibility_settings import current_fields
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament, save_draft
 from tournament.pipeline.planning.extra_hours import follow_deadline
@@ -78,7 +79,7 @@ def apply_edit(
     publication.publish_due_runs(series)
     with transaction.atomic():
         row = _locked(series)
-        before, old_visibility = copy(row), publication.visibility(row)
+        before, old_visibility = copy(row), current_fields(row)
         old_deadlines, now = snapshot(row.course), timezone.now()
         dates = edit(row)
         _reschedule(row, actor, now, before=before, moved=dates.moved)
@@ -87,7 +88,7 @@ def apply_edit(
         }
         warnings = list(warnings_about(dates, before, row))
         warnings += announce(row.course, moves_since(old_deadlines, row.course, moved))
-    if old_visibility != publication.visibility(row):
+    if old_visibility != current_fields(row):
         publication.apply_visibility(row, actor)
     return warnings
 
@@ -288,7 +289,7 @@ def _create_tournaments(series: Series) -> None:
     series.next_at = None
     for day in days:
         if day not in existing:
-            fields = _tournament_fields(series, day) | publication.visibility(series)
+            fields = _tournament_fields(series, day) | current_fields(series)
             create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
         if series.moment(day) > now and series.open_drafts.filter(night=day).exists():
             series.next_at = series.moment(day)

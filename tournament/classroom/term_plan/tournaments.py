@@ -18,6 +18,7 @@ from tournament.domain.games.comparison import GameFields
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.settings_table import SETTINGS, Kind
+from tournament.domain.tournaments.visibility_settings import results_setting
 
 from . import intentions
 from .columns import ColumnCopy
@@ -60,6 +61,10 @@ class TournamentCopy:
     problems: list[str] = field(default_factory=list)
 
     @property
+    def results(self) -> str:
+        return results_setting(self.own["shown_until"])
+
+    @property
     def digest_values(self) -> list[object]:
         columns = [one.digest_values for one in self.columns]
         return [key_of(self.source), self.settings, self.own, self.warnings, columns]
@@ -88,7 +93,7 @@ def copy_tournament(tournament: Tournament, term: NextTerm) -> TournamentCopy:
     selected = None if tournament.all_ready else list(tournament.teams.all())
     if selected is not None:
         settings["starts_itself"] = False  # until staff have selected the new teams
-    if tournament.shown_until not in (None, HIDDEN):
+    if results_setting(tournament.shown_until) == "frozen":
         copy.warnings.append("Its results were frozen. The copy hides all of them.")
     copy.own = {name: settings.pop(name) for name in ("name", *visibility._fields)}
     _adopt(copy, settings, selected, term)

@@ -11,6 +11,7 @@ from django.db.models import Q
 from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.models import Backend, ComputedBy, Tournament
 from tournament.domain.tournaments.time_estimates import Estimate
+from tournament.domain.tournaments.visibility import RESTRICTED
 
 VOLUNTEER_INTERFACES = frozenset({"boinc", "fallback"})
 """The PyMW interfaces that send jobs to volunteers' hosts."""
@@ -41,7 +42,7 @@ COMPUTED_BY_PHRASES = {
 def still_private() -> Q:
     """Return a filter for tournaments whose code or results stay private after the deadline."""
     may_submit = Q(series__next_at__isnull=False) | Q(extensions__outcome="")
-    return may_submit | late_window.open_filter() | ~Q(shown_until=None)
+    return may_submit | late_window.open_filter() | RESTRICTED
 
 
 def uses_volunteers() -> bool:

@@ -1,59 +1,125 @@
-"""Query filters that restrict results to those that are public.
+"""The rule for hidden results, as a value for one tournament and as filters for queries.
 
-Every page that reads jobs, matches, faults or GIFs must use one of these filters. `prefix` is the
+A result that comes in after the tournament's `shown_until` is hidden. A result at exactly that time
+is public. No other module makes this comparison.
+
+Every page that reads jobs, matches, faults or GIFs must use one of the filters. `prefix` is the
 lookup path from the queried model to its job, such as "match__job__".
 """
 
 from __future__ import annotations
 
-from django.db.models import F, Q, QuerySet
+from datetime import datetime
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from tournament.domain.tournaments.models import Tournament
+from django.db.models import F, Q
+from django.utils import timezone
+
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
-SETTLED = Q(
-    Q(shown_until=None) | Q(finished_at__lte=F("shown_until")), state=TournamentState.FINISHED
-)
-"""Filter for finished tournaments with no hidden results.
+if TYPE_CHECKING:
+    from tournament.domain.tournaments.models import Tournament
 
-Only these tournaments are included in the precomputed totals of the standings.
-"""
+Status = Literal["public", "frozen", "hidden"]
+
+
+class Visibility(NamedTuple):
+    """The results that a tournament shows at the time `now`.
+
+    `shows_all` is true for staff. It affects only `cutoff`, `shows`, `shows_nothing` and
+    `is_final`. The other answers describe what the public sees.
+    """
+
+    shown_until: datetime | None
+    state: str
+    started_at: datetime | None
+    finished_at: datetime | None
+    now: datetime
+    shows_all: bool
+
+    def _hides(self, moment: datetime | None) -> bool:
+        return self.shown_until is not None and self.shown_until < (moment or self.now)
+
+    @property
+    def is_restricted(self) -> bool:
+        """True until the release, even if the freeze is still ahead or came after the finish."""
+        return self.shown_until is not None
+
+    @property
+    def withholds(self) -> bool:
+        """True while some or all of the results are hidden."""
+        return self._hides(self.finished_at)
+
+    @property
+    def is_hidden(self) -> bool:
+        """True if all of the results are hidden."""
+        return self._hides(self.started_at)
+
+    @property
+    def status(self) -> Status:
+        return "hidden" if self.is_hidden else "frozen" if self.withholds else "public"
+
+    @property
+    def frozen_at(self) -> datetime | None:
+        """The time of the freeze, which may still be ahead."""
+        return None if self.is_hidden else self.shown_until
+
+    @property
+    def cutoff(self) -> datetime | None:
+        """The time after which results are left out, or None if all results are shown."""
+        return self.shown_until if self.withholds and not self.shows_all else None
+
+    def shows(self, moment: datetime | None) -> bool:
+        """Return True if a result or other event that happened at `moment` may be shown.
+
+        Pass None for an event that has not happened yet.
+        """
+        return self.cutoff is None or (moment is not None and not self._hides(moment))
+
+    @property
+    def shows_nothing(self) -> bool:
+        return self.is_hidden and not self.shows_all
+
+    @property
+    def is_final(self) -> bool:
+        return self.state == TournamentState.FINISHED and self.cutoff is None
+
+
+def _public(moment: str, tournament: str = "") -> Q:
+    until = f"{tournament}shown_until"
+    return Q(**{until: None}) | Q(**{f"{moment}__lte": F(until)})
+
+
+def withholding() -> Q:
+    """Return the filter for `Visibility.withholds`."""
+    return Q(shown_until__lt=F("finished_at")) | Q(finished_at=None, shown_until__lt=timezone.now())
+
+
+def not_hidden(path: str = "tournament__") -> Q:
+    """Return the opposite of `Visibility.is_hidden`, as a filter for started tournaments."""
+    return _public(f"{path}started_at", path)
+
+
+RESTRICTED = ~Q(shown_until=None)
+"""The filter for `Visibility.is_restricted`."""
+SETTLED = Q(_public("finished_at"), state=TournamentState.FINISHED)
+"""The filter for the public's `Visibility.is_final`. Only these tournaments have stored totals."""
+UNSETTLED = Q(not_hidden(""), ~SETTLED, state__in=STARTED_STATES)
+"""The live and the frozen tournaments, whose public results must be added to the stored totals."""
 
 
 def public_jobs(prefix: str = "") -> Q:
-    """Return a filter for jobs, in any tournament, whose results are public."""
-    until = f"{prefix}tournament__shown_until"
-    return Q(**{until: None}) | Q(**{f"{prefix}finished_at__lte": F(until)})
+    """Return a filter for jobs, in any tournament, whose results are public.
+
+    Unlike `Visibility.shows`, it leaves out unfinished jobs even while the freeze is still ahead.
+    """
+    return _public(f"{prefix}finished_at", f"{prefix}tournament__")
 
 
 def visible_jobs_of(*tournaments: Tournament, prefix: str = "") -> Q:
-    """Return a filter for the given tournaments' jobs whose results are not hidden.
-
-    All jobs are included for a staff copy of a tournament, as returned by `Tournament.in_full()`.
-    """
+    """Return the filter for `Visibility.shows`, which includes all jobs of an `in_full()` copy."""
     found = Q(**{f"{prefix}tournament__in": [one for one in tournaments if not one.cutoff]})
     for one in tournaments:
         if one.cutoff:
             found |= Q(**{f"{prefix}tournament": one, f"{prefix}finished_at__lte": one.cutoff})
     return found
-
-
-def not_hidden(prefix: str = "tournament__") -> Q:
-    """Return a filter for tournaments whose results are not completely hidden.
-
-    This includes frozen tournaments, which hide only the results after a given time.
-    """
-    until = f"{prefix}shown_until"
-    return Q(**{until: None}) | Q(**{f"{prefix}started_at__lte": F(until)})
-
-
-def unsettled_tournaments() -> QuerySet[Tournament]:
-    """Return the started tournaments whose public results may still change.
-
-    Such a tournament is either unfinished, or hides its results after a given time. Tournaments
-    that hide all of their results are excluded.
-
-    The standings use precomputed totals for finished, fully public tournaments. Callers must add
-    the results of the returned tournaments to those totals.
-    """
-    return Tournament.objects.filter(not_hidden(""), ~SETTLED, state__in=STARTED_STATES)

@@ -3,14 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from datetime import datetime
+from typing import Any, Protocol
 
 from django.core.exceptions import ValidationError
 from django.utils import timezone
 
-from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.domain.tournaments.models import HIDDEN
+from tournament.domain.tournaments.visibility import Status
 
 VISIBILITY = ("results", "frozen_at", "public_at")
+
+
+class HasVisibility(Protocol):
+    """A tournament or a series."""
+
+    shown_until: Any
+    public_at: Any
 
 
 def visibility_fields(given: Mapping[str, Any], earlier: Mapping[str, Any]) -> dict[str, Any]:
@@ -29,10 +38,20 @@ def visibility_fields(given: Mapping[str, Any], earlier: Mapping[str, Any]) -> d
     return {"shown_until": until, "public_at": until and public_at}
 
 
-def visibility_settings(tournament: Tournament) -> dict[str, Any]:
-    until, public_at = tournament.shown_until, tournament.public_at
-    if until is None or (public_at and public_at <= timezone.now()):
-        return {"results": "public", "frozen_at": None, "public_at": None}
-    if until == HIDDEN:
-        return {"results": "hidden", "frozen_at": None, "public_at": public_at}
-    return {"results": "frozen", "frozen_at": until, "public_at": public_at}
+def results_setting(shown_until: datetime | None) -> Status:
+    """Return what staff chose. `Visibility.status` is the effect of that choice so far."""
+    return "public" if shown_until is None else "hidden" if shown_until == HIDDEN else "frozen"
+
+
+def current_fields(source: HasVisibility) -> dict[str, datetime | None]:
+    """Return `shown_until` and `public_at`, which no longer apply once the release is due."""
+    if source.public_at and source.public_at <= timezone.now():
+        return {"shown_until": None, "public_at": None}
+    return {"shown_until": source.shown_until, "public_at": source.public_at}
+
+
+def visibility_settings(source: HasVisibility) -> dict[str, Any]:
+    until = current_fields(source)["shown_until"]
+    results = results_setting(until)
+    frozen_at = until if results == "frozen" else None
+    return {"results": results, "frozen_at": frozen_at, "public_at": until and source.public_at}

@@ -15,6 +15,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
+from tournament.domain.tournaments.visibility import withholding
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.selectors import standings
 
@@ -150,8 +151,7 @@ def _removal_warnings(
 
 def _hidden_results(knockout: Tournament) -> Iterator[str]:
     rated = Tournament.objects.filter(course=knockout.course_id, counts=True)
-    started = rated.filter(state__in=STARTED_STATES).exclude(shown_until=None)
-    if names := [one.name for one in started if one.withholds]:
+    if names := [one.name for one in rated.filter(withholding(), state__in=STARTED_STATES)]:
         yield (
             f"The leaderboard gives the seeds, and leaves out the hidden results of"
             f" {listed(names, 3)}. To use those results, release them before the start."

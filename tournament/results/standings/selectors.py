@@ -15,7 +15,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
-from tournament.domain.tournaments.visibility import not_hidden, unsettled_tournaments
+from tournament.domain.tournaments.visibility import UNSETTLED, not_hidden
 from tournament.results.standings import aggregates, tournament_formats
 from tournament.results.standings.models import TeamTotals
 from tournament.results.standings.points import JobResult, Tally
@@ -146,7 +146,7 @@ def head_to_head(team: Team) -> list[Opponent]:
     table = {
         int(key): Tally(*numbers) for key, numbers in (stored.against if stored else {}).items()
     }
-    live = Entry.objects.filter(tournament__in=unsettled_tournaments())
+    live = Entry.objects.filter(tournament__in=Tournament.objects.filter(UNSETTLED))
     own = set(live.filter(team=team).values_list("pk", flat=True))
     for opponent, tally in aggregates.against(own):
         table[opponent] = table.get(opponent, NO_TALLY) + tally

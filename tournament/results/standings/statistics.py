@@ -13,7 +13,7 @@ from django.db.models.functions import Abs, Cast, Round
 
 from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.tournaments.models import Fault, Match, Tournament, Winner
-from tournament.domain.tournaments.visibility import unsettled_tournaments, visible_jobs_of
+from tournament.domain.tournaments.visibility import UNSETTLED, visible_jobs_of
 from tournament.results.standings.models import SiteTotals, TournamentTotals
 
 
@@ -103,7 +103,7 @@ class Statistics:
 def statistics(tournament: Tournament | None = None, *, course: AnyCourse) -> Statistics:
     """Return the match statistics of `tournament`, or of a course's live and finished ones."""
     if tournament is None:
-        live = unsettled_tournaments().filter(course=course)
+        live = Tournament.objects.filter(UNSETTLED, course=course)
         finished = SiteTotals.row().statistics.get(str(key_of(course)), {})
         return Statistics.of(finished) + count_matches(*live)
     stored = TournamentTotals.objects.filter(tournament=tournament).first()

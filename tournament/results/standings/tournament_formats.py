@@ -11,7 +11,6 @@ from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.core.exact_numbers import Exact
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import MAX_ROUNDS, Entry, Tournament
-from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.standings import aggregates
 from tournament.results.standings.aggregates import COUNTS_FOR
@@ -161,7 +160,7 @@ def _swiss(
                 opponents[own] += replaced[old] if old else points.get(other, 0)
                 played[own] += 1
     # Until the end, a missing result may be a job that has not been played yet.
-    is_complete = tournament.state == TournamentState.FINISHED and not tournament.cutoff
+    is_complete = tournament.visibility.is_final
     rounds = max((place.tally.jobs for place in found), default=0) if is_complete else 0
     for place in found:
         unplayed = max(rounds, place.tally.jobs) - played[place.key]

@@ -16,7 +16,7 @@ from django.http import Http404, HttpRequest
 from tournament.domain.permissions import Resource, allowed, course_access
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.domain.tournaments.selectors import job_with_matches
-from tournament.domain.tournaments.visibility import public_jobs
+from tournament.domain.tournaments.visibility import RESTRICTED, public_jobs
 from tournament.web.common.access import may
 from tournament.web.common.missing_file import Pruned
 
@@ -47,7 +47,7 @@ def get_tournament(request: HttpRequest, slug: str) -> Tournament:
 def get_tournament_with_results(request: HttpRequest, slug: str) -> Tournament:
     """Return the tournament, or raise `PermissionDenied` if the user may not see its results."""
     tournament = get_tournament(request, slug)
-    if tournament.is_hidden and not tournament.shows_all:
+    if tournament.visibility.shows_nothing:
         vars(request)["withheld"] = tournament  # 403.html shows when the results become public
         raise PermissionDenied(f"The results of {tournament} are not public.")
     return tournament
@@ -114,7 +114,7 @@ def _refuse(request: HttpRequest, staffed: list[int]) -> NoReturn:
     accesses = course_access(request.user).items()
     courses = [pk for pk, one in accesses if one.is_visible and pk not in staffed]
     started = Tournament.objects.filter(course__in=courses).exclude(started_at=None)
-    if not started.exclude(shown_until=None).exists():
+    if not started.filter(RESTRICTED).exists():
         raise Http404("There is no such pairing or match.")
     vars(request)["unknown_result"] = NO_PUBLIC_RESULT  # for 403.html and the API
     raise PermissionDenied(NO_PUBLIC_RESULT)

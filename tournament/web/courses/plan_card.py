@@ -17,7 +17,6 @@ from tournament.classroom.term_plan.tournaments import TournamentCopy, key_of
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed
 from tournament.domain.games.labels import joined
-from tournament.domain.tournaments.models import HIDDEN
 
 
 class DateRow(NamedTuple):
@@ -123,9 +122,9 @@ def _window_text(copy: TournamentCopy) -> str:
 
 def _results_text(copy: TournamentCopy) -> str:
     own = copy.own
-    if own["shown_until"] is None:
+    if copy.results == "public":
         return "Results are public at once"
-    withheld = f"Results are {'hidden' if own['shown_until'] == HIDDEN else 'frozen'}"
+    withheld = f"Results are {copy.results}"
     if own.get("publish_weekday") is not None:
         weekly = f"{day_name[own['publish_weekday']]}s at {own['publish_time']:%H:%M}"
         return f"{withheld}, and released on {weekly}"

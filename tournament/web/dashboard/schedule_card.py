@@ -24,10 +24,6 @@ class LastTournament:
     tournament: Tournament
 
     @property
-    def withheld_label(self) -> str:
-        return "Results hidden" if self.tournament.is_hidden else "Results frozen"
-
-    @property
     def release_url(self) -> str:
         if series := self.tournament.series_id:
             return reverse("series:release", args=[series])

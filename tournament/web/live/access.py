@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from django.conf import settings
 from django.contrib import auth
-from django.db.models import F, Q
+from django.db.models import Q
 from django.http import HttpRequest
 from django.utils import timezone
 
@@ -22,6 +22,7 @@ from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import LIVE_STATES
+from tournament.domain.tournaments.visibility import withholding
 
 SNAPSHOT_REFRESH = 1.0
 SNAPSHOT_MAX_AGE = 2.0
@@ -47,8 +48,7 @@ class Scope(NamedTuple):
     def of(cls, course: Course, tournament: Tournament | None = None) -> Scope:
         if tournament is None:
             return cls(course.pk, course.is_private)
-        cutoff = tournament.shown_until if tournament.withholds else None
-        return cls(course.pk, course.is_private, tournament.pk, cutoff)
+        return cls(course.pk, course.is_private, tournament.pk, tournament.in_public().cutoff)
 
 
 @dataclass(frozen=True)
@@ -97,7 +97,7 @@ def _remember(session_key: str, user: int) -> None:
 
 def _take_snapshot() -> _Snapshot:
     watched = Q(state__in=LIVE_STATES) | Q(finished_at__gte=timezone.now() - RECENTLY_ENDED)
-    watched |= Q(system=System.KNOCKOUT, shown_until__lt=F("finished_at"))
+    watched |= Q(withholding(), system=System.KNOCKOUT)
     started = Tournament.objects.filter(watched, started_at__isnull=False).order_by()
     scopes = {}
     for tournament in started.select_related("course"):

@@ -99,7 +99,7 @@ def _knockout_podium(
         for line in lines
         if line.rank and line.rank <= LAST_RANK
     ]
-    is_decided = tournament.state == TournamentState.FINISHED and not tournament.cutoff
+    is_decided = tournament.visibility.is_final
     return Podium(steps, "Winner", is_decided=True) if steps and is_decided else None
 
 

@@ -10,7 +10,6 @@ from pacman_engine.rules import Rules
 from pacman_engine.rules.text import full_title
 from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.selectors import images_used
-from tournament.domain.tournaments.states import TournamentState
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.selectors import StandingsLine, tables
 from tournament.web.projector.document import projector_document
@@ -59,7 +58,7 @@ class Pages:
         self.team_pages = {line.entry.pk: team_page(line.entry.team) for line in contents.lines}
         tournament = contents.tournament
         self.knockout = Knockout.of(tournament) if tournament.is_knockout else None
-        self.has_projector = tournament.state == TournamentState.FINISHED and not tournament.cutoff
+        self.has_projector = tournament.visibility.is_final
         self.shared = {
             "projector_url": PROJECTOR_PAGE if self.has_projector else "",
             "tournament": contents.tournament,

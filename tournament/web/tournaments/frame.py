@@ -69,7 +69,7 @@ def render_tab(
     shared: dict[str, Any]
     shared = {"tournament": source} if parts else header_context(request, source, schemes)
     shared |= {"feed": feed_url(request, source), "feed_parts": parts}
-    if source.is_hidden and not source.shows_all:
+    if source.visibility.shows_nothing:
         if source.is_knockout and tab == "overview":  # the bracket, as far as it is revealed
             return render(request, template, shared | context | {"is_hidden": True})
         return render(request, "tournaments/results_hidden.html", shared)

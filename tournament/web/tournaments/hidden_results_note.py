@@ -26,7 +26,8 @@ def hidden_results_note(tournament: Tournament) -> HiddenResultsNote:
         headline, rule = "Results are hidden", "until"
     else:
         headline = "Results are frozen."
-        rule = f"Any results that come in after {_local(tournament.shown_until)} stay hidden until"
+        frozen_at = _local(tournament.visibility.frozen_at)
+        rule = f"Any results that come in after {frozen_at} stay hidden until"
     release_at = None
     if tournament.series and tournament.follows_weekly_rule:
         due = _local(tournament.series.next_publication_at)

@@ -5,8 +5,6 @@ from __future__ import annotations
 from calendar import day_name
 from collections import Counter
 
-from django.utils import timezone
-
 from tournament.classroom.grades.gradebook.totals import percent_of, weight_sum
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.release import Source, schemes_of
@@ -23,6 +21,7 @@ from tournament.domain.tournaments.labels import (
     effective_computed_by,
 )
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.visibility_settings import visibility_settings
 
 
 def summary(tournament: Tournament) -> str:
@@ -63,12 +62,11 @@ def share_text(source: Source, schemes: list[Grading]) -> str:
 
 def release_text(source: Source) -> str:
     """Return when results are released, as in "on Mondays at 09:00"."""
-    public_at = source.public_at
-    if source.shown_until is None or (public_at and public_at <= timezone.now()):
+    if visibility_settings(source)["results"] == "public":
         return "as they come in"
     if isinstance(source, Series) and source.publish_weekday is not None:
         return f"on {day_name[source.publish_weekday]}s at {source.publish_time:%H:%M}"
-    if public_at:
+    if public_at := source.public_at:
         return f"on {format_moment(public_at, source.course.zone)}"
     return "when you release them"
 

@@ -42,6 +42,7 @@ from tournament.domain.tournaments.states import (
     EntryState,
     TournamentState,
 )
+from tournament.domain.tournaments.visibility import Visibility
 
 if TYPE_CHECKING:
     from tournament.domain.agents.models import Team
@@ -218,20 +219,24 @@ class Tournament(models.Model):
         )
 
     @property
-    def withholds(self) -> bool:
-        """True while some or all of the results are hidden from the public.
+    def visibility(self) -> Visibility:
+        moments = self.started_at, self.finished_at, timezone.now()
+        return Visibility(self.shown_until, self.state, *moments, self.shows_all)
 
-        The field `shown_until` is an optional time after which new results are hidden. A tournament
-        that finished before that time has no hidden results.
-        """
-        end = self.finished_at or timezone.now()
-        return self.shown_until is not None and self.shown_until < end
+    @property
+    def withholds(self) -> bool:
+        return self.visibility.withholds
 
     @property
     def is_hidden(self) -> bool:
-        """True if all of the tournament's results are hidden."""
-        start = self.started_at or timezone.now()
-        return self.shown_until is not None and self.shown_until < start
+        return self.visibility.is_hidden
+
+    @property
+    def cutoff(self) -> datetime | None:
+        return self.visibility.cutoff
+
+    def shows(self, moment: datetime | None) -> bool:
+        return self.visibility.shows(moment)
 
     @property
     def follows_weekly_rule(self) -> bool:
@@ -243,21 +248,6 @@ class Tournament(models.Model):
         if self.public_at and (self.public_at != series.public_at or self.public_at <= due):
             return False
         return not self.events.filter(action=Action.WEEKLY_PUBLICATION).exists()
-
-    @property
-    def cutoff(self) -> datetime | None:
-        """The time after which results are hidden, or None if all results are shown.
-
-        Always None for the staff copy that `in_full` returns.
-        """
-        return self.shown_until if self.withholds and not self.shows_all else None
-
-    def shows(self, moment: datetime | None) -> bool:
-        """Return True if a result or other event that happened at `moment` may be shown.
-
-        Pass None for an event that has not happened yet.
-        """
-        return self.cutoff is None or (moment is not None and moment <= self.cutoff)
 
     def in_full(self) -> Tournament:
         """Return a copy of this tournament that also shows hidden results.

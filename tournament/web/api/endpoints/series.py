@@ -169,10 +169,9 @@ def _with_runs(series: models.Series) -> dict[str, Any]:
 
 def _describe(series: models.Series) -> dict[str, Any]:
     template = Tournament(**series.pattern)
-    template.shown_until, template.public_at = series.shown_until, series.public_at
     weekday = series.publish_weekday
     return {
-        **visibility_settings(template),
+        **visibility_settings(series),
         "id": series.pk,
         "name": series.name,
         "url": absolute_url(series.get_absolute_url()),

@@ -14,7 +14,7 @@ from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.bracket import DecidedBy
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import EntryState, TournamentState
+from tournament.domain.tournaments.states import EntryState
 from tournament.results.exports.leaderboard import leaderboard_row
 from tournament.results.exports.tables import Row, bracket_row, standings_row, tally_columns
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
@@ -149,7 +149,7 @@ def get_standings(request: HttpRequest, slug: str, query: Query[PageQuery]) -> d
     return {
         **paginate(request, query, rows),
         "tournament": tournament,
-        "is_final": tournament.state == TournamentState.FINISHED and not tournament.cutoff,
+        "is_final": tournament.visibility.is_final,
         "frozen_at": tournament.cutoff,
     }
 

@@ -110,7 +110,7 @@ def publish_results(
     public is returned unchanged.
     """
     tournament = get_tournament(request, slug)
-    if tournament.shown_until is not None:
+    if tournament.visibility.is_restricted:
         if not body.confirm:
             check_open_extensions([tournament])
         controls.set_visibility(tournament=tournament, actor=request.user)
