@@ -234,10 +234,8 @@ def unpair(entry: Entry) -> None:
     Call this inside `locked_tournament`.
     """
     for job in jobs_of(entry).select_for_update():
-        is_first = job.first_id == entry.pk
-        other = job.second if is_first else job.first
-        counts = job.counts_for_second if is_first else job.counts_for_first
-        if counts and not other.team.is_baseline:
+        other = job.opponent_of(entry.pk)
+        if job.counts_for(other.pk) and not other.team.is_baseline:
             other.add_bye(job.round)
             other.save(update_fields=["byes"])
     entry.byes = []

@@ -1,19 +1,65 @@
-"""Recalculation of a job's result after an instructor has annulled or overruled its matches."""
+"""A match's result for each team, and the effect of rulings on it and on the job's result."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
+from functools import cache
+from typing import Any, NamedTuple
 
 from pacman_engine.job.outcome import job_outcome, representative
-from tournament.domain.tournaments.models import Job, Match, Ruling
+from tournament.domain.tournaments.models import Entry, Job, Match, Ruling
 from tournament.domain.tournaments.states import JobWinner
 
 RESULT_FIELDS = (
     *("outcome", "first_wins", "second_wins", "annulled_matches"),
     *("score", "representative"),
 )
+MATCH_COLUMNS = ("red_is_first", "winner", "end", "ruling")
 _SCORES: dict[str, int] = {Ruling.RED: 1, Ruling.BLUE: -1, Ruling.DRAW: 0}
+
+
+class TeamResult(NamedTuple):
+    """A match from one team's point of view. A result is "won", "drawn", "lost" or "void".
+
+    `counts` is False only if the match is annulled. A void match counts as played, without points.
+    `Job.counts` and `Job.counts_for` say whether the whole pairing counts.
+    """
+
+    side: str
+    as_played: str
+    ruled: str
+    counts: bool
+
+
+def ruled_winner(winner: str, end: str, ruling: str) -> str:
+    """Return "red", "blue", "draw" or "void". A ruling can give even a void match a result."""
+    if ruling:
+        return "void" if ruling == Ruling.ANNULLED else ruling
+    return "void" if end == "void" else winner
+
+
+@cache  # there are few combinations, and ratings ask for every match of a tournament
+def team_result(
+    is_first: bool, red_is_first: bool, winner: str, end: str, ruling: str
+) -> TeamResult:
+    """Return the result for the job's first or second team, from a match's `MATCH_COLUMNS`."""
+    side = "red" if red_is_first == is_first else "blue"
+    as_played = _result(ruled_winner(winner, end, Ruling.STANDS), side)
+    ruled = _result(ruled_winner(winner, end, ruling), side)
+    return TeamResult(side, as_played, ruled, ruling != Ruling.ANNULLED)
+
+
+def result_for(match: Match, entry: Entry) -> TeamResult:
+    is_first = match.job.first_id == entry.pk
+    return team_result(is_first, match.red_is_first, match.winner, match.end, match.ruling)
+
+
+def pairing_result_for(job: Job, entry: Entry) -> str:
+    return _result(job.outcome, "first" if job.first_id == entry.pk else "second")
+
+
+def _result(winner: str, own: str) -> str:
+    return {own: "won", "draw": "drawn", "void": "void"}.get(winner, "lost")
 
 
 def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
@@ -24,7 +70,7 @@ def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
     counted = [one for one in matches if one.ruling != Ruling.ANNULLED]
     outcome = job_outcome([_as_ruled(one) for one in counted])
     job.outcome = {0: JobWinner.FIRST, 1: JobWinner.SECOND, None: JobWinner.DRAW}[outcome["winner"]]
-    if all(one.end == "void" and not one.ruling for one in counted):
+    if all(ruled_winner(one.winner, one.end, one.ruling) == "void" for one in matches):
         job.outcome = JobWinner.VOID
     job.first_wins, job.second_wins = outcome["wins"]
     job.score, job.annulled_matches = outcome["score"], len(matches) - len(counted)

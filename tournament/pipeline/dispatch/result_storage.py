@@ -182,11 +182,10 @@ def _store_json(document: Any) -> str:
 def _write_match(
     job: Job, match: dict[str, Any], stored: _StoredFiles
 ) -> tuple[Match, list[Fault]]:
-    red_is_first = match["red"] == 0
     row = Match.objects.create(
         job=job,
         number=match["number"],
-        red_is_first=red_is_first,
+        red_is_first=match["red"] == 0,
         layout_name=match["replay"]["layout_name"],
         score=match["score"],
         winner=match["winner"],
@@ -202,7 +201,7 @@ def _write_match(
     return row, Fault.objects.bulk_create(
         Fault(
             match=row,
-            entry_id=job.first_id if (fault["team"] == "red") == red_is_first else job.second_id,
+            entry_id=row.by_side(job.first_id, job.second_id)[fault["team"]],
             side=fault["team"],
             agent=fault["agent"],
             move=fault["move"],

@@ -71,9 +71,10 @@ def _existing_pairings(own: Entry) -> Counter[int]:
     """Count the team's pairings that belong to an opponent's results, by the opponent's entry."""
     jobs = own.tournament.jobs.filter(Q(first=own) | Q(second=own)).defer("spec")
     return Counter(
-        job.second_id if job.first_id == own.pk else job.first_id
+        entry
         for job in jobs
-        if (job.counts_for_second if job.first_id == own.pk else job.counts_for_first)
+        for entry in (job.first_id, job.second_id)
+        if entry != own.pk and job.counts_for(entry)
     )
 
 

@@ -101,9 +101,8 @@ def copy_matches(reused: Reused) -> None:
     faults = list(Fault.objects.filter(match__job__in=reused))
     for fault in faults:
         job, match = targets[fault.match_id][0], copies[fault.match_id]
-        is_first = (fault.side == "red") == match.red_is_first
         fault.pk, fault.match_id = None, match.pk
-        fault.entry_id = job.first_id if is_first else job.second_id
+        fault.entry_id = match.by_side(job.first_id, job.second_id)[fault.side]
     Fault.objects.bulk_create(faults)
     gifs = Gif.objects.filter(match__job__in=reused)
     Gif.objects.bulk_create(_copy_gif(gif, copies[gif.match_id]) for gif in gifs)

@@ -132,8 +132,7 @@ def matches_rows(tournament: Tournament) -> Iterator[Row]:
         faults = _faults(sides)
         matches = Match.objects.filter(job__in=sides).order_by("job_id", "number")
         for match in matches:
-            first, second = sides[match.job_id]
-            red, blue = (first, second) if match.red_is_first else (second, first)
+            red, blue = match.by_side(*sides[match.job_id]).values()
             yield {
                 "job": match.job_id,
                 "number": match.number,

@@ -17,7 +17,8 @@ from collections.abc import Iterable
 from operator import add
 
 from pacman_engine.job.documents import MATCHES_PER_JOB
-from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament, Winner
+from tournament.domain.tournaments.models import Job, Match, Tournament
+from tournament.domain.tournaments.rulings import MATCH_COLUMNS, team_result
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.aggregates import VALID
 from tournament.results.standings.points import JobResult
@@ -29,7 +30,7 @@ Each match is encoded as a short string that contains its outcome and a fingerpr
 """
 OUTCOMES = "wdl"
 _JOB = ("pk", "first", "second", "first_replaced__agent", "second_replaced__agent", "extra")
-_MATCH = ("pk", "job", "red_is_first", "winner", "ruling", "end", "fingerprint")
+_MATCH = ("pk", "job", *MATCH_COLUMNS, "fingerprint")
 
 
 def pairs_of(tournament: Tournament) -> Pairs:
@@ -58,13 +59,14 @@ def split_pairs(tournament: Tournament) -> tuple[Pairs, dict[int, Pairs]]:
     }
     matches = Match.objects.filter(job__tournament=tournament).order_by("pk")
     marks = defaultdict(list)
-    for pk, job, red_is_first, winner, ruling, end, fingerprint in matches.values_list(*_MATCH):
-        if job in jobs and ruling != Ruling.ANNULLED and (ruling or end != "void"):
+    for pk, job, red_is_first, winner, end, ruling, fingerprint in matches.values_list(*_MATCH):
+        if job in jobs:
             first, second, extra = jobs[job]
             one, other = sorted((first, second))
-            side = Winner.RED if red_is_first == (first == one) else Winner.BLUE
-            ended = {side: "w", Winner.DRAW: "d"}.get(ruling or winner, "l")
-            marks[first if extra else 0, one, other].append(f"{ended}{side[0]}{fingerprint or pk}")
+            result = team_result(first == one, red_is_first, winner, end, ruling)
+            if result.ruled != "void":
+                mark = f"{result.ruled[0]}{result.side[0]}{fingerprint or pk}"
+                marks[first if extra else 0, one, other].append(mark)
     parts: dict[int, Pairs] = {}
     for (late, one, other), found in marks.items():
         parts.setdefault(late, []).append((one, other, found))

@@ -61,7 +61,7 @@ def recent_losses(active: Agent | None, pairings: Sequence[PairingResult]) -> Re
 def _tournament_losses(pairings: Sequence[PairingResult], team: int) -> Iterator[Loss]:
     for pairing in pairings:
         job = pairing.job
-        submission = (job.first if job.first.team_id == team else job.second).agent_id
+        submission = job.entry_of(team).agent_id
         for one in pairing.matches if pairing.counts else ():
             match = one.match
             is_on_points = match.end in (End.LENGTH, End.RETURNED) and not match.ruling

@@ -10,11 +10,15 @@ from django.db.models import Exists, OuterRef, Q
 
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match
-from tournament.domain.tournaments.models.matches import Ruling, Winner
+from tournament.domain.tournaments.rulings import (
+    MATCH_COLUMNS,
+    pairing_result_for,
+    result_for,
+    team_result,
+)
 from tournament.domain.tournaments.selectors import recent_jobs
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.standings.aggregates import COUNTED, COUNTS_FOR
-from tournament.web.standings.team_pairings import counts_for_team, opponent_in, side_played
 
 
 @dataclass(frozen=True)
@@ -69,10 +73,10 @@ def pairing_results(team: Team, shown: Iterable[Job]) -> list[PairingResult]:
     found = Match.objects.filter(job__in=jobs).defer("fuel").order_by("number")
     matches = defaultdict(list)
     for match in found.annotate(is_forfeit=Exists(own_faults)):
-        is_first = jobs[match.job_id].first.team_id == team.pk
-        side = side_played(match.red_is_first, is_first=is_first)
-        result = _match_result(side, match.winner, match.ruling, match.end)
-        matches[match.job_id].append(MatchResult(match, side, result, match.is_forfeit))
+        match.job = jobs[match.job_id]
+        result = result_for(match, match.job.entry_of(team.pk))
+        cell = MatchResult(match, result.side, result.ruled, match.is_forfeit)
+        matches[match.job_id].append(cell)
     return [_pairing(job, team, matches[job.pk]) for job in jobs.values()]
 
 
@@ -80,24 +84,11 @@ def match_counts(entry: Entry) -> Counter[str]:
     """Count a team's matches in one tournament by `MatchResult.result`."""
     own = Q(COUNTS_FOR["first"], first=entry) | Q(COUNTS_FOR["second"], second=entry)
     jobs = Job.objects.filter(COUNTED, public_jobs(), own)
-    rows = jobs.order_by().values_list(
-        "first", "matches__red_is_first", "matches__winner", "matches__ruling", "matches__end"
-    )
-    return Counter(
-        _match_result(side_played(red_is_first, is_first=first == entry.pk), winner, ruling, end)
-        for first, red_is_first, winner, ruling, end in rows
-    )
+    rows = jobs.order_by().values_list("first", *(f"matches__{name}" for name in MATCH_COLUMNS))
+    return Counter(team_result(first == entry.pk, *match).ruled for first, *match in rows)
 
 
 def _pairing(job: Job, team: Team, matches: list[MatchResult]) -> PairingResult:
-    is_first = job.first.team_id == team.pk
-    results = {"first" if is_first else "second": "won", "draw": "drawn", "void": "void"}
-    opponent = opponent_in(job, is_first=is_first)
-    counts = counts_for_team(job, is_first=is_first)
-    return PairingResult(job, opponent.team, results.get(job.outcome, "lost"), matches, counts)
-
-
-def _match_result(side: str, winner: str, ruling: str, end: str) -> str:
-    if ruling == Ruling.ANNULLED or (end == "void" and not ruling):
-        return "void"
-    return {side: "won", str(Winner.DRAW): "drawn"}.get(ruling or winner, "lost")
+    own = job.entry_of(team.pk)
+    opponent, counts = job.opponent_of(own.pk), job.counts and job.counts_for(own.pk)
+    return PairingResult(job, opponent.team, pairing_result_for(job, own), matches, counts)

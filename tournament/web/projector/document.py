@@ -9,6 +9,7 @@ from typing import Any
 from tournament.domain.tournaments.bracket import DRAW_RULE, DecidedBy, Pairing
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Match, Tournament, Winner
+from tournament.domain.tournaments.rulings import ruled_winner
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.selectors import StandingsLine, tables
 from tournament.web.common.emblems import emblem
@@ -98,7 +99,7 @@ def _match(match: Match, source: str) -> Document:
     return {
         "number": match.number,
         **sides,
-        "winner": sides.get(match.ruling or match.winner),
+        "winner": sides.get(ruled_winner(match.winner, match.end, match.ruling)),
         "ruling": f"{match.ruling_words()}." if match.ruling else "",
         "source": source,
     }

@@ -66,9 +66,7 @@ def find(request: HttpRequest, pk: int) -> WatchableMatch:
 
 def _watchable(match: Match, faults: Sequence[Fault] = ()) -> WatchableMatch:
     job, index = match.job, match.number - 1
-    red, blue = job.first_logs, job.second_logs
-    if not match.red_is_first:
-        red, blue = blue, red
+    red, blue = match.by_side(job.first_logs, job.second_logs).values()
     logs = {
         Side.RED: StoredLog(match.red.team, red, index, timeout_location(faults, match.red)),
         Side.BLUE: StoredLog(match.blue.team, blue, index, timeout_location(faults, match.blue)),

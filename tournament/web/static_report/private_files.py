@@ -18,6 +18,7 @@ from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.rulings import result_for
 from tournament.results.exports.tables import as_csv
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.failure_card import fault_title
@@ -29,7 +30,6 @@ from tournament.web.static_report.team_errors import match_errors
 from tournament.web.static_report.team_results import (
     PairingRow,
     match_result,
-    side_of,
     team_context,
 )
 from tournament.web.tournaments.views.job import verdict_of
@@ -139,10 +139,10 @@ def _add_log(files: Files, own: Entry, row: PairingRow, pairing: Pairing, oppone
     if not store.has(sha256):
         return
     headings = [
-        f"Match {match.number}: {match_result(match, side)} as {side} on {match.layout_name}"
-        f" ({end_label(match.end)}, move {match.moves})"
+        f"Match {match.number}: {match_result(match, result)} as {result.side}"
+        f" on {match.layout_name} ({end_label(match.end)}, move {match.moves})"
         for match in pairing.matches
-        for side in [side_of(match, own)]
+        for result in [result_for(match, own)]
     ]
     title = f"{own.team.name} vs {opponent.team.name}, round {job.round}\n{verdict_of(job)}"
     row["log"] = path = f"logs/round-{job.round}-vs-{file_stem(opponent.team)}.txt"

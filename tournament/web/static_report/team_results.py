@@ -12,18 +12,16 @@ from django.utils.text import capfirst
 
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Ruling
+from tournament.domain.tournaments.rulings import TeamResult, result_for
 from tournament.domain.tournaments.states import JobState
 from tournament.results.standings.selectors import StandingsLine
 from tournament.web.standings.cross_table import OUTCOME_MARKS, STATE_LABELS, cell_of, format_cell
 from tournament.web.standings.result_text import record_text
-from tournament.web.standings.team_pairings import (
-    REPORT_COLUMNS,
-    counts_for_team,
-    opponent_in,
-    side_played,
-)
+from tournament.web.standings.team_pairings import REPORT_COLUMNS
 from tournament.web.static_report.contents import Contents, Pairing
 from tournament.web.tournaments.scoring_notes import scoring_note
+
+_RESULT_LABELS = {"won": "Won by {}", "drawn": "Draw", "lost": "Lost by {}", "void": "Void"}
 
 
 class MatchCell(TypedDict):
@@ -64,7 +62,7 @@ def team_context(contents: Contents, line: StandingsLine, add_links: AddLinks) -
     rows = []
     has_rounds = len({one.job.round for one in pairings}) > 1
     for pairing in pairings:
-        opponent = opponent_in(pairing.job, is_first=pairing.job.first_id == line.entry.pk)
+        opponent = pairing.job.opponent_of(line.entry.pk)
         row = _pairing_row(pairing, line.entry, opponent, has_rounds=has_rounds)
         add_links(row, pairing, opponent)
         rows.append(row)
@@ -89,26 +87,17 @@ def pairing_note(job: Job) -> str:
     return scoring_note(job)
 
 
-def match_result(match: Match, side: str) -> str:
+def match_result(match: Match, result: TeamResult) -> str:
     """Describe a match as it was played, from one side's point of view, as in "Won by 7"."""
-    if match.end == "void":
-        return "Void"
-    if match.winner == "draw":
-        return "Draw"
     margin = "forfeit" if match.end == "fault" else abs(match.score)
-    return f"{'Won' if match.winner == side else 'Lost'} by {margin}"
-
-
-def side_of(match: Match, entry: Entry) -> str:
-    return side_played(match.red_is_first, is_first=match.job.first_id == entry.pk)
+    return _RESULT_LABELS[result.as_played].format(margin)
 
 
 def _pairing_row(pairing: Pairing, own: Entry, opponent: Entry, *, has_rounds: bool) -> PairingRow:
     job = pairing.job
-    is_first = job.first_id == own.pk
-    cell = cell_of(job, first=is_first)
+    cell = cell_of(job, first=job.first_id == own.pk)
     shown = format_cell(cell, own.team.name, opponent.team.name, job_url=lambda _: "")
-    outcome = shown.outcome if counts_for_team(job, is_first=is_first) else "cancelled"
+    outcome = shown.outcome if job.counts and job.counts_for(own.pk) else "cancelled"
     details = [f"Round {job.round}"] * has_rounds + ["Baseline"] * opponent.team.is_baseline
     return {
         "opponent": opponent.team.name,
@@ -133,14 +122,14 @@ def _fault_note(fault: Fault, side: str) -> str:
 
 
 def _match_cell(pairing: Pairing, match: Match, own: Entry) -> MatchCell:
-    side = side_of(match, own)
-    notes = [_fault_note(fault, side) for fault in pairing.faults[match.pk]]
+    result = result_for(match, own)
+    notes = [_fault_note(fault, result.side) for fault in pairing.faults[match.pk]]
     if match.ruling != Ruling.STANDS:
         notes.append(f"Ruling: {match.ruling_words()}")
     return {
-        "result": match_result(match, side),
-        "side": side,
-        "place": f"{side} on {match.layout_name}",
+        "result": match_result(match, result),
+        "side": result.side,
+        "place": f"{result.side} on {match.layout_name}",
         "note": ". ".join(notes),
         "url": "",
         "replay": "",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from tournament.domain.tournaments.models import Match, Winner
+from tournament.domain.tournaments.rulings import result_for
 from tournament.web.static_report.contents import Contents
 from tournament.web.static_report.match_files import MatchFiles
 from tournament.web.static_report.team_results import match_result
@@ -23,11 +24,9 @@ class TopMatch:
         match = self.match
         if match.ruling:
             return match.ruling_words()
-        result = match_result(match, match.winner)
-        if match.winner == Winner.DRAW:
-            return result
-        winner = match.red if match.winner == Winner.RED else match.blue
-        return f"{winner.team.name} {result.lower()}"
+        entry = match.red if match.winner == Winner.RED else match.blue
+        result = match_result(match, result_for(match, entry))
+        return result if match.winner == Winner.DRAW else f"{entry.team.name} {result.lower()}"
 
 
 @dataclass(frozen=True)

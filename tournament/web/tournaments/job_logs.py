@@ -15,11 +15,11 @@ from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.models import Entry, Job, Match
+from tournament.domain.tournaments.rulings import result_for
 from tournament.results.fault_groups import LoggedFault
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.output_streams import OutputStream, output_streams
 from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
-from tournament.web.standings.team_pairings import side_played
 
 
 @dataclass(frozen=True)
@@ -118,10 +118,11 @@ def _read_logs(
             side,
             match.number,
             is_open=match.number == shown,
-            plot=_plot(replay, _colour(match, side)),
-            debug_url=_debug_url(match, side) if replay else "",
+            plot=_plot(replay, colour),
+            debug_url=reverse("replays:debug", args=[match.pk, colour]) if replay else "",
         )
         for log, (match, replay) in zip(logs, replays, strict=False)
+        for colour in [result_for(match, entry).side]
     ]
     return TeamLogs(entry, matches)
 
@@ -131,15 +132,6 @@ def _replay(match: Match) -> tuple[Match, dict[str, Any]]:
         return match, json.loads(store.get(match.replay_sha256))
     except store.Missing:
         return match, {}
-
-
-def _colour(match: Match, side: str) -> str:
-    """Return the colour that the "first" or "second" team played in a match."""
-    return side_played(match.red_is_first, is_first=side == "first")
-
-
-def _debug_url(match: Match, side: str) -> str:
-    return reverse("replays:debug", args=[match.pk, _colour(match, side)])
 
 
 def _plot(replay: dict[str, Any], colour: str) -> TimePlot | None:

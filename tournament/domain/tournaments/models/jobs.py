@@ -193,6 +193,16 @@ class Job(models.Model):
         """True if the job belongs to the second team's results. See also `counts`."""
         return self.second_replaced_id is None and not self.one_sided
 
+    def counts_for(self, entry: int) -> bool:
+        """Return True if the job belongs to the results of the entry with this ID."""
+        return self.counts_for_first if self.first_id == entry else self.counts_for_second
+
+    def entry_of(self, team: int) -> Entry:
+        return self.first if self.first.team_id == team else self.second
+
+    def opponent_of(self, entry: int) -> Entry:
+        return self.second if self.first_id == entry else self.first
+
     @property
     def first_agent(self) -> Agent:
         """The submission that plays this job for the first team."""

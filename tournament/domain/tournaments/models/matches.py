@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar
 
 from django.db import models
 from django.db.models import Q
@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from tournament.domain.agents.models import Agent
 
 MAX_PLACE = 120
+T = TypeVar("T")
 
 
 class Side(models.TextChoices):
@@ -86,6 +87,11 @@ class Match(models.Model):
         label = Ruling(self.ruling if ruling is None else ruling).label
         return label.format(red=self.red.team, blue=self.blue.team)
 
+    def by_side(self, first: T, second: T) -> dict[str, T]:
+        """Key a value of the job's first team and one of its second by colour, red first."""
+        red, blue = (first, second) if self.red_is_first else (second, first)
+        return {"red": red, "blue": blue}
+
     @property
     def red(self) -> Entry:
         return self.job.first if self.red_is_first else self.job.second
@@ -97,8 +103,7 @@ class Match(models.Model):
     @property
     def submissions(self) -> list[Agent]:
         """The submissions that played this match, red first."""
-        agents = [self.job.first_agent, self.job.second_agent]
-        return agents if self.red_is_first else agents[::-1]
+        return list(self.by_side(self.job.first_agent, self.job.second_agent).values())
 
 
 class Fault(models.Model):

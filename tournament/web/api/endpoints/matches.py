@@ -15,6 +15,7 @@ from tournament.domain.permissions import Resource, allowed, is_member
 from tournament.domain.tournaments import models
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.match_list import MatchList, matches_with_teams
+from tournament.domain.tournaments.rulings import result_for
 from tournament.web.api.access import BearerToken
 from tournament.web.api.match_documents import MatchLogs, MatchReplay, match_logs, replay_response
 from tournament.web.api.pagination import Page, PageQuery, paginate
@@ -155,15 +156,13 @@ def _tournament(request: HttpRequest, slug: str) -> models.Tournament:
 def _describe(request: HttpRequest, match: models.Match) -> Match:
     job = match.job
     entries = {Side.RED: match.red, Side.BLUE: match.blue}
-    counts = job.counts and match.ruling != models.Ruling.ANNULLED
-    counts_for = {job.first_id: job.counts_for_first, job.second_id: job.counts_for_second}
     has_replay = not job.pruned_after_days
     red, blue = (
         MatchSide(
             team=TeamReference.from_orm(entry.team),
             version=submission.version,
             is_baseline=entry.team.is_baseline,
-            counts=counts and counts_for[entry.pk],
+            counts=job.counts and job.counts_for(entry.pk) and result_for(match, entry).counts,
         )
         for entry, submission in zip(entries.values(), match.submissions, strict=True)
     )

@@ -13,7 +13,8 @@ from django.views.decorators.http import require_safe
 from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.labels import format_duration
-from tournament.domain.tournaments.models import Job, Ruling
+from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.rulings import result_for
 from tournament.domain.tournaments.states import JobWinner, TournamentState
 from tournament.results.replays.models import Gif
 from tournament.web.common.access import may, requires
@@ -109,10 +110,7 @@ def _previous_result(job: Job, viewer: Visitor) -> PreviousResult | None:
 def _draws_text(job: Job) -> str:
     """Account for the matches that neither team won, or return "" if there are none."""
     rest = MATCHES_PER_JOB - job.first_wins - job.second_wins
-    are_draws = all(
-        one.ruling != Ruling.ANNULLED and (one.ruling or one.end != "void")
-        for one in job.matches.all()
-    )
+    are_draws = all(result_for(one, job.first).ruled != "void" for one in job.matches.all())
     return f"{rest} {'drawn' if are_draws else 'without a winner'}" if rest else ""
 
 
