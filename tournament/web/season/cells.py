@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cached_property
 from typing import NamedTuple
 
 from pacman_engine.match.text import ordinal
@@ -39,7 +40,7 @@ class Column:
     is_next: bool
     url: str
 
-    @property
+    @cached_property
     def is_hidden(self) -> bool:
         return self.run.started is not None and self.run.started.withholds
 
