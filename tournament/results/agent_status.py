@@ -12,6 +12,7 @@ from typing import Any
 
 from django.db.models import Count, QuerySet, Subquery
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.core.background.work import WorkState
 from tournament.core.cache import cached
 from tournament.core.database.prepared import fetch_prepared
@@ -32,7 +33,6 @@ that the submission often forfeits matches.
 """
 MAX_FORFEIT_SHARE = 0.1
 """A submission counts as failing if it forfeits more than this share of its matches."""
-MATCHES_PER_JOB = 3
 MAX_HIDDEN_TOURNAMENTS = 3
 Counts = tuple[int, int, int]  # (submission ID, matches played, matches forfeited)
 

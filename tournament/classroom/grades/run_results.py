@@ -14,13 +14,14 @@ from typing import NamedTuple
 
 from django.db.models import Avg, Count
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.classroom.series.models import Series
 from tournament.core.cache import TimedCache
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import AuditEvent, Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.results.agent_status import MATCHES_PER_JOB, MAX_FORFEIT_SHARE
+from tournament.results.agent_status import MAX_FORFEIT_SHARE
 from tournament.results.standings.models import EntryTotals
 from tournament.results.standings.selectors import standings
 

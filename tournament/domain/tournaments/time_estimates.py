@@ -16,7 +16,7 @@ from typing import Any
 from django.conf import settings
 from django.db.models import Avg, Count, StdDev
 
-from pacman_engine.job.documents import MATCHES_PER_JOB as MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.cache import cached
 from tournament.core.cpu_affinity import core_count

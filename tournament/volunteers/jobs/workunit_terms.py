@@ -10,6 +10,7 @@ from django.conf import settings
 from django.db.models import Avg, Exists, OuterRef
 from django.utils import timezone
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.runtime.pinned import image_for
 from pacman_engine.runtime.versions import METERED_BACKEND
 from pymw_bridge.boinc.states import Reach
@@ -20,7 +21,7 @@ from tournament.domain.tournaments.deadline_rule import end_of
 from tournament.domain.tournaments.labels import still_private, uses_external_project
 from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import JobState
-from tournament.domain.tournaments.time_estimates import DEFAULT_SECONDS_PER_MOVE, MATCHES_PER_JOB
+from tournament.domain.tournaments.time_estimates import DEFAULT_SECONDS_PER_MOVE
 from tournament.volunteers.project import APPS
 
 MEMORY_BOUND = 1.0e9  # bytes for two sandboxed guests, the image's code and the volunteer app

@@ -6,7 +6,7 @@ as it was played and adds the ruling as a note.
 
 from __future__ import annotations
 
-from tournament.domain.tournaments.time_estimates import MATCHES_PER_JOB
+from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.web.common.table_columns import Column
 
 
