@@ -21,7 +21,6 @@ SETTERS = {
     "tournament/processes/demo/tournament.py",
     "tournament/web/series/forms.py",
 }
-OTHER_READERS = {"tournament/classroom/grades/selectors.py"}
 TIMES = {"cutoff", "frozen_at", "shown_until"}
 ANY_TIME = f"({'|'.join(sorted(TIMES))})"
 LOOKUP = re.compile(r"shown_until__|__shown_until|\bF\(.shown_until")
@@ -60,7 +59,7 @@ def compares_with_cutoff(name, text):
 
 def test_only_the_rule_the_models_and_the_code_that_sets_it_name_the_field(sources):
     found = {name for name, text in sources.items() if "shown_until" in text}
-    assert found - OTHER_READERS == {RULE, *MODELS, *SETTERS}
+    assert found == {RULE, *MODELS, *SETTERS}
 
 
 def test_only_the_rule_compares_a_time_with_the_cutoff(sources):

@@ -24,6 +24,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.domain.tournaments.visibility import withholding
 
 from . import calculated, disqualifications, missing_baselines, overrides, unreleased
 from .calculation import graded_tournaments, is_public, source_tournaments
@@ -266,38 +267,33 @@ def own_grades(user: int, course: Course) -> list[Grade]:
     """Return a student's published grades, except those that would reveal hidden results."""
     found = Grade.objects.filter(person__user=user, person__course=course).order_by("-grading")
     grades = list(found.select_related("grading__tournament", "entry__team", "entry__tournament"))
-    series = {_series_used(one.grading) for one in grades} - {None}
-    runs = Tournament.objects.filter(series__in=series).exclude(shown_until=None)
-    hidden = [run for run in runs if run.withholds]
-    return [one for one in grades if not _reveals_results(one, hidden)]
+    withheld = _withheld(course.pk) if grades else {}
+    return [
+        one
+        for one in grades
+        if not _reveals(one, one.entry.tournament_id if one.entry else None, withheld)
+    ]
 
 
 def hidden(course: int) -> set[tuple[int, int]]:
     """Return the scheme's and the enrolment's ID of each grade that `own_grades` leaves out."""
-    runs = Tournament.objects.filter(course=course).exclude(shown_until=None)
-    withheld = [run for run in runs if run.withholds]
-    if not withheld:
+    if not (withheld := _withheld(course)):
         return set()
-    series = {run.series_id for run in withheld} - {None}
+    series = set(withheld.values()) - {None}
     affected = Q(grading__tournament__in=withheld) | Q(entry__tournament__in=withheld)
     affected |= Q(grading__series__in=series) | Q(grading__tournament__series__in=series)
     schemes = Grading.objects.filter(course=course).select_related("tournament").in_bulk()
-    in_series, keys = [run for run in withheld if run.series_id], {run.pk for run in withheld}
 
     @cache  # the grades of one release have the same runs
-    def reveals(scheme: int, used: str | None, at: datetime | None) -> bool:
+    def reveals(scheme: int, played: int | None, used: str | None, at: datetime | None) -> bool:
         grade = Grade(grading=schemes[scheme], runs=json.loads(used or "null"), published_at=at)
-        return _reveals_results(grade, in_series)
+        return _reveals(grade, played, withheld)
 
     release = (Cast("runs", TextField()), Case(When(runs__isnull=True, then="published_at")))
     rows = Grade.objects.filter(affected, grading__in=list(schemes)).values_list(
         "grading", "person", "entry__tournament", *release
     )
-    return {
-        (scheme, person)
-        for scheme, person, played, used, at in rows
-        if played in keys or reveals(scheme, used, at)
-    }
+    return {(scheme, person) for scheme, person, *facts in rows if reveals(scheme, *facts)}
 
 
 def todo_items(course: Course) -> list[TodoItem]:
@@ -307,19 +303,20 @@ def todo_items(course: Course) -> list[TodoItem]:
     ]
 
 
-def _series_used(grading: Grading) -> int | None:
-    """Return the ID of the series of which the scheme may use several runs, or None."""
-    if grading.tournament and grading.nights > 1:
-        return grading.tournament.series_id
-    return grading.series_id
+def _withheld(course: int) -> dict[int, int | None]:
+    """Map the IDs of the tournaments with hidden results to those of their series."""
+    runs = Tournament.objects.filter(withholding(), course=course).order_by()
+    return dict(runs.values_list("pk", "series"))
 
 
-def _reveals_results(grade: Grade, hidden_runs: list[Tournament]) -> bool:
+def _reveals(grade: Grade, played: int | None, withheld: Mapping[int, int | None]) -> bool:
+    """`played` is the ID of the tournament of the grade's entry."""
     grading = grade.grading
-    used = (grading.tournament, grade.entry.tournament if grade.entry else None)
-    if any(one.withholds for one in used if one):
+    if grading.tournament_id in withheld or played in withheld:
         return True
-    hidden = {run.pk for run in hidden_runs if run.series_id == _series_used(grading)}
+    last = grading.tournament
+    series = last.series_id if last and grading.nights > 1 else grading.series_id
+    hidden = {run for run, own in withheld.items() if series and own == series}
     return bool(hidden and hidden.intersection(runs_revealed_by(grade, grading)))
 
 
