@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import unicodedata
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection, Sequence
 
 from pacman_engine.match.text import escape_controls
 
@@ -11,16 +11,10 @@ from pacman_engine.match.text import escape_controls
 def format_table(rows: Sequence[Sequence[object]], left: Collection[int]) -> list[str]:
     """Return a line for each row. The columns with an index in `left` are aligned to the left."""
     cells = [[escape_controls(" ".join(str(cell).split())) for cell in row] for row in rows]
-    return align_columns(cells, left, text_width)
-
-
-def align_columns(
-    cells: Sequence[Sequence[str]], left: Collection[int], width: Callable[[str], int]
-) -> list[str]:
-    widths = [max(map(width, column)) for column in zip(*cells, strict=True)]
+    widths = [max(map(text_width, column)) for column in zip(*cells, strict=True)]
 
     def pad(column: int, cell: str) -> str:
-        spaces = " " * (widths[column] - width(cell))
+        spaces = " " * (widths[column] - text_width(cell))
         return cell + spaces if column in left else spaces + cell
 
     return ["  ".join(pad(*cell) for cell in enumerate(row)).rstrip() for row in cells]

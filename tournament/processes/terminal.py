@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import sys
-import unicodedata
 from collections.abc import Mapping
 
 from pacman_engine.cli.progress import Progress
-from pacman_engine.cli.tables import align_columns
+from pacman_engine.cli.tables import format_table
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.progress import progress
@@ -74,7 +73,7 @@ def format_standings(
     if previous_ranks is not None:
         changes = ["change", *(_change(line, previous_ranks) for line in lines)]
         rows = [[*row, change] for row, change in zip(rows, changes, strict=True)]
-    table = align_columns(rows, [_TEAM_COLUMN], _width)
+    table = format_table(rows, [_TEAM_COLUMN])
     return "\n".join([f"{tournament.name}, final standings", *table])
 
 
@@ -96,9 +95,3 @@ def _change(line: StandingsLine, previous_ranks: Mapping[int, int]) -> str:
         return "new"
     gained = previous_ranks[line.entry.team_id] - line.rank
     return f"{'up' if gained > 0 else 'down'} {abs(gained)}" if gained else ""
-
-
-def _width(text: str) -> int:
-    """Return the number of terminal columns that `text` occupies."""
-    visible = [char for char in text if not unicodedata.combining(char)]
-    return sum(2 if unicodedata.east_asian_width(char) in "WF" else 1 for char in visible)

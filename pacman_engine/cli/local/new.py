@@ -35,9 +35,8 @@ _ADDED = "Added these files for your editor. They are not submitted.\n  {files}"
 
 def run(options: argparse.Namespace) -> int:
     """Create a folder with the starter team. None of the user's files is ever changed."""
-    from pacman_engine.cli.local.editor_files import (
-        add_editor_files,  # every command imports this module
-    )
+    # Every command imports this module.
+    from pacman_engine.cli.local.editor_files import add_editor_files
 
     if options.editor_files:
         added = add_editor_files(Path(options.team), _existing_team(options.team), _library())

@@ -7,7 +7,6 @@ changes results or people does not have to report its changes.
 
 from __future__ import annotations
 
-import hashlib
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
@@ -21,6 +20,7 @@ from tournament.core.background import work
 from tournament.core.background.work import WorkState
 from tournament.core.cache import TimedCache
 from tournament.core.database.locks import lock_rows
+from tournament.core.digests import repr_digest
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment
@@ -250,4 +250,4 @@ def _digest(grading: Grading) -> str:
         *["provisional"] * is_provisional(grading),
         *["qualification"] * bool(graded and graded.has_qualification),
     )
-    return hashlib.sha256(repr(inputs).encode()).hexdigest()
+    return repr_digest(inputs)

@@ -5,13 +5,13 @@ Every function that writes raises Refusal if the course is archived.
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 
 from django.db import transaction
 from django.db.models import QuerySet
 
 from tournament.classroom.series.models import Series
+from tournament.core.digests import repr_digest
 from tournament.core.errors import EditConflict, Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
@@ -29,7 +29,7 @@ from .models import RULES, Grading
 def version_of(grading: Grading) -> str:
     """Return a digest of the settings that the scheme's form can change."""
     values = [grading.name, grading.is_shown_to_students, *grading.digest_values]
-    return hashlib.sha256(repr(values).encode()).hexdigest()
+    return repr_digest(values)
 
 
 @transaction.atomic

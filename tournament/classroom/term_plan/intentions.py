@@ -16,32 +16,32 @@ from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 
-class Visibility(NamedTuple):
+class PlannedRelease(NamedTuple):
     shown_until: datetime | None = None
     public_at: datetime | None = None
 
 
-def tournament_visibility(tournament: Tournament) -> Visibility:
+def tournament_visibility(tournament: Tournament) -> PlannedRelease:
     """Results that were ever withheld are hidden, because showing them cannot be undone.
 
     That includes frozen results, whose time belongs to the day on which they were played.
     """
     if tournament.shown_until:
-        return Visibility(HIDDEN, tournament.public_at)
+        return PlannedRelease(HIDDEN, tournament.public_at)
     release = tournament.events.filter(action=Action.VISIBILITY_CHANGED).first()
     if release is None:
-        return Visibility()
+        return PlannedRelease()
     was_scheduled = release.actor_id is None
-    return Visibility(HIDDEN, minute_of(release.at) if was_scheduled else None)
+    return PlannedRelease(HIDDEN, minute_of(release.at) if was_scheduled else None)
 
 
-def series_visibility(series: Series) -> Visibility:
+def series_visibility(series: Series) -> PlannedRelease:
     """A series that is public now is hidden again if most of its runs had to be released."""
     if series.shown_until:
-        return Visibility(series.shown_until, series.public_at)
+        return PlannedRelease(series.shown_until, series.public_at)
     runs = series.nights.filter(state=TournamentState.FINISHED)
     released = runs.filter(events__action=Action.VISIBILITY_CHANGED).distinct()
-    return Visibility(HIDDEN) if 2 * released.count() > runs.count() else Visibility()
+    return PlannedRelease(HIDDEN) if 2 * released.count() > runs.count() else PlannedRelease()
 
 
 def starts_itself(tournament: Tournament) -> bool:

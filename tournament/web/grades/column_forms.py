@@ -58,7 +58,7 @@ class ColumnForm(forms.Form):
             initial = {"name": column.name, "maximum": column.most}
             initial["seen"] = services.version_of(column)
         super().__init__(data, files, initial=initial)
-        self.sheet: sheet.Sheet | None = None
+        self.sheet: sheet.MarksFile | None = None
         self.answers: dict[str, str] = {}
         if column:
             self.fields["maximum"].help_text = "Marks already given are not scaled."

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
 
@@ -11,6 +10,7 @@ from django.utils.text import Truncator
 
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.text import rounded
+from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.domain.accounts.models import User
@@ -37,7 +37,7 @@ def default_weight(course: Course | int) -> Decimal | None:
 def digest(schemes: Iterable[Grading]) -> str:
     """Return a hash of the schemes' IDs and weights, used to detect a concurrent change."""
     weights = sorted((one.pk, format_number(one.weight or Decimal())) for one in schemes)
-    return hashlib.sha256(repr(weights).encode()).hexdigest()
+    return repr_digest(weights)
 
 
 @transaction.atomic

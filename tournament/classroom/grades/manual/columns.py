@@ -11,7 +11,7 @@ from tournament.classroom.rosters.headings import PERSONAL, Meaning
 from tournament.classroom.rosters.import_questions import Questions, examples
 
 from . import headings
-from .layout import TEAMS, Layout
+from .layout import TEAMS, MarksTable
 
 MARKS_QUESTION = "marks_column"
 _NONE = "none"
@@ -25,7 +25,7 @@ class Columns(NamedTuple):
     unused: list[int]
 
 
-def marks_candidates(layout: Layout) -> list[int]:
+def marks_candidates(layout: MarksTable) -> list[int]:
     free = layout.columns(Meaning.NOTHING)
     titled = [at for at in free if layout.is_titled(at)]
     with_marks = [at for at in free if any(map(is_entry, layout.cells(at)))]
@@ -33,7 +33,9 @@ def marks_candidates(layout: Layout) -> list[int]:
     return [at for at in titled if at in with_marks] or titled[:1] or with_marks
 
 
-def choose_columns(layout: Layout, candidates: list[int], questions: Questions) -> Columns | None:
+def choose_columns(
+    layout: MarksTable, candidates: list[int], questions: Questions
+) -> Columns | None:
     """Return None while the instructor has not said which of the `candidates` has the marks."""
     others = [at for at in layout.columns(Meaning.NOTHING) if layout.cells(at)]
     marks: int | None = candidates[0]
@@ -49,7 +51,7 @@ def choose_columns(layout: Layout, candidates: list[int], questions: Questions) 
     return Columns(marks, maximum, comments, [at for at in others if at not in (maximum, comments)])
 
 
-def _is_plain_list(layout: Layout, others: list[int]) -> bool:
+def _is_plain_list(layout: MarksTable, others: list[int]) -> bool:
     """Return True for lines that have nothing but a student or team and then a mark."""
     if any(layout.header) or len(others) != 1 or others[0] < layout.columns(*PERSONAL, *TEAMS)[0]:
         return False
@@ -57,7 +59,7 @@ def _is_plain_list(layout: Layout, others: list[int]) -> bool:
     return len(cells) < 3 or cells != [str(number + 1) for number in range(len(cells))]
 
 
-def _ask_for_marks(layout: Layout, candidates: list[int], questions: Questions) -> int | None:
+def _ask_for_marks(layout: MarksTable, candidates: list[int], questions: Questions) -> int | None:
     likely = [at for at in candidates if headings.names_marks(layout.header[at], layout.name)]
     text = "Which column has the marks?"
     if len(candidates) > 1 and not any(layout.header):
@@ -67,7 +69,7 @@ def _ask_for_marks(layout: Layout, candidates: list[int], questions: Questions) 
     return int(answer) if answer else None
 
 
-def _maximum_column(layout: Layout, marks: int, others: list[int]) -> int | None:
+def _maximum_column(layout: MarksTable, marks: int, others: list[int]) -> int | None:
     """A heading that says only "Max" belongs to the nearest column of numbers on its left."""
     subjects = {at: headings.maximum_subject(layout.header[at]) for at in others}
     rivals = [at for at in others if subjects[at] is None and any(map(is_entry, layout.cells(at)))]
@@ -79,7 +81,7 @@ def _maximum_column(layout: Layout, marks: int, others: list[int]) -> int | None
 
 
 def _comment_column(
-    layout: Layout, marks: int, others: list[int], questions: Questions
+    layout: MarksTable, marks: int, others: list[int], questions: Questions
 ) -> int | None:
     """Students read comments, so "Notes" and "Remarks" are imported only on request."""
     subjects = {at: headings.comment_subject(layout.header[at]) for at in others}
@@ -101,7 +103,7 @@ def _comment_column(
     return None if answer == _NONE else int(answer)
 
 
-def _about(layout: Layout, marks: int, subjects: dict[int, str | None]) -> int | None:
+def _about(layout: MarksTable, marks: int, subjects: dict[int, str | None]) -> int | None:
     """Return the column whose heading names the marks or nothing else, preferably after them."""
     for wanted in (layout.titles(marks), {""}):
         if found := [at for at, subject in subjects.items() if subject in wanted]:
@@ -109,7 +111,7 @@ def _about(layout: Layout, marks: int, subjects: dict[int, str | None]) -> int |
     return None
 
 
-def _choices(layout: Layout, columns: list[int]) -> dict[str, str]:
+def _choices(layout: MarksTable, columns: list[int]) -> dict[str, str]:
     def sample(at: int) -> str:
         return examples(Truncator(text).chars(30) for text in layout.cells(at)[:_EXAMPLES])
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
@@ -19,6 +18,7 @@ from tournament.classroom.rosters.headings import PERSONAL
 from tournament.classroom.rosters.import_questions import Question, Questions
 from tournament.classroom.rosters.row_parser import EMPTY_MARKS
 from tournament.classroom.rosters.table_reader import SPREADSHEET_ERROR
+from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number, parse_score
 from tournament.core.plurals import counted, listed
@@ -26,9 +26,9 @@ from tournament.domain.courses.models import Enrolment
 
 from . import scale
 from .columns import MARKS_QUESTION, Columns, choose_columns, marks_candidates
-from .layout import TEAMS, Layout, layout_of
+from .layout import TEAMS, MarksTable, layout_of
 from .recipients import Recipient, RowReader
-from .sheet import Sheet
+from .sheet import MarksFile
 from .students import StudentFinder
 
 _BLANKS = ("", "-", "\N{EN DASH}")
@@ -89,7 +89,7 @@ class Plan:
             for person, one in self.awards.items()
         ]
         column = self.column.name, format_number(self.column.most)
-        return hashlib.sha256(repr((column, awards, self.unknown)).encode()).hexdigest()
+        return repr_digest((column, awards, self.unknown))
 
     def needs_review(self, answers: Mapping[str, object]) -> bool:
         """Return True if saving would guess, replace or omit anything beyond these `answers`."""
@@ -105,7 +105,7 @@ class Plan:
 
 
 def plan_import(
-    grading: Grading, sheet: Sheet, answers: Mapping[str, object] | None = None
+    grading: Grading, sheet: MarksFile, answers: Mapping[str, object] | None = None
 ) -> Plan:
     """Check every row. `answers` has the instructor's answers, by the name of the question."""
     finder, questions = StudentFinder(grading.course_id), Questions(answers)
@@ -130,7 +130,7 @@ def plan_import(
     return plan
 
 
-def _layout_problems(layout: Layout, candidates: list[int]) -> list[str]:
+def _layout_problems(layout: MarksTable, candidates: list[int]) -> list[str]:
     if not layout.columns(*PERSONAL, *TEAMS):
         return [
             "No column names the students or teams of this course. Add one with email addresses,"
@@ -145,7 +145,7 @@ def _layout_problems(layout: Layout, candidates: list[int]) -> list[str]:
     ]
 
 
-def _describe_columns(plan: Plan, layout: Layout, columns: Columns, out_of: Decimal) -> None:
+def _describe_columns(plan: Plan, layout: MarksTable, columns: Columns, out_of: Decimal) -> None:
     most = format_number(plan.column.most)
     scales = {
         score.out_of or out_of
@@ -168,7 +168,7 @@ def _describe_columns(plan: Plan, layout: Layout, columns: Columns, out_of: Deci
 
 
 def _read_rows(
-    plan: Plan, layout: Layout, columns: Columns, finder: StudentFinder, out_of: Decimal
+    plan: Plan, layout: MarksTable, columns: Columns, finder: StudentFinder, out_of: Decimal
 ) -> None:
     reader = RowReader(layout, finder)
     for line, cells in layout.body:
@@ -219,7 +219,7 @@ def _add(plan: Plan, award: Award) -> None:
         plan.awards[person] = award
 
 
-def _note_empty_cells(plan: Plan, layout: Layout, column: int) -> None:
+def _note_empty_cells(plan: Plan, layout: MarksTable, column: int) -> None:
     if not (lines := [str(line) for line, cells in layout.body if cells[column] in _BLANKS]):
         return
     plan.notes.append(f"Lines without a mark change nothing: {listed(lines)}.")

@@ -15,7 +15,7 @@ from tournament.classroom.grades.entries import is_entry
 from tournament.classroom.grades.platform_export import moodle
 from tournament.classroom.grades.platform_export.platforms import sheet_of
 from tournament.classroom.grades.platform_export.platforms.moodle_gradebook import MoodleGradebook
-from tournament.classroom.grades.platform_export.sheet import Sheet as PlatformSheet
+from tournament.classroom.grades.platform_export.sheet import Sheet
 from tournament.classroom.rosters.column_detection import guess_from_headings
 from tournament.classroom.rosters.heading_phrases import parse_heading
 from tournament.classroom.rosters.headings import (
@@ -31,7 +31,7 @@ from tournament.classroom.rosters.table_reader import Rows, Unreadable, cell_tex
 from tournament.core.number_parsing import parse_score
 
 from . import headings
-from .sheet import SAMPLE_LINES, Sheet
+from .sheet import SAMPLE_LINES, MarksFile
 from .students import StudentFinder
 
 TEAMS = (Meaning.TEAM, Meaning.GROUPS)
@@ -39,7 +39,7 @@ _SMALL_NUMBERS = 1000
 
 
 @dataclass
-class Layout:
+class MarksTable:
     """A sheet whose rows all have one cell for each of the `meanings`."""
 
     name: str  # of the gradebook's column
@@ -69,12 +69,12 @@ class Layout:
     def is_titled(self, column: int) -> bool:
         return normalise(self.name) in self.titles(column)
 
-    def platform_of(self, column: int) -> PlatformSheet | None:
+    def platform_of(self, column: int) -> Sheet | None:
         """Return the learning platform's export, if this column is one of its grade items."""
         return self._platform if self._platform and column in self._platform.items else None
 
     @cached_property
-    def _platform(self) -> PlatformSheet | None:
+    def _platform(self) -> Sheet | None:
         with suppress(Unreadable):
             rows = sorted([*self.maxima, *self.body])
             sheet = sheet_of(self.header, rows, has_semicolons=False, width=len(self.header))
@@ -85,14 +85,14 @@ class Layout:
         return None
 
 
-def layout_of(sheet: Sheet, finder: StudentFinder, name: str) -> Layout:
+def layout_of(sheet: MarksFile, finder: StudentFinder, name: str) -> MarksTable:
     width = max(len(cells) for _, cells in sheet.rows)
     padded = [(line, cells + [""] * (width - len(cells))) for line, cells in sheet.rows]
     maxima = {line: cells for line, cells in padded if _is_maximum_row(cells, finder)}
     rows = [row for row in padded if row[0] not in maxima]
     start, has_header = _body_start(rows[:SAMPLE_LINES], finder, name)
     header = dict(sheet.rows)[rows[start - 1][0]] if has_header else []
-    layout = Layout(
+    layout = MarksTable(
         name,
         header=[cell_text(header, at) for at in range(width)],
         above=rows[: start - has_header],
@@ -154,7 +154,7 @@ def _is_maximum_row(cells: list[str], finder: StudentFinder) -> bool:
     )
 
 
-def _meanings_of_headings(layout: Layout, samples: list[list[str]]) -> list[Meaning]:
+def _meanings_of_headings(layout: MarksTable, samples: list[list[str]]) -> list[Meaning]:
     def is_misleading(at: int, heading: str) -> bool:
         if normalise(heading) in ("id", "number"):
             return any(map(_is_small_number, samples[at]))
@@ -170,7 +170,7 @@ def _meanings_of_headings(layout: Layout, samples: list[list[str]]) -> list[Mean
 
 
 def _meanings_of_cells(
-    layout: Layout, samples: list[list[str]], finder: StudentFinder
+    layout: MarksTable, samples: list[list[str]], finder: StudentFinder
 ) -> dict[int, Meaning]:
     """Return the columns of identifiers, names and teams, from whichever match the most rows.
 
@@ -211,7 +211,7 @@ def _meanings_of_cells(
     return found
 
 
-def _use_small_numbers(layout: Layout, samples: list[list[str]], finder: StudentFinder) -> None:
+def _use_small_numbers(layout: MarksTable, samples: list[list[str]], finder: StudentFinder) -> None:
     """Only the first column qualifies, because marks follow the student whom they are about."""
     at = next((at for at, cells in enumerate(samples) if cells), -1)
     if at in _unexplained_columns(layout) and any(map(finder.is_identifier, samples[at])):
@@ -219,7 +219,7 @@ def _use_small_numbers(layout: Layout, samples: list[list[str]], finder: Student
         layout.doubt = f"The numbers in {layout.title(at)} are read as student numbers."
 
 
-def _unexplained_columns(layout: Layout) -> list[int]:
+def _unexplained_columns(layout: MarksTable) -> list[int]:
     return [
         at
         for at in layout.columns(Meaning.NOTHING)

@@ -10,7 +10,7 @@ from tournament.classroom.rosters.multi_person_rows import member_columns, peopl
 from tournament.classroom.rosters.row_parser import EMPTY_MARKS
 from tournament.domain.courses.models import Enrolment
 
-from .layout import TEAMS, Layout
+from .layout import TEAMS, MarksTable
 from .students import StudentFinder
 
 _NO_STUDENT = "is not a student of this course"
@@ -26,7 +26,7 @@ class Recipient(NamedTuple):
 
 
 class RowReader:
-    def __init__(self, layout: Layout, finder: StudentFinder) -> None:
+    def __init__(self, layout: MarksTable, finder: StudentFinder) -> None:
         self._layout, self._finder = layout, finder
         self._groups = member_columns(layout.header, layout.meanings)
         self._people, self._teams = layout.columns(*PERSONAL), layout.columns(*TEAMS)

@@ -10,14 +10,14 @@ from tournament.core.number_parsing import format_number, parse_number, parse_sc
 
 from . import headings
 from .columns import Columns
-from .layout import Layout
+from .layout import MarksTable
 
 _MAX_FRACTION = Decimal("1.5")  # 150%, as a spreadsheet stores it
 _MAX_HINT = 1000  # A larger number in a heading is a year or an ID.
 
 
 def out_of(
-    layout: Layout, columns: Columns, maximum: Decimal, questions: Questions
+    layout: MarksTable, columns: Columns, maximum: Decimal, questions: Questions
 ) -> Decimal | None:
     """Return the scale of the numbers without a unit, or None until the instructor has chosen it.
 
@@ -44,7 +44,7 @@ def out_of(
     return Decimal(answer) if answer else None
 
 
-def _stated(layout: Layout, columns: Columns) -> set[Decimal]:
+def _stated(layout: MarksTable, columns: Columns) -> set[Decimal]:
     at = columns.marks
     found = headings.stated_maxima(layout.header[at])
     texts = [] if columns.maximum is None else layout.cells(columns.maximum)[:1]
@@ -59,7 +59,7 @@ def _stated(layout: Layout, columns: Columns) -> set[Decimal]:
     return found
 
 
-def _hints(layout: Layout, column: int, top: Decimal) -> set[Decimal]:
+def _hints(layout: MarksTable, column: int, top: Decimal) -> set[Decimal]:
     """Return the numbers that may be the maximum, as in "Report (20)" or in a title."""
     found = {
         one for _, cells in layout.above for text in cells for one in headings.stated_maxima(text)
@@ -77,7 +77,7 @@ def _choice(scale: Decimal, example: Decimal, maximum: Decimal, is_stated: bool)
     return f"{label}: {before} becomes {after} of {format_number(maximum)}"
 
 
-def apply_row_maxima(layout: Layout, columns: Columns) -> None:
+def apply_row_maxima(layout: MarksTable, columns: Columns) -> None:
     """Rewrite marks as fractions if the rows state different maxima."""
     if columns.maximum is None or len({*map(parse_number, layout.cells(columns.maximum))}) < 2:
         return

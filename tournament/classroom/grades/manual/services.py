@@ -5,7 +5,6 @@ Every function raises Refusal if the course is archived.
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 from decimal import Decimal
 
@@ -17,6 +16,7 @@ from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.services import lock_scheme
 from tournament.classroom.marks.text import rounded
+from tournament.core.digests import repr_digest
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed
@@ -25,7 +25,7 @@ from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
 
 from .import_plan import Plan, plan_import
-from .sheet import Sheet
+from .sheet import MarksFile
 
 MAX_NAME = 60
 
@@ -40,7 +40,7 @@ class Unresolved(Refusal):
 
 def version_of(column: Grading) -> str:
     """Return a value that a form sends back to show which name and maximum its user saw."""
-    return hashlib.sha256(repr((column.name, format_number(column.most))).encode()).hexdigest()
+    return repr_digest((column.name, format_number(column.most)))
 
 
 @transaction.atomic
@@ -93,7 +93,7 @@ def update(*, column: Grading, name: str, maximum: Decimal, actor: User, seen: s
 def import_grades(
     *,
     column: Grading,
-    sheet: Sheet,
+    sheet: MarksFile,
     actor: User,
     answers: Mapping[str, str] | None = None,
     confirmed: str = "",

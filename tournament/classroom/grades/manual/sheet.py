@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import csv
-import hashlib
 import io
 import re
 from dataclasses import dataclass, field
@@ -19,6 +18,7 @@ from tournament.classroom.rosters.table_reader import (
     read_rows,
     read_workbook,
 )
+from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 
 from .headings import titles
@@ -35,7 +35,7 @@ _WITHOUT_FORMATS = (
 
 
 @dataclass(frozen=True)
-class Sheet:
+class MarksFile:
     """The rows that have text, with their line numbers, and the parts of the file not read."""
 
     rows: Rows
@@ -44,7 +44,7 @@ class Sheet:
     @property
     def digest(self) -> str:
         texts = [[text for text in cells if text] for _, cells in self.rows]
-        return hashlib.sha256(repr(texts).encode()).hexdigest()
+        return repr_digest(texts)
 
     def as_text(self) -> str:
         """Return text that `read_text` reads as the same rows on the same lines."""
@@ -58,7 +58,7 @@ class Sheet:
         return text.getvalue()
 
 
-def read_file(data: bytes, name: str = "") -> Sheet:
+def read_file(data: bytes, name: str = "") -> MarksFile:
     """Read a text file or a workbook. Raises Refusal if it is not a table.
 
     `name` is that of the gradebook's column, which helps to find a workbook's sheet.
@@ -80,10 +80,10 @@ def read_file(data: bytes, name: str = "") -> Sheet:
         raise Refusal(f"The table has more than {MAX_LINES:,} lines. Import it in parts.")
     if any(any(cells[MAX_WIDTH:]) for _, cells in found):
         unread.append(f"The columns after the first {MAX_WIDTH:,}.")
-    return Sheet(rows, unread)
+    return MarksFile(rows, unread)
 
 
-def read_text(text: str) -> Sheet:
+def read_text(text: str) -> MarksFile:
     """Read cells that were pasted from a spreadsheet, or typed with a space before the marks."""
     typed = [(line, _TYPED_LINE.fullmatch(line)) for line in text.splitlines()]
     if all(found or not line.strip() for line, found in typed):
