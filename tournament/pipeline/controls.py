@@ -5,7 +5,7 @@ Every function locks the tournament before its jobs, as required by `core.databa
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from datetime import datetime
 from functools import partial
@@ -23,6 +23,7 @@ from tournament.core.sentences import (
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.agents import publishing
+from tournament.domain.files.references import release
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.deadlines import format_moment, open_extensions
@@ -35,7 +36,9 @@ from tournament.domain.tournaments.models import (
     AuditEvent,
     Entry,
     Failure,
+    Fault,
     Job,
+    Match,
     Tournament,
 )
 from tournament.domain.tournaments.previous_result import result_summary
@@ -48,11 +51,11 @@ from tournament.domain.tournaments.states import (
 )
 from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
 from tournament.pipeline import timeout_searches
-from tournament.pipeline.discarded_results import discard_matches
 from tournament.pipeline.job_specs import with_new_seeds
 from tournament.pipeline.knockout_work import knockout_work
 from tournament.results.notices.result_notifications import notify_job_change, notify_ranks
 from tournament.results.replays.gif_rendering import render_all
+from tournament.results.replays.models import Gif
 from tournament.results.totals import update_totals
 
 Actor = User | None
@@ -413,3 +416,13 @@ def reopen(tournament: Tournament, *, pair: bool = False) -> None:
         tournament.save(update_fields=["unpaired"])
     if tournament.state == TournamentState.FINISHED:
         move(tournament, TournamentState.RUNNING, finished_at=None)
+
+
+def discard_matches(locked: Sequence[Job]) -> None:
+    """Delete the matches, faults and GIFs of locked jobs, and release all of the jobs' files."""
+    matches = Match.objects.filter(job__in=locked)
+    release(Job.objects.filter(pk__in=[job.pk for job in locked]))
+    release(Gif.objects.filter(match__job__in=locked))
+    release(matches)
+    Fault.objects.filter(match__job__in=locked).delete()
+    matches.delete()

@@ -6,21 +6,24 @@ import hashlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from copy import copy
+from datetime import datetime
 from typing import Any
 
 from django.db import IntegrityError, transaction
 from django.db.models import Count
 from django.utils import timezone
 
-from tournament.classroom.courses.change_log import log_changes
+from tournament.classroom.courses.access import Access
 from tournament.classroom.series import services as series
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import unique_slug
+from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole, DeletedCourse
 from tournament.domain.layouts.models import CourseLayout
+from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline.games import copy_game
@@ -36,6 +39,18 @@ _INHERITED = (
     "comparisons",
     "comparison_matches",
 )
+_LABELS = {
+    "name": "Name",
+    "zone": "Time zone",
+    "access": "Access",
+    "hides_names": "Hide members' names from other teams",
+    "students_choose_teams": "Students can create, join and leave teams",
+    "max_team_size": "Maximum team size",
+    "teams_lock_at": "Lock teams at",
+    "practice_matches": "Practice matches per team in 24 hours",
+    "comparisons": "Comparisons per team in 24 hours",
+    "comparison_matches": "Maximum matches per comparison",
+}
 
 
 class TeamsTooLarge(Refusal):
@@ -155,3 +170,29 @@ def _atomic_with_unique_name() -> Iterator[None]:
             yield
     except IntegrityError as error:
         raise Refusal(NAME_TAKEN) from error
+
+
+def log_changes(*, before: Course, after: Course, by: User) -> None:
+    """Log each setting that differs. The caller must hold the lock on the course."""
+    sentences = [
+        f"Changed “{label}” from {_text(before, name)} to {_text(after, name)}."
+        for name, label in _LABELS.items()
+        if _value(before, name) != _value(after, name)
+    ]
+    if before.rules != after.rules:
+        sentences.append(f"{'Edited' if after.rules else 'Removed'} the course rules.")
+    for sentence in sentences:
+        CourseEvent.objects.create(course=after, actor=by, sentence=sentence)
+
+
+def _value(course: Course, name: str) -> object:
+    return f"“{Access.of(course).short_label}”" if name == "access" else getattr(course, name)
+
+
+def _text(course: Course, name: str) -> str:
+    value = _value(course, name)
+    if isinstance(value, bool):
+        return "on" if value else "off"
+    if isinstance(value, datetime):
+        return format_moment(value, course.zone)
+    return "not set" if value is None else str(value)

@@ -5,7 +5,10 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from pathlib import Path
+from statistics import fmean
 
+from pacman_engine.job.documents import MATCHES_PER_JOB
+from pacman_engine.state import AGENTS
 from pacman_engine.teams.library import Library
 from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.submission_downloads.contents import Download, Skipped
@@ -14,7 +17,9 @@ from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
 from tournament.domain.agents.models import Agent
+from tournament.domain.tournaments import time_estimates
 from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.labels import format_estimate
 from tournament.domain.tournaments.models import TimeoutSearch, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
@@ -24,7 +29,6 @@ from tournament.processes.run import game, history, matches, output
 from tournament.processes.run.background import run_tasks
 from tournament.processes.run.entrants import check_teams
 from tournament.processes.run.errors import RunError
-from tournament.processes.run.estimate import estimate_line
 from tournament.processes.run.marks import write_marks
 from tournament.processes.run.marks_check import check_marks, marks_lines
 from tournament.processes.run.options import Options
@@ -172,3 +176,25 @@ def _report_failures(tournament: Tournament, unchecked: int, folder: PrivateFold
 def _short(path: Path) -> str:
     """Return the path relative to the working directory if it is inside that directory."""
     return os.path.relpath(path) if path.is_relative_to(Path.cwd()) else str(path)
+
+
+def estimate_line(agents: Sequence[Agent], schedule: Schedule, length: int, workers: int) -> str:
+    """Return the number of pairings and their duration, from the times measured in the checks."""
+    baselines = sum(agent.team.is_baseline for agent in agents)
+    jobs = schedule.jobs(len(agents) - baselines, baselines)
+    mean = MATCHES_PER_JOB * fmean(_match_seconds(one, length) for one in agents)
+    estimate = time_estimates.estimate_jobs(
+        jobs=jobs, mean=mean, deviation=mean / 2, measured=0, side_by_side=workers
+    )
+    return (
+        f"A full run has {counted(jobs, 'pairing')}. With {counted(workers, 'worker')} and no "
+        f"earlier results, it takes {format_estimate(estimate)}."
+    )
+
+
+def _match_seconds(agent: Agent, length: int) -> float:
+    """Return the duration of a full-length match between two copies of the team."""
+    times = agent.check_row.report.get("time") or {}
+    move = fmean([seconds for _, seconds in times.get("moves", ())] or [0.0])
+    startup = fmean(list(times.get("startup", {}).values()) or [0.0])
+    return AGENTS * startup + length * (move + time_estimates.DEFAULT_SECONDS_PER_MOVE)

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 from pacman_engine.rules import Rules
 from pacman_engine.rules.text import full_title
-from tournament.domain.tournaments.models import Entry, Job, Tournament
+from tournament.domain.tournaments.models import Entry, Job, Match, Tournament, Winner
+from tournament.domain.tournaments.rulings import result_for
 from tournament.domain.tournaments.selectors import images_used
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.selectors import StandingsLine, tables
@@ -31,10 +32,10 @@ from tournament.web.static_report.contents import Contents, Pairing, load_rating
 from tournament.web.static_report.folder import Files, OutputFile
 from tournament.web.static_report.match_files import VIEWER_PAGE, MatchFiles, team_page
 from tournament.web.static_report.rendering import assets, render_page
-from tournament.web.static_report.team_results import PairingRow, team_context
-from tournament.web.static_report.top_pairing import top_pairing
+from tournament.web.static_report.team_results import PairingRow, match_result, team_context
 from tournament.web.tournaments.ranking_rules import RankingRules
 from tournament.web.tournaments.summary import summary
+from tournament.web.tournaments.views.job import verdict_of
 
 CELLS_PER_PAGE = 1024
 PROJECTOR_PAGE = "projector.html"
@@ -184,3 +185,41 @@ class Pages:
 
     def _job_url(self, job: Job) -> str:
         return self.links.pairing_url(self.contents.pairings[job.pk])
+
+
+@dataclass(frozen=True)
+class TopMatch:
+    """`url` is empty if the report lacks the match's replay."""
+
+    match: Match
+    url: str
+
+    @property
+    def result(self) -> str:
+        match = self.match
+        if match.ruling:
+            return match.ruling_words()
+        entry = match.red if match.winner == Winner.RED else match.blue
+        result = match_result(match, result_for(match, entry))
+        return result if match.winner == Winner.DRAW else f"{entry.team.name} {result.lower()}"
+
+
+@dataclass(frozen=True)
+class TopPairing:
+    verdict: str
+    url: str
+    gif_url: str
+    still_url: str
+    matches: list[TopMatch]
+
+
+def top_pairing(contents: Contents, links: MatchFiles) -> TopPairing | None:
+    """Return the best team's pairing against its best opponent that can be watched."""
+    best = next((line.entry for line in contents.lines if line.rank), None)
+    for pairing in contents.pairings_of[best.pk] if best else ():
+        job, url = pairing.job, links.pairing_url(pairing)
+        if url and job.counts:
+            gif, still = links.gif.get(job.pk, ("", ""))
+            matches = [TopMatch(one, links.watch.get(one.pk, "")) for one in pairing.matches]
+            return TopPairing(verdict_of(job), url, gif, still, matches)
+    return None

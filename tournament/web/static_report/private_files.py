@@ -6,13 +6,14 @@ import json
 from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from pacman_engine.match.log import LogDoc, log_for_display
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.timeout_location import Location
 from tournament.core.database.transactions import snapshot
 from tournament.core.files import store
+from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AgentState
@@ -20,13 +21,14 @@ from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.rulings import result_for
 from tournament.results.exports.tables import as_csv
+from tournament.results.fault_groups import LoggedFault, cause_of_row, group_by_cause
+from tournament.results.forfeits import MAX_ERRORS_SHOWN, for_display, logged_fault
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.failure_card import fault_title
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
 from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
 from tournament.web.static_report.private_page import CheckedSubmission, PrivatePage
 from tournament.web.static_report.rendering import font_files, render_page, style_sheet
-from tournament.web.static_report.team_errors import match_errors
 from tournament.web.static_report.team_results import (
     PairingRow,
     match_result,
@@ -192,3 +194,30 @@ def _fault_paragraphs(fault: dict[str, Any]) -> Iterator[str]:
     yield "\n".join([*lines, fault["message"]])
     if fault.get("hint"):
         yield f"Hint: {parse_hint(fault['hint'])[1]}"
+
+
+class TeamError(NamedTuple):
+    """The parameters of `components/failure.html`."""
+
+    fault: LoggedFault
+    place: str
+    cost: str
+
+
+def match_errors(contents: Contents, entry: Entry) -> list[TeamError]:
+    """Return the team's most frequent errors in the matches that the report shows."""
+    matches = {
+        fault: match
+        for pairing in contents.pairings_of[entry.pk]
+        for match in pairing.matches
+        for fault in pairing.faults[match.pk]
+        if fault.entry_id == entry.pk
+    }
+    return [
+        TeamError(
+            for_display(logged_fault(same[0], matches[same[0]])),
+            same[0].place,
+            f"This error ended {counted(len(same), 'match', 'matches')}",
+        )
+        for same in group_by_cause(matches, cause_of_row)[:MAX_ERRORS_SHOWN]
+    ]
