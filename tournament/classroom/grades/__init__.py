@@ -1,7 +1,7 @@
 """Grades calculated from tournament results, and their export to learning platforms.
 
-Start with `calculation`, which applies a scheme of `classroom.marks` to a column's results, and
-`services`, which publishes the grades. `schemes` edits the schemes, and `calculated` keeps their
-stored grades current. `gradebook` combines all schemes into one table with a weighted total.
+Start with `rules`, which decides every grade. `calculation` turns the teams' `results` into its
+input, `calculated` stores that input, and `services` releases what `comparison` shows. `schemes`,
+`override_services` and `manual` save what staff enter. `gradebook` adds the weighted total, and
 `platform_export` fills in a file from a platform such as Canvas or Moodle.
 """

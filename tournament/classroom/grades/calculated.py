@@ -30,8 +30,8 @@ from tournament.domain.tournaments.models import AuditEvent, Participant, Tourna
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES
 
-from . import unreleased
 from .calculation import calculate_grades, graded_tournaments, is_provisional
+from .comparison import unreleased
 from .models import CalculatedGrade, Grade, Grading, Recalculation
 
 KIND = "grades"

@@ -19,8 +19,8 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from .explanations import Explanation, Kind
 from .models import Grade, Grading
+from .results.team_marks import TeamMarks, team_marks
 from .rules import best_runs
-from .team_marks import TeamMarks, team_marks
 
 ABSENT = "Not a member of any team that played in this tournament."
 ABSENT_FROM_SERIES = "Not a member of any team that played in these runs."

@@ -19,9 +19,10 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
 from tournament.domain.courses.models import CourseRole, Enrolment
 
-from . import team_members, unreleased
-from .decision_text import describe
-from .entries import Entry, parse_entry
+from . import team_members
+from .comparison import unreleased
+from .comparison.decision_text import describe
+from .gradebook.entries import Entry, parse_entry
 from .models import Grading, Override, OverrideEvent, OverrideMember
 from .overrides import EXCUSED
 from .rules import ZERO

@@ -26,11 +26,13 @@ from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.visibility import withholding
 
-from . import calculated, disqualifications, missing_baselines, overrides, unreleased
+from . import calculated, disqualifications, overrides
 from .calculation import graded_tournaments, is_public, source_tournaments
+from .comparison import unreleased
+from .comparison.preview import Change, Preview
 from .models import Grade, Grading
-from .preview import Change, Preview
 from .rules import Mark
+from .scheme_texts import missing_baselines
 
 PROVISIONAL_WARNING = (
     "These grades are provisional. They follow the results, up or down, until you release them"

@@ -22,8 +22,8 @@ from tournament.results.notices.services import Notification, notify_users
 
 from . import calculated
 from .calculation import graded_tournaments
+from .comparison.preview import Change, Preview
 from .models import Grade, Grading
-from .preview import Change, Preview
 from .selectors import groups_of, preview_of, publication_blocker, runs_revealed_by, team_issues
 
 ALL = "all"

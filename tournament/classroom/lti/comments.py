@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from html.parser import HTMLParser
 
-from tournament.classroom.grades.feedback import ExistingFeedback, read_feedback
 from tournament.classroom.grades.platform_export.earlier_feedback import EarlierExplanations
+from tournament.classroom.grades.platform_export.feedback import ExistingFeedback, read_feedback
 
 _HTML = re.compile(r"</(p|div|a|li|span|b|i|em|strong|td|h\d)>|<br\s*/?>|<img\s", re.IGNORECASE)
 _BLOCKS = {"p", "div", "br", "li", "tr", "blockquote", "pre", *(f"h{n}" for n in range(1, 7))}

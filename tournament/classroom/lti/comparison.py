@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 
-from tournament.classroom.grades.feedback import FIRST_LINE, combine
 from tournament.classroom.grades.models import Grade
+from tournament.classroom.grades.platform_export.feedback import FIRST_LINE, combine
 from tournament.classroom.grades.platform_export.fill import scaled
 from tournament.classroom.grades.released import Released
 from tournament.classroom.marks.text import format_score, plain, rounded

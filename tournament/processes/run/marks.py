@@ -10,7 +10,11 @@ from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.course_files.reading import FileMarks
 from tournament.classroom.grades.calculation import reason_for_zero
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import TeamMarks, missing_matches_note, team_marks
+from tournament.classroom.grades.results.team_marks import (
+    TeamMarks,
+    missing_matches_note,
+    team_marks,
+)
 from tournament.classroom.marks.text import plain
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
 from tournament.domain.tournaments.models import Tournament

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from tournament.classroom.grades.late_penalties import LatePenalty
+from tournament.classroom.grades.results.late_penalties import LatePenalty
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.states import TournamentState

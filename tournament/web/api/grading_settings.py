@@ -7,9 +7,9 @@ from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
-from tournament.classroom.grades import plans
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import baseline_names
+from tournament.classroom.grades.results.team_marks import baseline_names
+from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks.document import DocumentError, read_parts, write_parts
 from tournament.classroom.marks.problems import plan_problems, scheme_problems
 from tournament.classroom.marks.scheme import MAX_MAXIMUM, MAX_PARTS, Part, Scheme

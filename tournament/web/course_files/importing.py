@@ -15,8 +15,8 @@ from pacman_engine.teams.upload.archive import builtin_team
 from pacman_engine.trials.ladder import label
 from tournament.classroom.course_files.baseline_names import file_names
 from tournament.classroom.course_files.reading import CourseFile, layout_file, name_key
-from tournament.classroom.grades.description import describe_parts
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.scheme_texts.description import describe_parts
 from tournament.classroom.marks.document import DocumentError, hyphenated
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal

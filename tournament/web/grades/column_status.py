@@ -9,7 +9,7 @@ from typing import Any
 from django.http import HttpRequest
 
 from tournament.classroom.grades import selectors
-from tournament.classroom.grades.overview import Overview
+from tournament.classroom.grades.comparison.overview import Overview
 from tournament.classroom.marks.text import plain, rounded
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import AuditEvent

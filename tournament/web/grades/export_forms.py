@@ -9,9 +9,9 @@ from django import forms
 from django.core import signing
 from django.http import QueryDict
 
-from tournament.classroom.grades.feedback import Feedback
 from tournament.classroom.grades.platform_export import platforms
 from tournament.classroom.grades.platform_export.export import default_feedback
+from tournament.classroom.grades.platform_export.feedback import Feedback
 from tournament.classroom.grades.platform_export.fill import PERCENT
 from tournament.classroom.grades.platform_export.matching import suggest_column
 from tournament.classroom.grades.platform_export.sheet import NEW, Sheet

@@ -9,15 +9,15 @@ from functools import cached_property
 from typing import NamedTuple, TypeVar
 
 from pacman_engine.match.text import ordinal
-from tournament.classroom.grades import missing_baselines, plans
 from tournament.classroom.grades.explanations import Explanation
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import (
+from tournament.classroom.grades.results.team_marks import (
     TeamMarks,
     added_up,
     missing_matches_note,
     team_marks,
 )
+from tournament.classroom.grades.scheme_texts import missing_baselines, plans
 from tournament.classroom.marks.calculation import calculate
 from tournament.classroom.marks.examples import TEAMS, example_teams
 from tournament.classroom.marks.problems import plan_problems, ranking_note

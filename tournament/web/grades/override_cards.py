@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
-from tournament.classroom.grades.causes import cause_of
-from tournament.classroom.grades.decision_text import describe
+from tournament.classroom.grades.comparison.causes import cause_of
+from tournament.classroom.grades.comparison.decision_text import describe
+from tournament.classroom.grades.comparison.preview import Change
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.override_services import Target
-from tournament.classroom.grades.preview import Change
 from tournament.classroom.grades.selectors import TeamIssue
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import CourseRole

@@ -11,9 +11,10 @@ from typing import Any
 from django import forms
 from django.db.models import Q
 
-from tournament.classroom.grades import plans, stored_parts
+from tournament.classroom.grades import stored_parts
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import baseline_names
+from tournament.classroom.grades.results.team_marks import baseline_names
+from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks import templates
 from tournament.classroom.marks.description import LABELS
 from tournament.classroom.marks.problems import Plan, SchemeProblem, plan_problems, scheme_problems

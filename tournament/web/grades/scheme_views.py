@@ -8,8 +8,8 @@ from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.grades import schemes
-from tournament.classroom.grades.description import describe
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.scheme_texts.description import describe
 from tournament.classroom.series.models import Series
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from django.db.models import prefetch_related_objects
 
-from tournament.classroom.grades.causes import cause_of
+from tournament.classroom.grades.comparison.causes import cause_of
+from tournament.classroom.grades.comparison.preview import Change
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.preview import Change
 from tournament.classroom.grades.selectors import causes_of_changes
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent

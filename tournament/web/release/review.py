@@ -9,9 +9,10 @@ from django.http import QueryDict
 from django.urls import reverse
 
 from tournament.classroom import release
-from tournament.classroom.grades import calculated, missing_baselines, selectors
+from tournament.classroom.grades import calculated, selectors
 from tournament.classroom.grades.calculation import graded_tournaments
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.scheme_texts import missing_baselines
 from tournament.core.plurals import listed
 from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.models import PERSONAL, Tournament

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from django.http import QueryDict
 
-from tournament.classroom.grades.preview import Preview
+from tournament.classroom.grades.comparison.preview import Preview
 from tournament.classroom.grades.selectors import Group
 from tournament.classroom.grades.services import ALL
 

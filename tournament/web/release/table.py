@@ -10,8 +10,8 @@ from typing import NamedTuple
 from django.core.paginator import Paginator
 from django.db.models import prefetch_related_objects
 
+from tournament.classroom.grades.comparison.preview import Change, Preview
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.preview import Change, Preview
 from tournament.classroom.grades.rules import Mark, rescaled
 from tournament.classroom.grades.selectors import Group
 from tournament.classroom.marks.text import rounded

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from django.db.models import Count
 
 from tournament.classroom.grades.calculation import graded_tournaments
+from tournament.classroom.grades.comparison.preview import Change
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.preview import Change
 from tournament.classroom.grades.rules import Mark
 from tournament.classroom.grades.selectors import Group
 from tournament.domain.tournaments.models import Participant

@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from pacman_engine.match.text import ordinal
-from tournament.classroom.grades.run_results import Results, TeamResult
+from tournament.classroom.grades.results.run_results import Results, TeamResult
 from tournament.classroom.marks.text import plain
 from tournament.classroom.series.season import Run
 from tournament.domain.tournaments.states import EntryState, TournamentState

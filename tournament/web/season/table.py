@@ -18,7 +18,7 @@ from django.http import QueryDict
 from django.urls import reverse
 
 from tournament.classroom.grades.models import Grade, Grading
-from tournament.classroom.grades.run_results import results_of
+from tournament.classroom.grades.results.run_results import results_of
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.season import Run
 from tournament.core.database import folding

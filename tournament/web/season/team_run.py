@@ -12,7 +12,7 @@ from django.http import QueryDict
 from pacman_engine.match.text import ordinal
 from tournament.classroom.grades.explanations import Explanation
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.run_results import TeamResult, has_marks, results_of
+from tournament.classroom.grades.results.run_results import TeamResult, has_marks, results_of
 from tournament.classroom.marks.text import score
 from tournament.classroom.series.season import Run
 from tournament.core.database import folding

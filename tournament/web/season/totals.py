@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from django.urls import reverse
 
+from tournament.classroom.grades.comparison.overview import Overview
 from tournament.classroom.grades.gradebook.cells import Cell
-from tournament.classroom.grades.overview import Overview
-from tournament.classroom.grades.run_results import average_ranks
+from tournament.classroom.grades.results.run_results import average_ranks
 from tournament.classroom.marks.text import plain
 from tournament.classroom.series.models import Series
 from tournament.domain.courses.models import Enrolment

@@ -12,7 +12,7 @@ from django.urls import reverse
 from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.classroom.grades.description import describe_all
+from tournament.classroom.grades.scheme_texts.description import describe_all
 from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Resource, course_access

@@ -23,7 +23,7 @@ from tests.tournament.web.api.test_tournament_management import post
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated, override_services, released, selectors
-from tournament.classroom.grades.causes import cause_of
+from tournament.classroom.grades.comparison.causes import cause_of
 from tournament.classroom.grades.explanations import Explanation, Kind
 from tournament.classroom.grades.gradebook.exports import table_rows, total_source
 from tournament.classroom.grades.manual import services as manual

@@ -11,8 +11,8 @@ from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import calculate_grades
-from tournament.classroom.grades.feedback import FIRST_LINE
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.platform_export.feedback import FIRST_LINE
 from tournament.classroom.grades.platform_export.sheet import NEW
 from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.domain.tournaments.models import AuditEvent, Entry

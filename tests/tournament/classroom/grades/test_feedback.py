@@ -2,8 +2,13 @@
 
 import pytest
 
-from tournament.classroom.grades.feedback import FIRST_LINE, LAST_LINE, combine, read_feedback
 from tournament.classroom.grades.platform_export.earlier_feedback import EarlierExplanations
+from tournament.classroom.grades.platform_export.feedback import (
+    FIRST_LINE,
+    LAST_LINE,
+    combine,
+    read_feedback,
+)
 
 TOTAL = "Total: 0.00 of 50, scaled to 0.00 of 20."
 

@@ -6,7 +6,7 @@ import pytest
 
 from tests.tournament.domain.tournaments.moments import DUE, TICK, at, end
 from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
-from tournament.classroom.grades.late_penalties import penalties_of
+from tournament.classroom.grades.results.late_penalties import penalties_of
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Tournament
 

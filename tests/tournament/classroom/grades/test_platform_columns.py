@@ -4,9 +4,9 @@ from decimal import Decimal
 
 import pytest
 
-from tournament.classroom.grades.feedback import Feedback
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.platform_export.export import Export
+from tournament.classroom.grades.platform_export.feedback import Feedback
 from tournament.classroom.grades.platform_export.fill import fill
 from tournament.classroom.grades.platform_export.matching import suggest_column
 from tournament.classroom.grades.platform_export.platforms import (

@@ -16,7 +16,7 @@ from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated
-from tournament.classroom.grades.decision_text import KEPT
+from tournament.classroom.grades.comparison.decision_text import KEPT
 from tournament.classroom.grades.gradebook.cells import KEPT as KEPT_LABEL
 from tournament.classroom.grades.gradebook.cells import OUTDATED
 from tournament.classroom.grades.gradebook.exports import table_rows

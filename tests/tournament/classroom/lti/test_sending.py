@@ -15,8 +15,8 @@ from tests.tournament.factories import make_played_tournament
 from tournament.classroom.courses.lifecycle import archive
 from tournament.classroom.deletion.courses import delete_course, remove_rows
 from tournament.classroom.grades import schemes
+from tournament.classroom.grades.comparison.preview import NO_TEAM
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.preview import NO_TEAM
 from tournament.classroom.lti import sender
 from tournament.classroom.lti.comments import read_comment
 from tournament.classroom.lti.models import Connection, SectionMember, SentGrade, Transfer

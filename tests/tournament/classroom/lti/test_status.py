@@ -7,7 +7,7 @@ from tests.tournament.classroom.lti.fake_platform import ACTIVITY
 from tests.tournament.classroom.lti.steps import in_both, launch, path_of, submit, sync
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.classroom.grades import schemes
-from tournament.classroom.grades.preview import NO_TEAM
+from tournament.classroom.grades.comparison.preview import NO_TEAM
 from tournament.classroom.people.merge_plan import plan_merge
 from tournament.classroom.people.merging import merge
 from tournament.domain.courses.models import Enrolment

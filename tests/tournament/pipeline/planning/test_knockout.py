@@ -30,7 +30,7 @@ from tests.tournament.simulated_term import (
 )
 from tournament.classroom.disputes.services import apply_ruling
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.team_marks import team_marks
+from tournament.classroom.grades.results.team_marks import team_marks
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Team

@@ -16,7 +16,7 @@ from tests.tournament.simulated_term import (
     update_ratings,
 )
 from tournament.classroom.disputes.services import preview
-from tournament.classroom.grades.baseline_comparison import comparisons
+from tournament.classroom.grades.results.baseline_comparison import comparisons
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.pipeline import controls

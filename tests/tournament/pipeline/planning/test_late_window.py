@@ -11,7 +11,7 @@ from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tests.tournament.simulated_term import DAY, HOUR, play_quickly, play_to_completion, tick, utc
 from tournament.classroom.grades.calculation import calculate_grades
-from tournament.classroom.grades.late_penalties import penalties_of
+from tournament.classroom.grades.results.late_penalties import penalties_of
 from tournament.classroom.series import services as series_services
 from tournament.classroom.series.calendar_feed import render_calendar
 from tournament.classroom.series.planned_deadlines import planned_deadlines

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import NamedTuple
 
-from tournament.classroom.grades import overrides, stored_grades
+from tournament.classroom.grades import overrides
+from tournament.classroom.grades.comparison import stored_grades
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.rules import Decision, Overrides, decide
 from tournament.domain.courses.models import Course

@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from decimal import Decimal
 
-from tournament.classroom.grades import description, selectors
+from tournament.classroom.grades import selectors
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.scheme_texts import description
 from tournament.domain.courses.models import Course
 
 from .totals import PERCENT, Total, percent_of, total_of, weight_sum

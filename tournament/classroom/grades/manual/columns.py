@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from django.utils.text import Truncator, capfirst
 
-from tournament.classroom.grades.entries import is_entry
+from tournament.classroom.grades.gradebook.entries import is_entry
 from tournament.classroom.rosters.headings import PERSONAL, Meaning
 from tournament.classroom.rosters.import_questions import Questions, examples
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from django.utils.text import Truncator, capfirst
 
 from tournament.classroom.grades import overrides
-from tournament.classroom.grades.entries import EXCUSE, Entry, is_entry, parse_entry
+from tournament.classroom.grades.gradebook.entries import EXCUSE, Entry, is_entry, parse_entry
 from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
 from tournament.classroom.grades.rules import decide
 from tournament.classroom.rosters.headings import PERSONAL

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 
-from tournament.classroom.grades.entries import is_entry
+from tournament.classroom.grades.gradebook.entries import is_entry
 from tournament.classroom.grades.platform_export import moodle
 from tournament.classroom.grades.platform_export.platforms import sheet_of
 from tournament.classroom.grades.platform_export.platforms.moodle_gradebook import MoodleGradebook

@@ -10,8 +10,9 @@ from decimal import Decimal
 
 from django.db import transaction
 
-from tournament.classroom.grades import calculated, override_services, unreleased
-from tournament.classroom.grades.entries import MAX_MARKS
+from tournament.classroom.grades import calculated, override_services
+from tournament.classroom.grades.comparison import unreleased
+from tournament.classroom.grades.gradebook.entries import MAX_MARKS
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.services import lock_scheme

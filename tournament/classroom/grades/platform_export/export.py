@@ -12,7 +12,6 @@ from typing import Any
 from django.utils.text import Truncator
 
 from tournament.classroom.grades import selectors
-from tournament.classroom.grades.feedback import Feedback, cannot_keep_comments, combine
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.marks.text import format_score, rounded
 from tournament.classroom.rosters.import_questions import examples
@@ -23,6 +22,7 @@ from tournament.domain.courses.models import Enrolment
 
 from .cells import is_text_column
 from .earlier_feedback import EarlierExplanations
+from .feedback import Feedback, cannot_keep_comments, combine
 from .fill import NO_GRADE_NOTE, PERCENT, Row, fill
 from .matching import has_title
 from .memberless_teams import memberless_grades

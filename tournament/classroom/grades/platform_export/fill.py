@@ -8,7 +8,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 
-from tournament.classroom.grades.feedback import ExistingFeedback, read_feedback
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.marks.text import rounded
 from tournament.classroom.rosters.headings import Meaning
@@ -20,6 +19,7 @@ from tournament.domain.courses.models import Enrolment
 
 from .cells import NO_GRADE
 from .earlier_feedback import EarlierExplanations
+from .feedback import ExistingFeedback, read_feedback
 from .matching import find_person
 from .participants import ParticipantIndex, graded_team
 from .sheet import NEW, Sheet

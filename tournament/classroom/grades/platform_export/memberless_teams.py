@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.calculation import graded_tournaments, reason_for_zero
-from tournament.classroom.grades.decision_text import explained
+from tournament.classroom.grades.comparison.decision_text import explained
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.results.team_marks import team_marks
 from tournament.classroom.grades.rules import ZERO, Decision, Mark, with_overrides
-from tournament.classroom.grades.team_marks import team_marks
 from tournament.classroom.marks.text import rounded
 from tournament.domain.tournaments.lateness import days_late
 

@@ -10,7 +10,7 @@ from django.utils.http import content_disposition_header
 from django.views.decorators.http import require_POST, require_safe
 
 from pacman_engine.teams.upload.archive import ArchiveError
-from tournament.classroom.grades.late_penalties import penalties_of
+from tournament.classroom.grades.results.late_penalties import penalties_of
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.agents import publishing, selectors

@@ -9,12 +9,12 @@ from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
 
 from tournament.classroom.grades import calculated, disqualifications, models, selectors
+from tournament.classroom.grades.comparison.preview import Change
 from tournament.classroom.grades.disqualifications import ByStudent
 from tournament.classroom.grades.gradebook import listing, totals
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.student import Item, report_for
 from tournament.classroom.grades.gradebook.table import Row, load_rows
-from tournament.classroom.grades.preview import Change
 from tournament.classroom.grades.rules import Mark
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource

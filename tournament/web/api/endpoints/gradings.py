@@ -8,18 +8,11 @@ from typing import Any
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema, Status
 
-from tournament.classroom.grades import (
-    calculated,
-    description,
-    missing_baselines,
-    models,
-    schemes,
-    selectors,
-    services,
-)
+from tournament.classroom.grades import calculated, models, schemes, selectors, services
+from tournament.classroom.grades.comparison.preview import Change, Preview
 from tournament.classroom.grades.gradebook import totals, weights
 from tournament.classroom.grades.manual import services as manual
-from tournament.classroom.grades.preview import Change, Preview
+from tournament.classroom.grades.scheme_texts import description, missing_baselines
 from tournament.classroom.marks.document import write_parts
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted, listed

@@ -10,7 +10,7 @@ from enum import StrEnum
 from ninja import Field, Schema
 
 from pacman_engine.trials.plan import Level
-from tournament.classroom.grades.late_penalties import penalties_of
+from tournament.classroom.grades.results.late_penalties import penalties_of
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.selectors import playing_agents_of
 from tournament.domain.agents.states import AgentState

@@ -11,11 +11,12 @@ from decimal import Decimal
 from functools import cached_property
 from statistics import median
 
+from tournament.classroom.grades import overrides
+from tournament.classroom.grades.gradebook.cells import Columns, load_cells
+from tournament.classroom.grades.models import Grading
 from tournament.domain.courses.models import CourseRole
 
-from . import overrides, unreleased
-from .gradebook.cells import Columns, load_cells
-from .models import Grading
+from . import unreleased
 from .preview import Change
 
 

@@ -7,6 +7,9 @@ from __future__ import annotations
 
 from django.db.models import Q
 
+from tournament.classroom.grades.calculation import graded_tournaments, source_tournaments
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.results.team_marks import baseline_names
 from tournament.classroom.marks.description import label_of
 from tournament.classroom.marks.scheme import SHARES, Against, Measure, Part, Scheme
 from tournament.core.plurals import listed
@@ -15,10 +18,6 @@ from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
-
-from .calculation import graded_tournaments, source_tournaments
-from .models import Grading
-from .team_marks import baseline_names
 
 _LISTED_RUNS = 3
 

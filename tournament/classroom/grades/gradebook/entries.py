@@ -7,13 +7,12 @@ from typing import NamedTuple
 
 from django.utils.text import Truncator
 
+from tournament.classroom.grades.models import Override
+from tournament.classroom.grades.overrides import EXCUSED
+from tournament.classroom.grades.rules import ZERO
 from tournament.classroom.marks.text import rounded
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import as_thousands, format_number, parse_score
-
-from .models import Override
-from .overrides import EXCUSED
-from .rules import ZERO
 
 MAX_MARKS = 9999
 _EXCUSES = (EXCUSED.lower(), "excused")

@@ -5,15 +5,14 @@ from __future__ import annotations
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.results.team_marks import baseline_names
 from tournament.classroom.marks.problems import Plan, plan_problems
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import TournamentState
-
-from .models import Grading
-from .team_marks import baseline_names
 
 
 def plan_of(source: Tournament | Series) -> Plan:

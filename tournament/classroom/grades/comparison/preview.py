@@ -9,12 +9,11 @@ from datetime import datetime
 from functools import cached_property
 from typing import cast
 
+from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.rules import Decision, Mark
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Entry
-
-from .models import Grade, Grading
-from .rules import Decision, Mark
 
 NO_TEAM = "none"
 

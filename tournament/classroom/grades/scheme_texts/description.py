@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.results.team_marks import baseline_names
 from tournament.classroom.marks.description import describe_part
 from tournament.classroom.marks.scheme import BY_BEATING, Names
 from tournament.classroom.marks.text import marks, plain
 from tournament.core.plurals import counted
-
-from .models import Grading
-from .team_marks import baseline_names
 
 
 def describe(grading: Grading) -> list[str]:

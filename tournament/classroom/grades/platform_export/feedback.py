@@ -15,9 +15,9 @@ from django.db import models
 from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
-from .platform_export.cells import raw_cell
-from .platform_export.earlier_feedback import EarlierExplanations
-from .platform_export.sheet import Sheet
+from .cells import raw_cell
+from .earlier_feedback import EarlierExplanations
+from .sheet import Sheet
 
 FIRST_LINE = "[Pacman grade explanation]"
 LAST_LINE = "[End of Pacman grade explanation]"

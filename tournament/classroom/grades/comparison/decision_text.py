@@ -4,11 +4,20 @@ from __future__ import annotations
 
 from decimal import Decimal
 
+from tournament.classroom.grades.explanations import Explanation, Kind
+from tournament.classroom.grades.models import Override
+from tournament.classroom.grades.rules import (
+    ADJUST,
+    EXCUSE,
+    SET,
+    ZERO,
+    Decision,
+    Mark,
+    Rule,
+    scaled_value,
+    value_after,
+)
 from tournament.classroom.marks.text import format_score, marks
-
-from .explanations import Explanation, Kind
-from .models import Override
-from .rules import ADJUST, EXCUSE, SET, ZERO, Decision, Mark, Rule, scaled_value, value_after
 
 KEPT = "Your earlier result was kept, because a recalculation would have lowered or removed it."
 # A comment is shown in double quotation marks.

@@ -11,12 +11,11 @@ from typing import Any
 from django.db.models import Case, Field, Q, QuerySet, TextField, When
 from django.db.models.functions import Cast, Coalesce
 
+from tournament.classroom.grades.explanations import Explanation
+from tournament.classroom.grades.hundredths import from_hundredths, hundredths
+from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading
+from tournament.classroom.grades.rules import Mark, Overrides
 from tournament.classroom.marks.text import rounded
-
-from .explanations import Explanation
-from .hundredths import from_hundredths, hundredths
-from .models import CalculatedGrade, Grade, Grading
-from .rules import Mark, Overrides
 
 Marks = defaultdict[int, dict[int, Mark]]
 """Grades by scheme ID, and then by enrolment ID. Equal grades in a column are one object."""

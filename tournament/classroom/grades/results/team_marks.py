@@ -7,6 +7,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from decimal import Decimal
 
+from tournament.classroom.grades.explanations import Explanation
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.rules import DISQUALIFIED, LATE, Sanctions, late_penalty
 from tournament.classroom.marks.calculation import PartMarks, calculate
 from tournament.classroom.marks.scheme import Names
 from tournament.classroom.marks.text import marks, plain
@@ -17,9 +20,6 @@ from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.selectors import StandingsLine, standings
 
 from .entry_results import results_by_entry
-from .explanations import Explanation
-from .models import Grading
-from .rules import DISQUALIFIED, LATE, Sanctions, late_penalty
 
 
 @dataclass(frozen=True)

@@ -8,15 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
+from tournament.classroom.grades import overrides
+from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.rules import decide
 from tournament.classroom.marks.text import rounded
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import Enrolment
 
-from . import overrides, stored_grades
+from . import stored_grades
 from .decision_text import explained
-from .models import Grade, Grading
 from .preview import Change, Column
-from .rules import decide
 
 
 def rows(

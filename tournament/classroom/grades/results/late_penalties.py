@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from django.db.models import Exists, OuterRef, Q
 
+from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Agent
@@ -15,8 +16,6 @@ from tournament.domain.tournaments.deadline_rule import minute_of
 from tournament.domain.tournaments.lateness import PENALISED, days_late_with
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
-
-from .models import Grading
 
 
 class LatePenalty(NamedTuple):

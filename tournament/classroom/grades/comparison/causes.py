@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from tournament.classroom.grades.calculation import graded_tournaments
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.rules import LATE, Mark, new_sanctions
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import EntryState
 
-from .calculation import graded_tournaments
-from .models import Grading
 from .preview import Change
-from .rules import LATE, Mark, new_sanctions
 
 
 def cause_of(row: Change, correction: str = "", other_event: str = "") -> str:

@@ -15,6 +15,8 @@ from typing import NamedTuple
 from django.db.models import Avg, Count
 
 from pacman_engine.job.documents import MATCHES_PER_JOB
+from tournament.classroom.grades.explanations import Explanation
+from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.core.cache import TimedCache
 from tournament.domain.tournaments.actions import Action
@@ -25,8 +27,6 @@ from tournament.results.agent_status import MAX_FORFEIT_SHARE
 from tournament.results.standings.models import EntryTotals
 from tournament.results.standings.selectors import standings
 
-from .explanations import Explanation
-from .models import Grading
 from .team_marks import team_marks
 
 _KEEP_SECONDS = 24 * 3600

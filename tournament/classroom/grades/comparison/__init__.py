@@ -1,0 +1,1 @@
+"""The released grades beside those that a release would give. Start with `unreleased`."""
