@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pacman_engine.observation import NOISE_VALUES, in_sight, match_noise, observe
-from pacman_engine.rules import MODERN
+from pacman_engine.rules import MODERN, Rules
 from pacman_engine.state import State
 from tests.pacman_engine.random_games import corridor, random_actions
 
@@ -43,3 +44,25 @@ def test_noise_uses_all_thirteen_values_about_equally():
     assert sum(counts) == 8000
     assert min(counts) > 500
     assert max(counts) < 740
+
+
+def placed(rules, cells):
+    state = State.initial(corridor(), Rules.named(rules), 10)
+    for agent, (x, y) in cells.items():
+        state.agents[agent] = state.agents[agent]._replace(x=x, y=y)
+    return state
+
+
+@pytest.mark.parametrize("looking", [0, 2])
+@pytest.mark.parametrize(("cell", "is_seen"), [((6, 4), True), ((7, 4), False), ((6, 5), False)])
+def test_an_enemy_is_seen_within_five_steps_of_either_teammate(looking, cell, is_seen):
+    state = placed("modern", {looking: (3, 2), 2 - looking: (1, 1), 1: cell})
+    assert observe(state, 0, (0, 0, 0, 0)).state.agents[1].visible == is_seen
+
+
+@pytest.mark.parametrize(
+    ("distances", "expected"), [("noisy", (9, -2, 19, 9)), ("exact", (8, 0, 16, 5)), ("none", ())]
+)
+def test_the_rules_decide_the_distance_readings(distances, expected):
+    found = observe(placed(f"modern,distances={distances}", {0: (6, 4)}), 1, (1, -2, 3, 4))
+    assert (found.agent, found.distances) == (1, expected)

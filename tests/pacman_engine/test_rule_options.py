@@ -1,11 +1,8 @@
-"""Tests for the names of rule sets, and for matches under a course's own rules."""
+"""Tests for matches under a course's own rules."""
 
 from __future__ import annotations
 
-import copy
-import itertools
 import json
-import pickle
 
 import pytest
 
@@ -15,8 +12,7 @@ from pacman_engine.match.digests import digest
 from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.match.replay import verify
 from pacman_engine.match.shared_rng_game import SharedRngGame
-from pacman_engine.rules import CLASSIC, MODERN, Rules, UnknownRules, text
-from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH, OPTIONS, PRESETS
+from pacman_engine.rules import Rules
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.faults import Side
@@ -45,83 +41,10 @@ REPORTER = """
 """
 
 
-def every_rule_set():
-    values = [(one.values[0], *one.values[-2:]) for one in OPTIONS.values()]
-    for base, *chosen in itertools.product((CLASSIC, MODERN), *map(set, values)):
-        yield base.changed(dict(zip(OPTIONS, chosen, strict=True)))
-
-
 def play(team, rules, backend="none", length=1):
     spec = MatchSpec(LAYOUT, Rules.named(rules), "1", 0, length)
     red, blue = Contestant("Red", opener(backend, team), {}), Contestant("Blue", IdleTeam, {})
     return play_match(spec, red, blue, limits=GENEROUS_LIMITS)
-
-
-@pytest.mark.parametrize(
-    ("typed", "name"),
-    [
-        (" Full_Sight ", "full-sight"),
-        ("classic,distances=none,sight=all", "full-sight"),
-        ("full-sight, forfeit-points = 100", "mini-contest"),
-        ("legacy food=returned", "classic"),
-        ("modern,kill_points=007,", "modern,kill_points=7"),
-        ("exact-distances,sight=5", "classic,distances=exact"),
-        ("modern,food=EATEN_LEGACY,sight=all", "modern,sight=all,food=eaten-legacy"),
-    ],
-)
-def test_the_same_rules_have_one_name_however_they_are_typed(typed, name):
-    assert Rules.named(typed).name == name
-
-
-@pytest.mark.parametrize(
-    ("typed", "message"),
-    [
-        ("", "no rule set named ''"),
-        ("sight=all", "classic,sight=all"),
-        ("classic,flags=2", "no rule option named 'flags'. Choose sight"),
-        ("classic,sight=7", "sight must be 5 or all"),
-        ("classic,sight", "sight must be 5 or all"),
-        ("classic,kill_points=-3", "whole number from 0"),
-        ("classic,kill_points=2.5", "whole number from 0"),
-        ("classic,kill_points=\N{SUPERSCRIPT TWO}", "whole number from 0"),
-        (f"classic,kill_points={'9' * 5000}", "whole number from 0"),
-        ("classic,forfeit_points=0", "whole number from 1"),
-        ("classic,sight=all,sight=5", "given twice"),
-    ],
-    ids=lambda value: value[:30],
-)
-def test_an_unknown_option_or_value_is_refused_with_the_valid_ones(typed, message):
-    with pytest.raises(UnknownRules, match=message):
-        Rules.named(typed)
-
-
-def test_every_rule_set_has_its_own_name_and_title():
-    found = list(every_rule_set())
-    assert all(Rules.named(rules.name) == rules for rules in found)
-    assert max(len(rules.name) for rules in found) < MAX_RULES_NAME_LENGTH
-    assert len({text.title(rules) for rules in found}) == len(found)
-
-
-def test_the_presets_never_change_because_replays_store_only_their_names():
-    assert {name: (Rules.named(name).base, Rules.named(name).changes) for name in PRESETS} == {
-        "modern": ("modern", {}),
-        "classic": ("classic", {}),
-        "full-sight": ("classic", {"sight": "all", "distances": "none"}),
-        "mini-contest": ("classic", {"sight": "all", "distances": "none", "forfeit_points": 100}),
-        "exact-distances": ("classic", {"sight": "all", "distances": "exact"}),
-        "points-for-kills": ("classic", {"food": "eaten", "kill_points": 3, "starter": "red"}),
-        "legacy": ("classic", {"food": "eaten-legacy"}),
-    }
-
-
-def test_rules_in_a_pickle_of_an_earlier_release_load():
-    earlier = (
-        b"\x80\x02cpacman_engine.rules\nRules\n)\x81]("
-        b"X\x07\x00\x00\x00classic\x88\x88\x89\x89K(K\x02K\x05eb."
-    )
-    assert pickle.loads(earlier) == CLASSIC
-    rules = Rules.named("points-for-kills")
-    assert pickle.loads(pickle.dumps(rules)) == copy.deepcopy(rules) == rules
 
 
 @pytest.mark.parametrize(

@@ -1,8 +1,10 @@
 """Tests for which of a library's files a team gets beside its own."""
 
+import hashlib
+
 import pytest
 
-from pacman_engine.teams.library import MAX_ANALYSED_BYTES, Library
+from pacman_engine.teams.library import MAX_ANALYSED_BYTES, Library, sha256_of
 from pacman_engine.teams.loader.team_folders import INSTALLED
 
 
@@ -59,3 +61,14 @@ def test_a_package_counts_as_installed_if_its_source_exceeds_the_limit(extra, ma
     files = {"plans/a.py": full, "plans/red/b.py": extra, "plans/c.txt": b"#", "d.py": full + b"#"}
     merged = Library(files).beside({}, "myTeam.py")
     assert {path: merged[path] for path in merged.keys() - files.keys()} == markers
+
+
+def test_teams_can_import_only_the_top_level_modules_and_packages():
+    paths = ["b.py", "a/c/d.py", "__init__.py", "my-notes.py", "data/table.txt"]
+    assert Library(dict.fromkeys(paths, b"")).modules == ["a", "b"]
+
+
+def test_a_library_is_named_by_the_digest_of_its_one_zip_file():
+    data = (library := Library({"plans.py": b""})).to_zip()
+    assert Library.parse(data) == library
+    assert (sha256_of(library), sha256_of(None)) == (hashlib.sha256(data).hexdigest(), "")

@@ -3,7 +3,8 @@
 import random
 from decimal import Decimal
 
-from tournament.classroom.grades.gradebook.totals import share_of, total_of
+from tests.tournament.classroom.marks.facts import facts
+from tournament.classroom.grades.gradebook.totals import Weighting, fraction, share_of, total_of
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.marks.text import rounded
@@ -84,3 +85,24 @@ def test_a_new_column_gets_no_weight_once_another_has_left_the_total(course):
     assert default_weight(course) == 1
     course.gradings.create(name="Left out", weight=None)
     assert default_weight(course) is None
+
+
+def test_a_total_names_the_grades_that_are_provisional_missing_or_pending():
+    schemes = columns(1, 2, 3, 4, None)
+    grades = {pk: Grade(value=Decimal(5), most=20, is_provisional=pk == 2) for pk in (1, 2, 5)}
+    found = total_of(grades, schemes, [*schemes[:3], schemes[4]], schemes[3:])
+    assert (found.provisional, found.missing) == ([schemes[1]], [schemes[2]])
+    assert (found.is_complete, total([1, 1], [0]).is_complete) == (False, True)
+    assert [facts(line, "provisional") for line in found.explanation().splitlines()] == [
+        "7.5 60",
+        "1 10% 5 20 2.5",
+        "2 20% 5 20 5 provisional",
+        "3 30% 0",
+        "4 40%",
+    ]
+    assert Weighting(schemes[:3], Decimal(10)).value(grades) == found.value
+
+
+def test_a_column_without_marks_adds_nothing():
+    assert str(total([1], [5], most=0).value) == "0.00"
+    assert [fraction(Grade(value=Decimal(5), most=most)) for most in (0, 20)] == [0, 0.25]

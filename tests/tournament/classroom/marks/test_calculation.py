@@ -8,14 +8,16 @@ from random import Random
 
 import pytest
 
+from tests.tournament.classroom.marks.facts import facts
 from tests.tournament.classroom.marks.real_schemes import example
 from tournament.classroom.course_files.reading import read_course_file
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.calculation import calculate
 from tournament.classroom.marks.document import read_parts
-from tournament.classroom.marks.scheme import Scheme
-from tournament.classroom.marks.team_results import Stage, TeamResults
+from tournament.classroom.marks.scheme import Measure, Scheme, best_baseline
+from tournament.classroom.marks.team_results import Stage, TeamResults, Verdict
 from tournament.results.standings.points import Tally
+from tournament.results.standings.scoring import Scoring
 
 BASELINE, NAMES = 0, {0: "Baseline"}
 WIN_RATE = {"measure": "matches", "baseline": BASELINE, "win": 1, "draw": 0}
@@ -48,7 +50,12 @@ def test_clear_wins_in_49_matches(wins, value):
 
 @pytest.mark.parametrize(
     ("won", "played", "threshold", "value", "shown"),
-    [(13, 20, 65, 3, "65%"), (4, 7, 57.14, 3, "57.14%"), (2, 3, 66.67, 0, "66.667%")],
+    [
+        (13, 20, 65, 3, "65%"),
+        (131, 2500, 5.24, 3, "5.24%"),
+        (4, 7, 57.14, 3, "57.14%"),
+        (2, 3, 66.67, 0, "66.667%"),
+    ],
 )
 def test_a_share_is_compared_exactly_and_shown_on_its_side_of_the_threshold(
     won, played, threshold, value, shown
@@ -78,6 +85,7 @@ def test_the_last_rank_depends_on_the_number_of_teams(rank, teams, value):
 def test_a_team_without_matches_gets_nothing_and_is_told_why(part):
     found = marks_for(part, team())
     assert (found.value, found.lacks_matches, "no match" in found.details) == (0, True, True)
+    assert facts(found.details) == ("" if "lines" in part else "“Baseline”")
 
 
 @pytest.mark.parametrize(
@@ -127,3 +135,103 @@ def test_new_marks_round_an_exact_half_up():
     new = Scheme(tuple(replace(part, is_stored=False) for part in stored.parts))
     results = team(tally=Tally(jobs=8, won=1, drawn=2))
     assert [str(calculate(one, results, {})[0].value) for one in (stored, new)] == ["0.62", "0.63"]
+
+
+@pytest.mark.parametrize(
+    ("won", "needed", "value", "details"),
+    [
+        (3, 50, 5, "3 6 “Baseline” 50% reaches 50% 1"),
+        (3, 50.01, 0, "not 3 6 “Baseline” 50% short 50.01%"),
+        (4, 66.67, 0, "not 4 6 “Baseline” 66.667% short 66.67%"),
+    ],
+)
+def test_a_win_rate_that_equals_the_condition_meets_it(won, needed, value, details):
+    condition = {"baseline": BASELINE, "win_rate": needed}
+    part = {"measure": "participation", "marks": 5, "condition": condition}
+    found = marks_for(part, team({BASELINE: matches(won, 6 - won)}))
+    assert (found.value, facts(found.details, "not reaches short")) == (value, details)
+    assert (facts(found.summary), found.lacks_matches) == (f"{value} 5", False)
+
+
+@pytest.mark.parametrize(
+    ("record", "points"),
+    [((6, 4), 3), ((599, 401), 1), ((401, 599), 1), ((4, 6), 0), ((0, 5, 5), 1)],
+)
+def test_an_opponent_is_beaten_or_wins_at_exactly_the_win_rate(record, points):
+    part = {"measure": "opponents", "against": "all", "win_rate": 60, "lines": [[0, 0], [100, 3]]}
+    assert marks_for(part, team({BASELINE: matches(*record)})).value == points
+
+
+@pytest.mark.parametrize(
+    ("part", "details"),
+    [
+        ({"against": "baselines"}, "3 0 0 3 matches early 3 1 9 9 100%"),
+        ({"against": "teams"}, "1 2 6 12 matches early 3 void 3 1 5 36 13.9%"),
+        ({"against": "all", "win": 1, "draw": 0}, "4 15 matches early 26.7%"),
+        ({"baseline": BASELINE, "win": 2, "draw": 0}, "3 0 0 3 matches early 2 0 6 6 100%"),
+        ({"baseline": BASELINE, "win": 1, "draw": 0.5}, "3 0 0 3 matches early 1 0.5 3 3 100%"),
+        (
+            {"measure": "opponents", "against": "all", "win_rate": 60},
+            "1 1 2 5 early 1 void 3 60% matches 1 4 15 26.7%",
+        ),
+        ({"measure": "tournament-points"}, "4 15 early walkovers 26.7%"),
+    ],
+)
+def test_a_share_counts_its_opponents_in_the_teams_best_stage(part, details):
+    records = [matches(3, 0), matches(1, 0, 2), matches(0, 3), matches(0, 3), Tally(jobs=1, void=1)]
+    early = Stage(Tally(5, won=1, drawn=1), dict(enumerate(records)), " early", " with walkovers")
+    whole = Stage(Tally(99, won=9), dict.fromkeys(range(2), matches(9, 90)))
+    results = replace(team(), stages=(whole, early))
+    found = marks_for({"measure": "matches", "steps": [[1, 7]]} | part, results)
+    assert facts(found.details, "matches early void walkovers possible") == f"{details} 1% 7 7.00"
+
+
+@pytest.mark.parametrize(("ranked_by", "value"), [("pairings", 6), ("matches", 4), ("score", 6)])
+def test_points_follow_the_standings_unless_those_go_by_score(ranked_by, value):
+    results = team(tally=Tally(jobs=1, won=1, matches_won=2, matches_lost=1))
+    part = {"measure": "tournament-points", "lines": [[0, 0], [100, 6]]}
+    assert marks_for(part, replace(results, scoring=Scoring(ranked_by))).value == value
+
+
+@pytest.mark.parametrize(
+    ("shape", "rank", "details"),
+    [
+        ("steps", 1, "1 21 2 9 9.00"),
+        ("steps", 3, "3 21 4 5 not 2 9 5.00"),
+        ("lines", 3, "3 21 between 4 5 2 9 7.00"),
+        ("lines", 4, "4 21 4 5 5.00"),
+        ("lines", 5, "5 21 short 4 5 0.00"),
+    ],
+)
+def test_a_rank_is_explained_by_the_rows_around_it(shape, rank, details):
+    found = marks_for({"measure": "rank", shape: [[2, 9], [4, 5]]}, team(rank=rank))
+    assert facts(found.details, "not between short") == details
+    assert str(found.value) == details.split()[-1]
+
+
+def test_a_table_may_have_only_the_last_rank():
+    assert marks_for({"measure": "rank", "steps": [["last", 2]]}, team(teams=1)).value == 2
+
+
+@pytest.mark.parametrize(
+    ("verdicts", "confidence", "best", "each"),
+    [
+        ({1: 1, 2: 1, 3: 0, 4: 1}, None, "5 “B” A 11 B 12 C 13", "4 2 3 A 11 B 12 C 13"),
+        ({1: 1, 3: 0}, 90, "2 “A” 90% A 11 C 13", "3 1 2 90% A 11 C 13"),
+        ({1: 0}, None, "0 no A 11", "0 0 1 A 11"),
+        ({}, None, "0 no", "0 0 0"),
+    ],
+)
+def test_only_the_chosen_baselines_that_play_count(verdicts, confidence, best, each):
+    ladder = best_baseline({3: Decimal(6), 1: Decimal(2), 2: Decimal(5)})
+    parts = ladder, replace(ladder, measure=Measure.BASELINES_BEATEN)
+    judged = {key: Verdict(bool(won), f"1{key}") for key, won in verdicts.items()}
+    results, names = replace(team(), verdicts=judged), dict(enumerate("ABCD", 1))
+    found = calculate(Scheme(parts, confidence=confidence), results, names)
+    assert [facts(f"{one.value:.0f} {one.details}", "no A B C D") for one in found] == [best, each]
+    assert not any("()" in one.details for one in found)
+
+
+def test_stored_marks_keep_their_short_explanations():
+    found = calculate(Grading(for_place=3, for_points=3).scheme, team(rank=2), {})
+    assert [facts(one.details, "possible") for one in found] == ["2 21", "0 0 possible"]

@@ -8,6 +8,7 @@ from importlib import import_module
 import pytest
 from django.apps import apps
 
+from pacman_engine.cli.tables import text_width
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.scripted_results import play_script
@@ -148,3 +149,10 @@ def test_a_series_passes_its_points_on_and_an_older_form_keeps_them(clock, rival
     run = Tournament.objects.get()
     assert staff.post(f"/series/{run.series_id}/edit/", form).status_code == 302
     assert Tournament.objects.values_list("ranked_by", "draw_points").get() == ("matches", 0.5)
+
+
+def test_the_terminals_table_aligns_names_with_combining_vowels(teams):
+    cup = played(teams)
+    teams[0].name = "टीमें"
+    teams[0].save()
+    assert len(set(map(text_width, format_standings(cup).splitlines()[1:]))) == 1
