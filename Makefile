@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all lint bench soak worker pins expected screenshots
+.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all mutants lint bench soak worker pins expected screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -47,6 +47,11 @@ test-mysql: ## Run the database tests on MySQL (needs micromamba, mamba or conda
 test-all: test test-db ## Run all tests, including slow ones and those that need external programs
 	@scripts/setup.sh test-all
 	@scripts/test.sh rest
+
+mutants: ## Change the rules' code in thousands of ways, and check that the tests notice (ONLY=grades for one group)
+	@scripts/setup.sh check
+	@scripts/python-packages.sh $(PYTHON_BIN) dev requirements-mutants.txt
+	@$(PYTHON_BIN) -m scripts.mutants $(ONLY)
 
 lint: ## Fix lint errors, format the code, and check imports and types
 	@scripts/setup.sh check

@@ -41,7 +41,7 @@ def migrated_db_bytes(checkout: Path, cache_dir: Path) -> bytes:
     """
     digest = hashlib.sha256()
     for path in sorted(path for pattern in _SOURCES for path in checkout.glob(pattern)):
-        digest.update(f"{path}\0".encode() + path.read_bytes())
+        digest.update(f"{path.relative_to(checkout)}\0".encode() + path.read_bytes())
     file = cache_dir / f"{digest.hexdigest()}.sqlite3"
     cache_dir.mkdir(parents=True, exist_ok=True)
     with (cache_dir / "lock").open("w") as lock:
