@@ -36,7 +36,7 @@ tests() { # tests TITLE DISTRIBUTION MARKERS [PYTEST ARGUMENT...]
 python_tests() { # python_tests TITLE MARKERS [PYTEST ARGUMENT...]
     title=$1 markers=$2
     shift 2
-    (export TMPDIR="$in_memory" && tests "$title" worksteal "$python_only and $markers" "$@")
+    step "$title" env TMPDIR="$in_memory" $bin/pytest -q --workers "$workers" -m "$python_only and $markers" "$@"
 }
 waiting_tests() { # waiting_tests TITLE MARKERS [PYTEST ARGUMENT...]
     title=$1 markers=$2
@@ -79,8 +79,8 @@ finished() { # finished LOG: waits for the program in the background, and prints
 }
 affected() {
     # pytest exits with 5 if no test is selected.
-    TESTMON_DATAFILE=var/testmon.sqlite3 \
-        python_tests "tests of changed Python code" "not slow" --testmon --testmon-forceselect || [ $? = 5 ]
+    (export TMPDIR="$in_memory" TESTMON_DATAFILE=var/testmon.sqlite3 && tests "tests of changed Python code" \
+        worksteal "$python_only and not slow" --testmon --testmon-forceselect) || [ $? = 5 ]
     files=$($bin/python -m tests.affected)
     # shellcheck disable=SC2086 # one word for each file
     [ -z "$files" ] || python_tests "tests of other changed files" "not slow" $files || [ $? = 5 ]

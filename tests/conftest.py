@@ -18,7 +18,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.conf import settings as django_settings
+from django.contrib import auth
+from django.contrib.contenttypes.management import create_contenttypes
+from django.contrib.sessions.backends.db import SessionStore
 from django.db import connection
+from django.db.models.signals import post_migrate
 from django.test import Client, override_settings
 from hypothesis import HealthCheck, settings
 
@@ -101,17 +106,25 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 
 @pytest.fixture(scope="session")
-def django_db_modify_db_settings(
-    django_db_modify_db_settings: None, tmp_path_factory: pytest.TempPathFactory
+def django_db_setup(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[None]:
-    """Load the migrated tables into the in-memory SQLite database before Django sets it up."""
+    """Load the migrated tables into SQLite's memory. Even an idle `migrate` takes seconds."""
     if connection.vendor != "sqlite":
-        yield
+        yield request.getfixturevalue("django_db_setup")
         return
     copy_migrated_db(var := tmp_path_factory.mktemp("tables"))
-    with closing(sqlite3.connect(connection.creation._get_test_db_name(), uri=True)) as memory:
+    # The site reads neither table, and filling them again would follow every transactional test.
+    post_migrate.disconnect(create_contenttypes)
+    post_migrate.disconnect(dispatch_uid="django.contrib.auth.management.create_permissions")
+    connection.close()
+    connection.settings_dict["OPTIONS"]["cached_statements"] = 4096
+    connection.settings_dict["NAME"] = name = connection.creation._get_test_db_name()
+    with closing(sqlite3.connect(name, uri=True)) as memory:
         with closing(sqlite3.connect(var / "site.sqlite3")) as file:
             file.backup(memory)
+        with request.getfixturevalue("django_db_blocker").unblock():
+            connection.ensure_connection()
         yield
 
 
@@ -137,8 +150,13 @@ def _private_site(folder_of_sites: Path, monkeypatch: pytest.MonkeyPatch) -> Ite
     monkeypatch.setattr("pacman_engine.numpy_image.find", lambda: None)
     cache.clear_all()  # Rows created by different tests can have the same primary keys.
     current_rules.use(MODERN)  # A match that ran in this process has left its rules in the API.
+    with override_settings(VAR=var):
+        yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _test_settings() -> Iterator[None]:
     with override_settings(
-        VAR=var,
         SANDBOX="wasm",
         ALLOW_LIGHT_ISOLATION=False,
         NATIVE_TRUSTED=False,
@@ -315,8 +333,14 @@ def client_of() -> Callable[[User], Client]:
     """Return a function that creates a test client signed in as the given user."""
 
     def sign_in(user: User) -> Client:
-        client = Client()
-        client.force_login(user)
+        # `force_login` would store a session twice and delete one, in thousands of tests.
+        client, session = Client(), SessionStore()
+        session[auth.SESSION_KEY] = str(user.pk)
+        session[auth.BACKEND_SESSION_KEY] = django_settings.AUTHENTICATION_BACKENDS[0]
+        session[auth.HASH_SESSION_KEY] = user.get_session_auth_hash()
+        session.create()
+        auth.user_logged_in.send(type(user), request=None, user=user)
+        client.cookies[django_settings.SESSION_COOKIE_NAME] = session.session_key
         return client
 
     return sign_in

@@ -11,6 +11,7 @@ from django.utils import timezone
 
 from tests.conftest import PASSWORD
 from tests.live_site import free_port
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.rosters.import_helpers import (
     import_roster,
     review,
@@ -27,10 +28,15 @@ INVITATION_TEXT = "ada invited you to join the course Pacman. Your team is Foxes
 SIGN_UP_FORM = {"username": "zoe", "email": "zoe@home.example", "password": PASSWORD}
 
 
-@pytest.fixture(autouse=True)
+@pytest.fixture
 def staff(client_of, ada):
-    import_roster(client := client_of(ada))
-    return client
+    return client_of(ada)
+
+
+@pytest.fixture(autouse=True)
+@built_once
+def _roster(staff):
+    import_roster(staff)
 
 
 def test_an_invitation_names_sender_course_and_team_and_works_once(

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import pytest
 
 from pymw_bridge.interpreter.constants import WASMTIME
+from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import HOUR, notifications_of, play_to_completion
 from tournament.classroom.disputes.models import Contest
@@ -30,6 +31,7 @@ REPLAY["evidence"] = {"fuel": None, "evidence_digest": "e", "runtime": {"wasmtim
 
 
 @pytest.fixture
+@built_once
 def matches(clock, rivals):
     """The three matches between bob's and eve's teams.
 

@@ -7,6 +7,7 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import (
     override,
     page_of,
@@ -77,6 +78,7 @@ def report(staff, course, ada):
 
 
 @pytest.fixture
+@built_once
 def marked(report, staff, clock, bobs_team, eves_team, vic):
     """The report, in which bob's team has 19, and the team of eve and vic has 6."""
     move(vic, eves_team)
@@ -88,6 +90,7 @@ def marked(report, staff, clock, bobs_team, eves_team, vic):
 
 
 @pytest.fixture
+@built_once
 def cup(staff, rivals):
     tournament = started_tournament(rivals)
     play_to_completion(play_quickly)

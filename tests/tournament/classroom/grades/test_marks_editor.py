@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import release
 from tests.tournament.factories import make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -56,6 +57,7 @@ def baselines(course):
 
 
 @pytest.fixture
+@built_once
 def cup(rivals, baselines):
     """Eve's team wins every match against the baselines, and Bob's one in three."""
     tournament = started_tournament([*rivals, *baselines], system="baselines")

@@ -3,6 +3,7 @@
 import pytest
 from django.db import transaction
 
+from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades.models import Grading
@@ -15,6 +16,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def grading(rivals, staff, vic):
     """Return a scheme under which bob gets 100, eve gets 10 and vic, who has no team, gets 0."""
     tournament = started_tournament(rivals)

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.submission_downloads.downloads import Result
 from tournament.classroom.submission_import.course_state import key_digest
 from tournament.domain.agents.models import ImportedSubmitter
@@ -55,6 +56,7 @@ def without_default_group():
 
 
 @pytest.fixture
+@built_once
 def roster(staff):
     people = [(name, team) for team, names in ROSTER.items() for name in names]
     add_roster(staff, *(f'{p},s{n}@uni.example,,"{team}"' for n, (p, team) in enumerate(people)))

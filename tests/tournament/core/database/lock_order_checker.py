@@ -47,6 +47,8 @@ class LockOrderChecker:
 
     def __call__(self, execute: Callable, sql: str, params: Any, many: bool, context: Any) -> Any:
         """Check the locks that the statement takes, then execute it (a Django execute wrapper)."""
+        if sql.startswith("SELECT") and "FOR UPDATE" not in sql:
+            return execute(sql, params, many, context)
         if len(connection.atomic_blocks) > self._outer_depth:
             # The database decides the order of the locks within a single statement.
             models = {_label(table) for table in tables_locked_by(sql, params, many)}

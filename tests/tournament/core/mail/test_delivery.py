@@ -9,6 +9,7 @@ from unittest.mock import patch
 import pytest
 from django.core.mail import EmailMessage
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry, text_of
 from tests.tournament.core.mail.smtp_server import HANG_UP, SILENCE
 from tests.tournament.simulated_term import DAY, HOUR
@@ -21,6 +22,7 @@ PAGE = "/instructor/emails/"
 
 
 @pytest.fixture(autouse=True)
+@built_once
 def _roster(clock, staff):
     import_roster(staff, "\n".join(["Email", *EVERYONE]))
 

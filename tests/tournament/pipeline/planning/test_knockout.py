@@ -9,6 +9,7 @@ import pytest
 from django.apps import apps
 from django.utils import timezone
 
+from tests.tournament.built_once import built_once
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.knockouts import (
     job_between,
@@ -66,7 +67,8 @@ def remove(tournament, team, state):
 
 
 @pytest.fixture
-def cup():
+@built_once
+def cup(db):
     """Return a finished knockout of four teams, in which the higher seeds have won."""
     tournament = started_knockout(make_teams(4), third_place=True)
     play_knockout()

@@ -9,6 +9,7 @@ import pytest
 from django.test import Client
 
 from pacman_engine.cli.site.check import result_lines
+from tests.tournament.built_once import built_once
 from tests.tournament.factories import SHA, add_agent
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, HOUR, play_quickly, play_to_completion
@@ -23,6 +24,7 @@ NEW_CODE = "cd" * 32
 
 
 @pytest.fixture
+@built_once
 def cup(clock, rivals, ada):
     """A finished tournament in which bob's team has three more days, at 10 marks each."""
     clock.shift(HOUR)

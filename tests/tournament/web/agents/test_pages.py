@@ -8,6 +8,7 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
     complete_check,
@@ -52,6 +53,7 @@ PAGES = {
 
 
 @pytest.fixture
+@built_once
 def names(bob: User, eve: User, vic: User, ada: User, bobs_team: Any, eves_team: Any) -> Any:
     mailed = invite(team=bobs_team, by=bob, who="x@uni.example")
     invite(team=bobs_team, by=bob, who="vic")

@@ -6,6 +6,7 @@ from functools import partial
 import pytest
 from django.utils import timezone
 
+from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import override, release
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, play_jobs, play_quickly, play_to_completion, utc
@@ -26,6 +27,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def league(course, rivals, vic):
     """Bob and vic win 100 in the first run, and eve 40. The grades are provisional."""
     assignment.move(course=course, user=vic, to=rivals[0])

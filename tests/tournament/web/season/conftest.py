@@ -1,6 +1,7 @@
 import pytest
 
-from tests.tournament.web.season.league import League
+from tests.tournament.built_once import built_once
+from tests.tournament.web.season.league import League, create_league
 
 
 @pytest.fixture
@@ -10,5 +11,11 @@ def staff(client_of, ada, settings):
 
 
 @pytest.fixture
-def league(clock, rivals, staff):
+@built_once
+def _series(clock, rivals, staff):
+    create_league(staff)
+
+
+@pytest.fixture
+def league(clock, staff, _series):
     return League(clock, staff)

@@ -18,14 +18,19 @@ DAYS = [date(2026, 10, 29), *(date(2026, 11, day) for day in (5, 12, 19))]
 """The Thursdays after the day of the `clock` fixture."""
 
 
+def create_league(staff, **changes):
+    url = "/tournaments/new/?preset=graded-league"
+    form = form_with(staff.get(url), "name") | {"name": "League", "last_day": DAYS[-1]}
+    assert staff.post(url, form | changes).status_code == 302
+
+
 class League:
     """The team that was created first wins, unless a run is played with `upset`."""
 
     def __init__(self, clock, staff, **changes):
         self.clock, self.staff = clock, staff
-        url = "/tournaments/new/?preset=graded-league"
-        form = form_with(staff.get(url), "name") | {"name": "League", "last_day": DAYS[-1]}
-        assert staff.post(url, form | changes).status_code == 302
+        if not Series.objects.exists():
+            create_league(staff, **changes)
         self.series = Series.objects.get()
         self.base, self.url = self.series.get_absolute_url(), self.series.season_url
         self.grading = self.series.gradings.get()

@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from tests.tournament.built_once import built_once
 from tests.tournament.factories import make_teams
 from tests.tournament.knockouts import job_between, play_knockout, qualifier, started_knockout
 from tests.tournament.simulated_term import FORM
@@ -28,6 +29,7 @@ def staff(client_of, ada):
 
 
 @pytest.fixture
+@built_once
 def cup(rivals):
     """Return a finished, hidden knockout: Night Owls, Early Birds and two more teams."""
     tournament = started_knockout([*rivals, *make_teams(2)], third_place=True, shown_until=HIDDEN)

@@ -5,16 +5,23 @@ from __future__ import annotations
 import pytest
 from django.urls import reverse
 
+from tests.tournament.built_once import built_once
 from tests.tournament.volunteers.busy_project import make_busy_project
 
 
 @pytest.fixture
-def project_data(ada, bob, eve, settings):
+@built_once
+def busy_project(clock, ada, bob, eve):
+    return make_busy_project()
+
+
+@pytest.fixture
+def project_data(busy_project, settings):
     """A BOINC project with volunteers, hosts and jobs in many states, on a site that sends jobs to
     volunteers.
     """
     settings.PYMW_INTERFACE = "fallback"
-    return make_busy_project()
+    return busy_project
 
 
 @pytest.fixture
