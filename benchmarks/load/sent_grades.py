@@ -47,5 +47,5 @@ def create(course: Course, *, sends_total: bool) -> None:
                     state=SentGrade.State.CONFIRMED,
                     **dict.fromkeys(("value", "stored", "seen"), rounded(value * MAXIMUM / most)),
                 )
-                for pk, (value, most) in graded
+                for pk, (value, most, *_) in graded
             )

@@ -106,3 +106,8 @@ def test_a_total_names_the_grades_that_are_provisional_missing_or_pending():
 def test_a_column_without_marks_adds_nothing():
     assert str(total([1], [5], most=0).value) == "0.00"
     assert [fraction(Grade(value=Decimal(5), most=most)) for most in (0, 20)] == [0, 0.25]
+
+
+def test_a_student_without_grades_has_no_points():
+    for schemes in (columns(1, 1), columns(1, 1, 1)):
+        assert str(Weighting(schemes, Decimal(len(schemes))).value({})) == "0.00"

@@ -10,7 +10,7 @@ from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import deadline_of
 from tournament.domain.tournaments.lateness import PENALISED, days_late, days_late_with
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 
 def started(name="Cup"):
@@ -42,6 +42,7 @@ def test_only_entries_with_late_code_are_listed(django_assert_num_queries):
     _, second, third = cup.entries.order_by("number")
     with django_assert_num_queries(1):
         assert days_late([cup]) == {second.pk: 1, third.pk: 2}
+    assert len(days_late([other, cup])) == 4
 
 
 def test_the_teams_first_upload_of_the_same_code_decides(clock):
