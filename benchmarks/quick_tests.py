@@ -61,7 +61,6 @@ def _cpu_seconds(clone: Path, options: list[str]) -> float:
         variables = _VARIABLES | {"TMPDIR": folder}
         with subprocess.Popen(command, cwd=clone, env=variables, stdout=sys.stderr) as process:
             _, status, usage = os.wait4(process.pid, 0)
-    seconds = usage.ru_utime + usage.ru_stime
     if status:
-        print(f"Tests of {clone.name} failed, so its {seconds:.0f} s may mislead.", file=sys.stderr)
-    return seconds
+        raise SystemExit(f"The tests of {clone.name} failed, so their time would mislead.")
+    return usage.ru_utime + usage.ru_stime

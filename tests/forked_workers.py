@@ -8,9 +8,12 @@ servers, so those tests still use xdist.
 import multiprocessing
 import os
 import signal
+import sys
 import traceback
+from io import StringIO
 from itertools import chain, groupby, pairwise
 from multiprocessing.connection import wait
+from tempfile import TemporaryFile
 
 import pytest
 
@@ -98,12 +101,18 @@ class _Worker:
         self.reports.append(hook.pytest_report_to_serializable(config=self.config, report=report))
 
     def _separate_output(self):
-        """Capture into files of this process, and leave the terminal to the parent."""
+        """Capture into files of this process, and leave the terminal to the parent.
+
+        Only the descriptors change, because logging handlers keep the streams.
+        """
         capture = self.config.pluginmanager.getplugin("capturemanager")
-        capture.stop_global_capturing()
-        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
-        capture.start_global_capturing()
-        capture.suspend_global_capture()
+        if self.config.option.capture == "fd":
+            capture.resume_global_capture()
+            for stream in (sys.stdout, sys.stderr):
+                with TemporaryFile() as own:
+                    os.dup2(own.fileno(), stream.fileno(), inheritable=False)
+            capture.suspend_global_capture()
+        self.config.get_terminal_writer()._file = StringIO()
 
     def _claim(self):
         """The last modules are divided, so that all workers finish at about the same time."""

@@ -10,7 +10,9 @@ from tests.migrated_db import ROOT
 from tests.timeouts import LONG_TIMEOUT
 
 TESTS = """
-import os, pytest
+import os, sys, pytest
+
+stream = sys.stderr  # as a logging handler keeps it
 
 @pytest.fixture(scope="session")
 def log():
@@ -20,7 +22,7 @@ def log():
 @pytest.mark.parametrize("number", range(20))
 def test_one(log, number):
     print(number, file=log)
-    print("output of", number)
+    print("output of", number, file=stream)
     if number == 7:
         {}
 """
