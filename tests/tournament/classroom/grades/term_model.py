@@ -27,7 +27,8 @@ def random_part(rng, measure, most):
     part = {"measure": measure, rng.choice(["steps", "lines"]): rows}
     if measure in ("matches", "opponents"):
         part |= {"against": rng.choice(["teams", "all"]), "win": rng.choice([1, 3]), "draw": 0.5}
-    return part | ({"win_rate": 57.14} if measure == "opponents" else {})
+    win_rate = 100 if size % 2 else 57.14  # Every result equals the first exactly.
+    return part | ({"win_rate": win_rate} if measure == "opponents" else {})
 
 
 def random_parts(rng, measures):
