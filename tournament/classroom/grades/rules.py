@@ -1,4 +1,4 @@
-"""What happens to a grade. Everything here is a pure function of its arguments.
+"""The rules that decide a grade. Everything here is a pure function of its arguments.
 
 1. A team earns marks in each part of the column's scheme (`classroom.marks`).
 2. A late team loses some of them (`late_penalty`).

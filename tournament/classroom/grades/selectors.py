@@ -17,9 +17,8 @@ from django.db.models.functions import Cast
 from tournament.classroom.disputes.selectors import open_disputes
 from tournament.core.database.folding import fold
 from tournament.core.plurals import counted
-from tournament.domain.agents.enrolled_people import people
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
@@ -210,12 +209,6 @@ def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
     return sorted(
         groups.values(), key=lambda one: (not one.issues, not one.team, fold(str(one.team)))
     )
-
-
-def ungraded(grading: Grading, grades: list[Grade]) -> list[Enrolment]:
-    graded = {one.person_id for one in grades}
-    students = people(grading.course_id).filter(role=CourseRole.STUDENT)
-    return list(students.exclude(pk__in=graded))
 
 
 def grades_to_export(grading: Grading) -> list[Grade]:

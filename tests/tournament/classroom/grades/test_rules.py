@@ -1,4 +1,4 @@
-"""What happens to a grade, without a database."""
+"""Tests of the rules that decide a grade, without a database."""
 
 from decimal import Decimal
 

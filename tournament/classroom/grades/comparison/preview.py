@@ -127,7 +127,7 @@ class Preview:
 
     @cached_property
     def marks(self) -> dict[int, Mark]:
-        """The same grades by enrolment ID, without the cost of models."""
+        """The new grades by enrolment ID, without the cost of models."""
         return {row.person.pk: row.new for row in self.rows if row.new}
 
     @cached_property

@@ -1,1 +1,1 @@
-"""What each team earned in a tournament, before it becomes a grade. Start with `team_marks`."""
+"""Teams' marks in a tournament, before they become grades. Start with `team_marks`."""
