@@ -98,6 +98,17 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
     parser.add_argument(
         "--quick", action="store_true", help="do not wait for the trial matches after the check"
     )
+    parser.add_argument(
+        "--late",
+        action="store_true",
+        help="replace your entry in an open late window, after you have confirmed the penalty",
+    )
+    parser.add_argument(
+        "--tournament", metavar="SLUG", help="with --late, which of several late windows to use"
+    )
+    parser.add_argument(
+        "--yes", action="store_true", help="with --late, accept the penalty without being asked"
+    )
     return parser
 
 

@@ -6,6 +6,7 @@ import secrets
 from collections.abc import Callable, Iterator, Mapping
 from time import monotonic, sleep
 from typing import Any
+from urllib.parse import quote
 
 from pacman_engine.client.connection import Connection
 from pacman_engine.client.errors import ClientError
@@ -119,6 +120,10 @@ class Submitter:
         except ClientError as error:
             if error.code not in ("refused", "check-running"):  # it may have been requeued already
                 raise
+
+    def use_late_window(self, submission_id: int, tournament: str) -> None:
+        path = f"/submissions/{submission_id}/late-windows/{quote(tournament, safe='')}"
+        self._retrying(lambda: self._connection.request("PUT", path))
 
     def _get(self, path: str) -> dict[str, Any]:
         document: dict[str, Any] = self._retrying(lambda: self._connection.get(path))

@@ -6,6 +6,7 @@ that has started, or is waiting to start, keeps its game.
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Mapping
 from copy import copy
 from dataclasses import dataclass, field
@@ -15,7 +16,6 @@ from django.db import transaction
 
 from pacman_engine.layout import LayoutError
 from pacman_engine.rules import Rules
-from pacman_engine.rules.text import title
 from pacman_engine.teams.earlier_teams import earlier_teams
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.database.locks import lock_rows
@@ -24,9 +24,9 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, CourseEvent, Team
 from tournament.domain.agents.public_sources import baselines
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.courses.models import AnyCourse, Course
+from tournament.domain.courses.models import AnyCourse, Course, CourseRole, Enrolment
 from tournament.domain.games.comparison import LABELS, GameFields
-from tournament.domain.games.labels import joined
+from tournament.domain.games.labels import game_changes, joined
 from tournament.domain.games.libraries import load_library, store_library
 from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import game_of
@@ -34,9 +34,9 @@ from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS
 from tournament.domain.tournaments.states import LIVE_STATES, TournamentState
 from tournament.pipeline.submissions import rechecks, uploads
+from tournament.results.notices.services import Notification, notify_users
 
 
 @dataclass
@@ -62,12 +62,17 @@ class GameChange:
 
 
 @transaction.atomic
-def change_game(course: AnyCourse, actor: User | None, **fields: Any) -> GameChange:
+def change_game(
+    course: AnyCourse, actor: User | None, *, announces: bool = True, **fields: Any
+) -> GameChange:
     """Store validated values for any of `rules`, `length`, `limits`, `layouts` and `library`.
 
     Empty `layouts` stand for all that the course offers, and `library` is a `Library` or None.
     Without an `actor`, nothing is logged or checked again, because `run` checks its submissions
     itself. Raises Refusal if the course is archived.
+
+    Students are notified. A caller that goes on to lock other rows turns off `announces`, and ends
+    its transaction with `announce_game`.
     """
     row = lock(course)
     before = game_of(row)
@@ -93,7 +98,20 @@ def change_game(course: AnyCourse, actor: User | None, **fields: Any) -> GameCha
     if actor:
         for sentence in sentences:
             CourseEvent.objects.create(course=row, actor=actor, sentence=sentence)
+    if actor and announces:
+        announce_game(change)
     return change
+
+
+def announce_game(change: GameChange) -> None:
+    if not change.is_changed:
+        return
+    course = change.after.course_id
+    text = f"{' '.join(change.sentences)} Tournaments that have started keep their game."
+    key = f"game-{secrets.token_hex(8)}"
+    notification = Notification(key, "The game has changed", text, "rules/", "Course rules")
+    students = Enrolment.objects.filter(course=course, role=CourseRole.STUDENT, has_left=False)
+    notify_users(course, dict.fromkeys(students.values_list("user", flat=True), notification))
 
 
 def copy_game(*, former: Course, course: Course) -> None:
@@ -187,26 +205,9 @@ def _update_drafts(
 
 
 def _sentences(before: CourseGame, after: CourseGame) -> list[str]:
-    old, new = _described(before), _described(after)
-    sentences = [
-        f"Changed the game's “{SETTINGS[name].label}” from {old[name]} to {new[name]}."
-        for name in old
-        if old[name] != new[name]
-    ]
-    if set(before.layouts) != set(after.layouts):
-        names = joined(after.layouts) or "all that the course offers"
-        sentences.append(f"Changed the game's layouts to {names}.")
+    sentences = game_changes(before, after)
     if before.library != after.library:
         verb = "Removed" if not after.library else "Replaced" if before.library else "Added"
         digests = " with ".join(one.library[:12] for one in (before, after) if one.library)
         sentences.append(f"{verb} the course library {digests}.")
     return sentences
-
-
-def _described(game: CourseGame) -> dict[str, str]:
-    limits = TimeLimits.parse(game.limits).document()
-    return {
-        "rules": f"“{title(game.rule_set)}”",
-        "length": str(game.length),
-        **{name: f"{limits[name]:.15g}" for name in LIMITS},
-    }

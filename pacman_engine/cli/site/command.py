@@ -97,6 +97,10 @@ def say(text: str = "") -> None:
             raise
 
 
+def is_interactive() -> bool:
+    return sys.stdin is not None and sys.stdin.isatty()
+
+
 def warn(text: str) -> None:
     print(f"Warning: {escape_controls(text)}", file=sys.stderr, flush=True)
 

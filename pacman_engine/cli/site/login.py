@@ -13,7 +13,14 @@ from typing import Any
 from urllib.parse import urlencode
 
 from pacman_engine.cli.course_game import describe_game, library_folder, update_course
-from pacman_engine.cli.site.command import Outcome, advising, say, site_command, warn
+from pacman_engine.cli.site.command import (
+    Outcome,
+    advising,
+    is_interactive,
+    say,
+    site_command,
+    warn,
+)
 from pacman_engine.cli.site.text import expiry_warning
 from pacman_engine.client import token_format
 from pacman_engine.client.connection import Connection
@@ -49,7 +56,7 @@ def run(options: argparse.Namespace) -> Outcome:
             saved = None
         connection, account = _authenticate(site, saved)
         wanted = options.course or url.course or variable(COURSE_VARIABLE)
-        course = find_course(connection, wanted, _ask_for_course if _is_interactive() else None)
+        course = find_course(connection, wanted, _ask_for_course if is_interactive() else None)
         path = save_login(Login(connection.site_url, connection.token or "", course["slug"]))
         lines = [
             f"Logged in to {connection.site_url} as {account['username']}.",
@@ -82,10 +89,6 @@ def _site_url(given: str | None, saved: Login | None) -> SiteUrl:
     return parse_url(text)
 
 
-def _is_interactive() -> bool:
-    return sys.stdin is not None and sys.stdin.isatty()
-
-
 def _authenticate(site: Site, saved: Login | None) -> tuple[Connection, dict[str, Any]]:
     """Get a token that the site accepts. Return a connection with it, and the user's account.
 
@@ -95,13 +98,13 @@ def _authenticate(site: Site, saved: Login | None) -> tuple[Connection, dict[str
         say(f"Using the token in {TOKEN_VARIABLE}.")
         return _verify(site, token)
     instructions = f"Create a token at {_token_page(site)}"
-    piped = "" if _is_interactive() else _read_piped_token(instructions)
+    piped = "" if is_interactive() else _read_piped_token(instructions)
     if piped:
         return _verify(site, piped)
     if saved:
         with suppress(ClientError):
             return _verify(site, saved.token)
-    if not _is_interactive():
+    if not is_interactive():
         raise ClientError(
             f"No token was given. Run this command in a terminal, pipe the token into it, or set "
             f"{TOKEN_VARIABLE}.",

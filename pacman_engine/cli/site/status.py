@@ -103,7 +103,8 @@ def _describe_deadline(one: Document, course: Document) -> str:
     extension = one["extension"] or {}
     # Older sites do not send this key.
     when = _late_window(one, course) if extension.get("is_late_window") else _own_time(one, course)
-    return f"{one['name']}, {when}" + (f": {one['status']}" if one["status"] else "")
+    text = f"{one['name']}, {when}" + (f": {one['status']}" if one["status"] else "")
+    return f"{text}. {extension['penalty']}" if extension.get("penalty") else text
 
 
 def _late_window(one: Document, course: Document) -> str:

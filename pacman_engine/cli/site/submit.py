@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from pacman_engine.cli.progress import Progress
+from pacman_engine.cli.site import late
 from pacman_engine.cli.site.check import CheckPrinter, result_lines, trial_lines
 from pacman_engine.cli.site.command import (
     BAD_INPUT,
@@ -38,13 +39,14 @@ def run(options: argparse.Namespace) -> Outcome:
     """Exit with 0 (accepted), 1 (rejected), 2 (not sent) or 3 (the result is unknown)."""
     submitter = None
     try:
+        late.check_options(options)
         if options.dry_run:
             return _dry_run(pack(options.team, options.main))
         with open_session(options) as session:
             own = _own_team(session)
             package = pack(options.team, options.main)
             submitter = Submitter(session.connection, session.course["slug"], options.timeout, say)
-            _submit(session, submitter, package, own, options.note)
+            _submit(session, submitter, package, own, options)
             outcome = _result(session, submitter, package, options)
             _after_result(session)
             return outcome
@@ -78,7 +80,11 @@ def _own_team(session: Session) -> Any:
 
 
 def _submit(
-    session: Session, submitter: Submitter, package: Package, own: dict[str, Any], note: str
+    session: Session,
+    submitter: Submitter,
+    package: Package,
+    own: dict[str, Any],
+    options: argparse.Namespace,
 ) -> None:
     archive, course = package.archive, session.course
     filename, content = package.upload(own["max_upload_bytes"])
@@ -94,13 +100,17 @@ def _submit(
         say("The last check of this code failed because of a server error. Checking it again.")
         submitter.check_again(submission)
     else:
-        submission = submitter.send(filename, content, {"main": archive.main, "note": _short(note)})
+        submission = submitter.send(
+            filename, content, {"main": archive.main, "note": _short(options.note)}
+        )
     version = f"v{submission['version']}"
     if submitter.is_repeat:
         when = format_time(submission["submitted_at"], course)
         say(f"This code was already submitted as {version} on {when}, so nothing was added.")
     else:
         say(f"Submitted as {version}.")
+    if options.late:
+        late.choose(submitter, options)
     printer = CheckPrinter()
     try:
         for check in submitter.follow_check(submission["id"]):

@@ -18,7 +18,7 @@ class Exchange(BaseHTTPRequestHandler):
         self.server.requests.append(self)
         self.server.respond(self)
 
-    do_POST = do_DELETE = do_CONNECT = do_GET
+    do_POST = do_PUT = do_DELETE = do_CONNECT = do_GET
 
     def log_message(self, *_):
         pass

@@ -96,6 +96,7 @@ ENDPOINTS = [
     Endpoint(f"/play/teams/{'0' * 64}.zip", allow(A, S, M, I)),
     Endpoint("/agents/{agent}/again/", allow(M, T, I), "post"),
     Endpoint("/agents/{agent}/choose/", allow(M), "post"),
+    Endpoint("/agents/{agent}/late/", allow(M), "post"),
     Endpoint("/memberships/{membership}/remove/", allow(M, T, I), "post"),
     Endpoint("/invitations/{invitation}/revoke/", allow(M), "post"),
     Endpoint("/invitations/{token}/", allow(A, S, M, I)),

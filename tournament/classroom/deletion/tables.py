@@ -36,6 +36,7 @@ ENTRIES: Tables = {
     "tournaments.ReplacedSubmission": "entry__tournament",
     "tournaments.Entry": "tournament",
     "tournaments.Extension": "tournament",
+    "tournaments.LateChoice": "tournament",
     "tournaments.Tournament_teams": "tournament",
     "tournaments.Tournament": "pk",
 }

@@ -35,7 +35,7 @@ from .comparison import unreleased
 from .models import CalculatedGrade, Grade, Grading, Recalculation
 
 KIND = "grades"
-CALCULATION_VERSION = 2
+CALCULATION_VERSION = 3
 """Increase this when a release changes grades or explanations, so that they are recalculated."""
 RETRY_AFTER = timedelta(minutes=10)
 """Time after which a calculation that has failed is queued again."""
@@ -114,6 +114,7 @@ def stored(grading: Grading) -> list[Grade]:
             outline=row.outline,
             is_provisional=row.is_provisional,
             sanctions=row.sanctions,
+            basis=row.basis,
             **common,
         )
         for row in rows
@@ -213,6 +214,7 @@ def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
             outline=one.outline,
             is_provisional=one.is_provisional,
             sanctions=one.sanctions,
+            basis=one.basis,
         )
         for one in grades
         if one.person_id in enrolled
@@ -245,9 +247,8 @@ def _digest(grading: Grading) -> str:
         {name: None if total is None else int(total) for name, total in participants.items()},
         list(people.values_list("pk", "user", "role", "has_left")),
         list(Team.objects.filter(course=course).order_by("pk").values_list("pk", "name")),
-        sorted(days_late(sources).items()) if grading.late_penalty else [],
-        # These two are left out unless they apply, so that release 0.9.0's digests still match.
-        *["provisional"] * is_provisional(grading),
-        *["qualification"] * bool(graded and graded.has_qualification),
+        sorted(days_late(sources).items()) if grading.has_late_penalty else [],
+        is_provisional(grading),
+        bool(graded and graded.has_qualification),
     )
     return repr_digest(inputs)

@@ -17,6 +17,7 @@ from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
+from .basis import MISSED, Basis, RunFacts
 from .explanations import Explanation, Kind
 from .models import Grade, Grading
 from .results.team_marks import TeamMarks, team_marks
@@ -27,7 +28,7 @@ ABSENT_FROM_SERIES = "Not a member of any team that played in these runs."
 NOT_QUALIFIED = "Not a member of any team that qualified for this tournament."
 PROVISIONAL = "It can go up or down until the last graded run has been released."
 DURING_LATE_WINDOW = "It can go up or down until it is released after the late window."
-MarksByUser = dict[int, TeamMarks]
+Played = dict[Tournament, TeamMarks]
 
 
 def graded_tournaments(grading: Grading) -> list[Tournament]:
@@ -110,27 +111,27 @@ def calculate_grades(grading: Grading) -> list[Grade]:
         return []
     enrolled = Enrolment.objects.filter(course=sources[0].course_id, role=CourseRole.STUDENT)
     students = {one.user_id: one for one in enrolled.select_related("user")}
-    late = days_late(sources) if grading.late_penalty else {}
-    find = _marks_by_user if grading.tournament else _best_runs_by_user
-    found, provisional = find(grading, sources, late), is_provisional(grading)
-    until = PROVISIONAL if grading.series_id else DURING_LATE_WINDOW
+    late = days_late(sources) if grading.has_late_penalty else {}
+    if series := grading.series_id:
+        days = {run: f"{run.night:%-d %b %Y}" for run in sources}
+        played = _played(grading, [[run] for run in sources], late)
+        averages = {user: _average_of_best(grading, days, own) for user, own in played.items()}
+        found = dict(sorted(averages.items(), key=lambda item: -item[1].value))
+    else:
+        played = _played(grading, [sources], late)
+        found = {user: own[sources[0]] for user, own in played.items()}
+    provisional, until = is_provisional(grading), PROVISIONAL if series else DURING_LATE_WINDOW
     note = Explanation.line("This grade is provisional.", until, Kind.WHOLE)
     common = {"grading": grading, "most": rounded(grading.most), "is_provisional": provisional}
 
     def grade(user: int, explanation: Explanation, **fields: object) -> Grade:
         reason, outline = explanation.followed_by(note) if provisional else explanation
+        fields["basis"] = _basis(grading, sources, played.get(user, {})).dumps()
         return Grade(person=students[user], reason=reason, outline=outline, **common, **fields)
 
     absent = reason_for_zero(grading)
     grades = [
-        grade(
-            user,
-            one.explanation,
-            entry=one.entry,
-            value=one.value,
-            sanctions=one.sanctions,
-            run_marks=one.run_marks,
-        )
+        grade(user, one.explanation, entry=one.entry, value=one.value, sanctions=one.sanctions)
         for user, one in found.items()
         if user in students and (absent or not one.is_withdrawn)
     ]
@@ -149,38 +150,36 @@ def reason_for_zero(grading: Grading) -> str:
     return NOT_QUALIFIED if tournament and tournament.has_qualification else ""
 
 
-def _marks_by_user(
-    grading: Grading, sources: list[Tournament], late: dict[int, int]
-) -> MarksByUser:
-    """Return the marks of each participant of the first tournament in `sources`."""
-    members = defaultdict(list)
-    entered = Participant.objects.filter(entry__tournament=sources[0]).order_by("joined_at", "pk")
-    for entry, user in entered.values_list("entry", "user"):
-        members[entry].append(user)
-    found: MarksByUser = {}
-    for team in team_marks(grading, sources, late):
-        for user in members[team.entry.pk]:
-            found.setdefault(user, team)
+def _played(
+    grading: Grading, runs: list[list[Tournament]], late: dict[int, int]
+) -> dict[int, Played]:
+    """Return what each user played, by ID. Each of the `runs` is the sources of `team_marks`.
+
+    In a series, a run from which the team was withdrawn counts as missed.
+    """
+    found: defaultdict[int, Played] = defaultdict(dict)
+    for sources in runs:
+        run, members = sources[0], defaultdict(list)
+        entered = Participant.objects.filter(entry__tournament=run).order_by("joined_at", "pk")
+        for entry, user in entered.values_list("entry", "user"):
+            members[entry].append(user)
+        for team in team_marks(grading, sources, late):
+            for user in () if grading.series_id and team.is_withdrawn else members[team.entry.pk]:
+                found[user].setdefault(run, team)
     return found
 
 
-def _best_runs_by_user(
-    grading: Grading, runs: list[Tournament], late: dict[int, int]
-) -> MarksByUser:
-    """Return the marks of everyone who took part in one of the `runs`, highest first."""
-    played: defaultdict[int, dict[Tournament, TeamMarks]] = defaultdict(dict)
-    for run in runs:
-        for user, team in _marks_by_user(grading, [run], late).items():
-            if not team.is_withdrawn:
-                played[user][run] = team
-    days = {run: f"{run.night:%-d %b %Y}" for run in runs}
-    found = {user: _average_of_best(grading, days, own) for user, own in played.items()}
-    return dict(sorted(found.items(), key=lambda item: -item[1].value))
+def _basis(grading: Grading, sources: list[Tournament], played: Played) -> Basis:
+    def facts(run: Tournament) -> RunFacts:
+        return played[run].facts if run in played else MISSED
+
+    if not grading.series_id:
+        return Basis({sources[0].pk: facts(sources[0])}, 1)
+    runs = {run.pk: facts(run)._replace(day=str(run.night)) for run in reversed(sources)}
+    return Basis(runs, grading.best_runs)
 
 
-def _average_of_best(
-    grading: Grading, days: dict[Tournament, str], played: dict[Tournament, TeamMarks]
-) -> TeamMarks:
+def _average_of_best(grading: Grading, days: dict[Tournament, str], played: Played) -> TeamMarks:
     """Return one student's average over their best runs, with the entry of their latest run.
 
     `days` has the date of every run, and `played` has the runs that the student took part in. Both
@@ -202,6 +201,5 @@ def _average_of_best(
     if others:
         lines.append(Explanation.detail(f"Runs that do not count: {', '.join(others)}."))
     sanctions = {key: size for team in played.values() for key, size in team.sanctions.items()}
-    run_marks = {str(run.pk): plain(team.value) for run, team in played.items()}
     latest = next(iter(played.values())).entry
-    return TeamMarks(latest, value, Explanation.join(lines), sanctions, run_marks=run_marks)
+    return TeamMarks(latest, value, Explanation.join(lines), sanctions)

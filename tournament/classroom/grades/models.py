@@ -14,12 +14,14 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
-from tournament.classroom.marks.document import read_parts, write_parts
+from tournament.classroom.marks.document import write_parts
 from tournament.classroom.marks.scheme import BY_BEATING, Measure, Part, Scheme
 from tournament.core.background.work import Work
+from tournament.domain.tournaments.models import Tournament
 
 from . import rules, stored_parts
 from .explanations import Explanation
+from .terms import FIELDS, Terms, document_of
 
 MAX_COMMENT = 300
 RULES = (
@@ -34,7 +36,6 @@ RULES = (
     "absent_get_zero",
 )
 """With `parts` and `maximum`, the fields that define how results are converted into grades."""
-_SCHEME = (*stored_parts.NO_MARKS, "parts", "maximum", "confidence")
 SOURCE = ("tournament_id", "series_id", "first_day", "last_day")
 """The fields of a grading scheme that define which results it uses."""
 
@@ -44,8 +45,8 @@ class Grading(models.Model):
 
     A scheme grades one tournament, or the best runs of a series, or nothing yet.
 
-    Read its marks from `scheme`. The `for_*` fields and `thresholds` are an earlier way to store
-    them, which `stored_parts` describes.
+    Read its current marks from `scheme`, and those of a run from `terms_of`. The `for_*` fields and
+    `thresholds` are an earlier way to store them, which `stored_parts` describes.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="gradings")
@@ -78,6 +79,8 @@ class Grading(models.Model):
     late_penalty = models.DecimalField(max_digits=5, decimal_places=2, default=0, db_default=0)
     # The most that lateness can cost, as a percentage of the maximum mark. None means no limit.
     late_penalty_cap = models.DecimalField(max_digits=5, decimal_places=2, null=True)
+    # Objects with the `terms` that some `runs` have kept (see `terms.py`), oldest first.
+    earlier_terms = models.JSONField(null=True)
     # Set for a manual column, whose grades staff enter as overrides.
     manual_maximum = models.DecimalField(max_digits=6, decimal_places=2, null=True)
     # The weight in the term's total, relative to the other schemes'. None leaves it out.
@@ -93,7 +96,7 @@ class Grading(models.Model):
     """The IDs of tournaments with hidden results that count as public, to preview a release."""
     loaded_sources: list[Any] | None = None
     """The result of `source_tournaments`, kept by a page whose selectors would repeat it."""
-    _read: tuple[dict[str, Any], Scheme] | None = None
+    _read: tuple[dict[str, Any], Terms, dict[int | None, Terms]] | None = None
 
     class Meta:
         ordering = ["pk"]
@@ -111,14 +114,33 @@ class Grading(models.Model):
 
     @property
     def scheme(self) -> Scheme:
-        """The rules for one tournament. They are read again only after a field has changed."""
-        values = {name: getattr(self, name) for name in _SCHEME}
+        return self.terms.scheme
+
+    @property
+    def terms(self) -> Terms:
+        """The terms of the next run."""
+        return self._terms()[0]
+
+    def terms_of(self, run: int | None) -> Terms:
+        """Return the terms of the tournament with this ID."""
+        current, earlier = self._terms()
+        return earlier.get(run, current)
+
+    @property
+    def all_terms(self) -> list[Terms]:
+        """The different terms that runs have, ending with the current ones."""
+        current, earlier = self._terms()
+        return list({id(one): one for one in (*earlier.values(), current)}.values())
+
+    def _terms(self) -> tuple[Terms, dict[int | None, Terms]]:
+        """The terms are read again only after a field has changed."""
+        values = {name: getattr(self, name) for name in (*FIELDS, "earlier_terms")}
         if self._read is None or self._read[0] != values:
-            given = {name: value for name, value in values.items() if value}
-            parts = stored_parts.with_fields(read_parts(self.parts or [], int), given)
-            maximum = None if self.maximum is None else Decimal(self.maximum)
-            self._read = deepcopy(values), Scheme(parts, maximum, self.confidence)
-        return self._read[1]
+            earlier: dict[int | None, Terms] = {}
+            for group in self.earlier_terms or ():
+                earlier |= dict.fromkeys(group["runs"], Terms.read(group["terms"]))
+            self._read = deepcopy(values), Terms.read(document_of(values)), earlier
+        return self._read[1:]
 
     @staticmethod
     def fields_for(parts: Iterable[Part]) -> dict[str, Any]:
@@ -146,7 +168,11 @@ class Grading(models.Model):
 
     @property
     def needs_ratings(self) -> bool:
-        return self.compares_with_baselines and self.confidence is not None
+        return any(one.needs_ratings for one in self.all_terms)
+
+    @property
+    def has_late_penalty(self) -> bool:
+        return any(one.late.daily for one in self.all_terms)
 
     @property
     def digest_values(self) -> list[object]:
@@ -155,13 +181,21 @@ class Grading(models.Model):
         Newer fields are left out unless they are set, so that earlier digests still match.
         """
         unset = "" if self.late_penalty_cap else "late_penalty_cap"
-        newer = (self.parts and json.dumps(self.parts, sort_keys=True), self.maximum)
+        documents = (self.parts, self.earlier_terms)
+        parts, earlier = (one and json.dumps(one, sort_keys=True) for one in documents)
+        newer = (parts, self.maximum, earlier)
         older = (getattr(self, name) for name in (*RULES, *SOURCE) if name != unset)
         return [*older, *filter(None, newer)]
 
     def covers(self, day: date) -> bool:
         """Return True if a run on this day is between the first and the last graded day."""
         return (self.first_day or day) <= day <= (self.last_day or day)
+
+    def is_for(self, run: Tournament) -> bool:
+        """Return True if this column grades the tournament, which may be unsaved."""
+        if self.series_id and run.night:
+            return self.series_id == run.series_id and self.covers(run.night)
+        return self.tournament_id is not None and self.tournament_id == run.pk
 
     @property
     def source_name(self) -> str:
@@ -200,6 +234,9 @@ class Grade(models.Model):
     runs = models.JSONField(null=True)  # primary keys of the tournaments that the grade reveals
     # In a series, the marks of each run that the student played, as text by the run's primary key.
     run_marks = models.JSONField(null=True)
+    basis = models.TextField(default="")  # see `Basis`; empty before release 0.18
+    # The grade `before` the latest release that changed something, and the `steps` from there.
+    changes = models.JSONField(null=True)
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["grading", "person"], name="graded_once")]
@@ -225,6 +262,7 @@ class CalculatedGrade(models.Model):
     outline = models.TextField(default="")
     is_provisional = models.BooleanField(default=False, db_default=False)
     sanctions = models.JSONField(null=True)
+    basis = models.TextField(default="")
 
     class Meta:
         constraints = [

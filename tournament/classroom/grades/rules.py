@@ -1,6 +1,6 @@
 """The rules that decide a grade. Everything here is a pure function of its arguments.
 
-1. A team earns marks in each part of the column's scheme (`classroom.marks`).
+1. A team earns marks in each part of the scheme (`classroom.marks`) in its run's `terms`.
 2. A late team loses some of them (`late_penalty`).
 3. In a series, a student gets the average of their best runs (`best_runs`). The number so far is
    the student's *result*.
@@ -85,6 +85,8 @@ class Mark(NamedTuple):
     entry: int | None = None
     runs: list[int] | None = None
     overrides: tuple[Rule, ...] = ()
+    basis: str = ""
+    run_marks: dict[str, str] | None = None
 
     def __str__(self) -> str:
         return "Excused" if self.is_excused else f"{self.value} of {self.most.normalize():f}"

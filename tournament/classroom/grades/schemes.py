@@ -6,6 +6,7 @@ Every function that writes raises Refusal if the course is archived.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from copy import copy
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -20,10 +21,13 @@ from tournament.domain.courses.models import TEACHING, Course, Enrolment
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from . import calculated
 from .gradebook import weights
 from .models import RULES, Grading
+from .scheme_texts.announcements import announce_change
+from .terms import document_of, with_runs_kept
 
 
 def version_of(grading: Grading) -> str:
@@ -33,15 +37,20 @@ def version_of(grading: Grading) -> str:
 
 
 @transaction.atomic
-def save(*, grading: Grading, seen: str = "", **fields: object) -> None:
+def save(*, grading: Grading, seen: str = "", regrade: bool = False, **fields: object) -> None:
     """Create or update a grading scheme. Grades that were already published do not change.
+
+    The runs of a series that have started keep their terms, unless you pass `regrade`. Teams are
+    notified of a change.
 
     `seen` is the scheme's `version_of` when its form was opened. Raises EditConflict if it is given
     and the scheme has changed since.
     """
     lock(grading.course_id)
-    if grading.pk:
-        _check_unchanged(grading, seen, fields)
+    stored = _unchanged(grading, seen, fields) if grading.pk else None
+    after = edited(stored, fields, regrade=regrade) if stored else grading
+    if stored:
+        fields["earlier_terms"] = after.earlier_terms
     elif grading.weight is None:
         grading.weight = weights.default_weight(grading.course_id)
     for name, value in fields.items():
@@ -52,9 +61,37 @@ def save(*, grading: Grading, seen: str = "", **fields: object) -> None:
             raise Refusal("The tournament has been deleted. Choose another one.")
     grading.save(update_fields=fields if grading.pk else None)
     if grading.series_id:
+        announce_change(stored, after)
         calculated.enqueue_scheme(grading.pk)
     else:  # One tournament is quick to grade, so the preview need not wait for a worker.
         calculated.refresh(grading)
+        announce_change(stored, after)
+
+
+def edited(stored: Grading, fields: Mapping[str, object], *, regrade: bool) -> Grading:
+    """Return the scheme as `save` would store it.
+
+    A tournament that runs once has no next run, so new terms apply to it at once.
+    """
+    new = copy(stored)
+    for name, value in fields.items():
+        setattr(new, name, value)
+    before, after = document_of(vars(stored)), document_of(vars(new))
+    if regrade or (new.series_id, new.tournament_id) != (stored.series_id, stored.tournament_id):
+        new.earlier_terms = None
+    elif new.series_id:
+        started = started_runs(new).values_list("pk", flat=True)
+        new.earlier_terms = with_runs_kept(stored.earlier_terms, before, after, started)
+    elif before != after:
+        new.earlier_terms = None
+    return new
+
+
+def started_runs(grading: Grading) -> QuerySet[Tournament]:
+    """Return the runs whose terms are fixed, oldest first. They are those whose game is fixed."""
+    states = (TournamentState.STARTING, *STARTED_STATES)
+    runs = Tournament.objects.filter(series=grading.series_id or 0, state__in=states)
+    return runs.order_by("night")
 
 
 @transaction.atomic
@@ -90,19 +127,19 @@ def copy_of(
     `keys` maps baselines to those of `course`. By default, they are matched by name. The names of
     those that `course` lacks are returned too, and the parts that need them are left out.
     """
-    copy = Grading(course=course, **{name: getattr(original, name) for name in (*RULES, "maximum")})
-    copy.name = f"Copy of {original}"[:60] if original.course_id == course.pk else original.name
+    new = Grading(course=course, **{name: getattr(original, name) for name in (*RULES, "maximum")})
+    new.name = f"Copy of {original}"[:60] if original.course_id == course.pk else original.name
     used = Team.objects.filter(pk__in=original.scheme.named_baselines)
     if keys is None:
         own = dict(course.teams.filter(is_baseline=True).values_list("name_key", "pk"))
         keys = {team.pk: own[team.name_key] for team in used if team.name_key in own}
     parts = filter(None, (part.with_baselines(keys) for part in original.scheme.parts))
     for name, value in Grading.fields_for(parts).items():
-        setattr(copy, name, value)
-    return copy, [team.name for team in used if team.pk not in keys]
+        setattr(new, name, value)
+    return new, [team.name for team in used if team.pk not in keys]
 
 
-def _check_unchanged(grading: Grading, seen: str, fields: dict[str, object]) -> None:
+def _unchanged(grading: Grading, seen: str, fields: dict[str, object]) -> Grading:
     stored = Grading.objects.filter(pk=grading.pk).first()
     if stored is None:
         raise Refusal("Someone else has deleted this column.")
@@ -117,3 +154,4 @@ def _check_unchanged(grading: Grading, seen: str, fields: dict[str, object]) -> 
             "These grades have been released, so the column cannot move to another tournament."
             " Copy it instead."
         )
+    return stored

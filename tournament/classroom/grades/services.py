@@ -6,7 +6,7 @@ Every function raises Refusal if the course is archived.
 from __future__ import annotations
 
 from collections.abc import Collection
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.db import transaction
 from django.utils import timezone
@@ -21,9 +21,12 @@ from tournament.domain.tournaments.audit import record
 from tournament.results.notices.services import Notification, notify_users
 
 from . import calculated
+from .basis import Basis
 from .calculation import graded_tournaments
 from .comparison.preview import Change, Preview
+from .comparison.steps import steps_between
 from .models import Grade, Grading
+from .rules import Mark
 from .selectors import groups_of, preview_of, publication_blocker, runs_revealed_by, team_issues
 
 ALL = "all"
@@ -88,10 +91,14 @@ def publish(
     now, runs = timezone.now(), [run.pk for run in graded_tournaments(grading)]
     kept = grading.grades.filter(person__in=[row.person.pk for row in rows if row.is_kept])
     kept_runs = {one.person_id: runs_revealed_by(one, grading) for one in kept}
-    grades = [row.to_model(now, kept_runs.get(row.person.pk, runs)) for row in rows if row.new]
-    run_marks = {one.person_id: one.run_marks for one in (*current, *kept)}
-    for grade in grades:
-        grade.run_marks = run_marks.get(grade.person_id)
+    earlier_changes = dict(grading.grades.values_list("person", "changes"))
+    grades = []
+    for row in rows:
+        if row.new:
+            grade = row.to_model(now, kept_runs.get(row.person.pk, runs))
+            grade.run_marks = _run_marks(grading, row.new)
+            grade.changes = _changes(grading, row) or earlier_changes.get(row.person.pk)
+            grades.append(grade)
     grading.grades.filter(person__in=selected).delete()
     Grade.objects.bulk_create(grades, batch_size=200)
     grading.has_unpublished_changes = any(row.differs for row in others)
@@ -141,6 +148,19 @@ def _selected_rows(
             " Select those teams, or keep their grades."
         )
     return [row.without_keeping() if ALL in lower or row.keys & lower else row for row in allowed]
+
+
+def _run_marks(grading: Grading, mark: Mark) -> dict[str, str] | None:
+    has_basis = grading.series_id and mark.basis
+    return Basis.loads(mark.basis).run_marks(mark.most) if has_basis else mark.run_marks
+
+
+def _changes(grading: Grading, row: Change) -> dict[str, Any] | None:
+    """Return the value of `Grade.changes`, or None if the release changes no number."""
+    if grading.is_manual or not (row.old and row.new):
+        return None
+    steps = [{"text": one.text, "shown": one.shown} for one in steps_between(row.old, row.new)]
+    return {"before": str(row.old), "steps": steps} if steps else None
 
 
 def _log(grading: Grading, actor: User, sentence: str) -> str:

@@ -39,7 +39,8 @@ class _NoMatches(Exception):
 def _marks_for(part: Part, scheme: Scheme, results: TeamResults, names: Names) -> PartMarks:
     lacks_matches = False
     try:
-        is_met, note = _check(part.condition, results, names) if part.condition else (True, "")
+        condition = part.condition
+        is_met, note = _check(condition, scheme, results, names) if condition else (True, "")
         found = _measure(part, scheme, results, names) if is_met else Found(0, "")
     except _NoMatches as missing:
         lacks_matches, note = True, ""
@@ -49,16 +50,19 @@ def _marks_for(part: Part, scheme: Scheme, results: TeamResults, names: Names) -
     return PartMarks(value, summary, f"{note} {found.sentence}".strip(), lacks_matches)
 
 
-def _check(condition: Condition, results: TeamResults, names: Names) -> tuple[bool, str]:
-    baseline, needed = f"“{names[condition.baseline]}”", exact(condition.win_rate)
+def _check(
+    condition: Condition, scheme: Scheme, results: TeamResults, names: Names
+) -> tuple[bool, str]:
+    baseline, needed = f"“{names[condition.baseline]}”", condition.win_rate
     if (tally := results.stages[0].against.get(condition.baseline)) is None:
         raise _NoMatches(baseline)
     rate = shares.win_rate([tally])
-    is_met, shown = rate.percent >= needed, lookup.percent_text(rate.percent, [needed])
+    is_met = scheme.reaches(rate.percent, needed)
+    shown = lookup.percent_text(rate.percent, {needed: is_met})
     verb, outcome = ("reaches", "met") if is_met else ("falls short of", "not met")
     return is_met, (
         f"The condition is {outcome}: {rate.phrase} against {baseline} ({shown}) {verb}"
-        f" {plain(condition.win_rate)}%."
+        f" {plain(needed)}%."
     )
 
 
@@ -73,10 +77,10 @@ def _measure(part: Part, scheme: Scheme, results: TeamResults, names: Names) -> 
         found = lookup.by_rank(part, results.rank, results.teams)
         brief = f"The team ranked {ordinal(results.rank)} of {results.teams}."
     else:
-        share = shares.share_of(part, results)
+        share = shares.share_of(part, scheme, results)
         if not (share.possible or part.is_stored):
             raise _NoMatches(opponents_of(part, names))
-        value, sentence = lookup.by_percent(part, share.percent, share.phrase)
+        value, sentence = lookup.by_percent(part, scheme, share.percent, share.phrase)
         found = Found(value, f"{share.origin} {sentence}".strip())
         brief = f"The team won {share.phrase}."
     return found._replace(sentence=brief) if part.is_stored else found

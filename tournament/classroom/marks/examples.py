@@ -9,21 +9,30 @@ from tournament.results.standings.points import Tally
 
 from .team_results import Stage, TeamResults, Verdict
 
-TEAMS = 21
-_RANKS = (1, 2, 3, 6, 11, 16, 21)
+USUAL_PLACES = range(1, 22)
+_MAX_RANKS = 8
 _ROUNDS = 4
 _MATCHES = _ROUNDS * MATCHES_PER_JOB
 
 
-def example_teams(baselines: Sequence[int]) -> list[TeamResults]:
-    """Return teams from the best to the worst. `baselines` are IDs, weakest first."""
-    return [_example(rank, baselines) for rank in _RANKS]
+def example_teams(baselines: Sequence[int], places: Sequence[int]) -> list[TeamResults]:
+    """Return teams from the best to the worst. `baselines` are IDs, weakest first.
+
+    `places` has the rank of every team, best first. A large field is represented by its first three
+    ranks and its quartiles.
+    """
+    ranks = sorted(set(places))
+    if len(ranks) > _MAX_RANKS:
+        quartiles = (ranks[(len(ranks) - 1) * quarter // 4] for quarter in range(5))
+        ranks = sorted({*ranks[:3], *quartiles})
+    return [_example(rank, len(places), baselines) for rank in ranks]
 
 
-def _example(rank: int, baselines: Sequence[int]) -> TeamResults:
-    own = _strength(rank)
+def _example(rank: int, teams: int, baselines: Sequence[int]) -> TeamResults:
+    others = {-other: (teams - other) / (teams - 1) for other in range(1, teams + 1)}
+    own = others.pop(-rank)
     strengths = {team: step / (len(baselines) + 1) for step, team in enumerate(baselines, 1)}
-    strengths |= {-other: _strength(other) for other in range(1, TEAMS + 1) if other != rank}
+    strengths |= others
     against = {team: _tally(own - strength) for team, strength in strengths.items()}
     verdicts = {
         team: Verdict(one.won > one.lost, f"won {one.won}, lost {one.lost}")
@@ -31,11 +40,7 @@ def _example(rank: int, baselines: Sequence[int]) -> TeamResults:
         for one in [against[team]]
     }
     stage = Stage(sum(against.values(), Tally()), against)
-    return TeamResults(rank, TEAMS, (stage,), baselines, verdicts)
-
-
-def _strength(rank: int) -> float:
-    return (TEAMS - rank) / (TEAMS - 1)
+    return TeamResults(rank, teams, (stage,), baselines, verdicts)
 
 
 def _tally(lead: float) -> Tally:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Mapping
+from decimal import Decimal
 from fractions import Fraction
 from typing import NamedTuple
 
@@ -10,7 +11,7 @@ from pacman_engine.match.text import ordinal
 from tournament.core.exact_numbers import Exact, exact, to_hundredths, to_places
 from tournament.core.number_parsing import format_number
 
-from .scheme import LAST, Part
+from .scheme import LAST, Part, Scheme
 from .text import marks
 
 _MAX_PLACES = 6
@@ -27,15 +28,16 @@ class _Step(NamedTuple):
     position: Exact
     marks: Exact
     text: str
+    is_reached: bool
 
 
-def by_percent(part: Part, percent: Fraction, phrase: str) -> Found:
+def by_percent(part: Part, scheme: Scheme, percent: Fraction, phrase: str) -> Found:
+    reached = {at: scheme.reaches(percent, at) for at, _ in part.rows}
     steps = [
-        _Step(exact(at), exact(worth), f"{format_number(at)}% ({marks(worth)})")
+        _Step(exact(at), exact(worth), f"{format_number(at)}% ({marks(worth)})", reached[at])
         for at, worth in part.rows
     ]
-    shown = percent_text(percent, (step.position for step in steps))
-    return _look_up(part, steps, percent, f"{phrase} ({shown})")
+    return _look_up(part, steps, percent, f"{phrase} ({percent_text(percent, reached)})")
 
 
 def by_rank(part: Part, rank: int, teams: int) -> Found:
@@ -44,29 +46,29 @@ def by_rank(part: Part, rank: int, teams: int) -> Found:
     if part.rows[-1].at == LAST and teams > max(rows, default=0):
         rows[teams] = part.rows[-1].marks
     steps = [
-        _Step(-at, exact(worth), f"{ordinal(at)} ({marks(worth)})") for at, worth in rows.items()
+        _Step(-at, exact(worth), f"{ordinal(at)} ({marks(worth)})", rank <= at)
+        for at, worth in rows.items()
     ]
     return _look_up(part, steps[::-1], -rank, f"{ordinal(rank)} of {teams}")
 
 
-def percent_text(percent: Fraction, thresholds: Iterable[Exact]) -> str:
-    """Use one decimal, or as many as it takes to be on the true side of every threshold."""
-    sides = [(one, percent >= one) for one in thresholds]
+def percent_text(percent: Fraction, reached: Mapping[Decimal, bool]) -> str:
+    """Use one decimal, or as many as it takes to be on the right side of every threshold."""
     for places in range(1, _MAX_PLACES + 1):
         shown = to_places(percent, places)
-        if all((exact(shown) >= one) == is_reached for one, is_reached in sides):
+        if all((shown >= at) == is_reached for at, is_reached in reached.items()):
             break
     return f"{format_number(shown)}%"
 
 
 def _look_up(part: Part, steps: list[_Step], position: Exact, subject: str) -> Found:
-    reached = sum(step.position <= position for step in steps)
+    reached = [number for number, step in enumerate(steps) if step.is_reached]
     if not reached:
         return _found(0, f"{subject} falls short of {steps[0].text}")
-    lower = steps[reached - 1]
-    if reached == len(steps) or position == lower.position:
+    lower, *higher = steps[reached[-1] :]
+    if not higher or position <= lower.position:
         return _found(lower.marks, f"{subject} reaches {lower.text}")
-    upper = steps[reached]
+    upper = higher[0]
     if not part.has_lines:
         return _found(lower.marks, f"{subject} reaches {lower.text}, but not {upper.text}")
     along = Fraction(position - lower.position, upper.position - lower.position)

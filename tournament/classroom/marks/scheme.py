@@ -6,9 +6,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from enum import StrEnum
+from fractions import Fraction
 from functools import cached_property
 from typing import NamedTuple
 
+from tournament.core.exact_numbers import exact, to_places
 from tournament.domain.tournaments.formats import DRAW_POINTS, WIN_POINTS
 
 ZERO, ONE, HUNDRED = Decimal(0), Decimal(1), Decimal(100)
@@ -110,11 +112,16 @@ class Part:
 
 @dataclass(frozen=True)
 class Scheme:
-    """`maximum` is None if the parts decide it. Only stored schemes have a `confidence`."""
+    """`maximum` is None if the parts decide it. Only stored schemes have a `confidence`.
+
+    `is_exact` is set for a run that started before release 0.18, where no share is rounded before
+    it is compared with a threshold.
+    """
 
     parts: tuple[Part, ...] = ()
     maximum: Decimal | None = None
     confidence: int | None = None
+    is_exact: bool = False
 
     @cached_property
     def reachable(self) -> Decimal:
@@ -128,6 +135,16 @@ class Scheme:
     @property
     def named_baselines(self) -> list[int]:
         return list(dict.fromkeys(team for part in self.parts for team in part.named_baselines))
+
+    def reaches(self, percent: Fraction, threshold: Decimal) -> bool:
+        """Round the share to the threshold's decimals, so that two thirds reach 66.67 and 66.7.
+
+        A whole number is meant exactly: 49.5% is not a half.
+        """
+        places = -int(threshold.normalize().as_tuple().exponent)
+        if places > 0 and not self.is_exact:
+            return to_places(percent, places) >= threshold
+        return percent >= exact(threshold)
 
     def part(self, measure: Measure) -> Part | None:
         return next((part for part in self.parts if part.measure is measure), None)

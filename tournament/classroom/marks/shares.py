@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from fractions import Fraction
+from functools import partial
 from typing import NamedTuple
 
 from tournament.core.exact_numbers import Exact, exact, to_text
@@ -12,7 +13,7 @@ from tournament.domain.tournaments.formats import RankedBy
 from tournament.results.standings.points import Tally
 from tournament.results.standings.scoring import BY_PAIRINGS, Record, Scoring
 
-from .scheme import Against, Measure, Part
+from .scheme import Against, Measure, Part, Scheme
 from .team_results import Stage, TeamResults
 
 _BY_MATCHES = Scoring(RankedBy.MATCHES)
@@ -28,14 +29,14 @@ class Share(NamedTuple):
 
     @property
     def percent(self) -> Fraction:
-        return Fraction(100 * self.points, self.possible or 1)
+        return _percent(self.points, self.possible)
 
 
-def share_of(part: Part, results: TeamResults) -> Share:
+def share_of(part: Part, scheme: Scheme, results: TeamResults) -> Share:
     if part.measure is Measure.POINTS:
         found = (_of_standings(part, results.scoring, stage) for stage in results.stages)
     else:
-        count = _of_matches if part.measure is Measure.MATCHES else _of_opponents
+        count = _of_matches if part.measure is Measure.MATCHES else partial(_of_opponents, scheme)
         found = (count(part, _tallies(part, results, one), one.phrase) for one in results.stages)
     return max(found, key=lambda share: share.percent)
 
@@ -59,6 +60,10 @@ def points_rule(part: Part) -> str:
         f"{win} for each opponent against which the team wins at least"
         f" {to_text(exact(part.win_rate))}% of the matches, and {draw} if neither side does"
     )
+
+
+def _percent(points: Exact, possible: Exact) -> Fraction:
+    return Fraction(100 * points, possible or 1)
 
 
 def _tallies(part: Part, results: TeamResults, stage: Stage) -> list[Tally]:
@@ -87,11 +92,11 @@ def _of_matches(part: Part, tallies: list[Tally], stage: str) -> Share:
     return _share(part, record, origin)
 
 
-def _of_opponents(part: Part, tallies: list[Tally], stage: str) -> Share:
+def _of_opponents(scheme: Scheme, part: Part, tallies: list[Tally], stage: str) -> Share:
     """An opponent gives no points if every match against it was void."""
-    rate, records = exact(part.win_rate), list(map(_BY_MATCHES.record, tallies))
-    won = sum(100 * one.won >= rate * one.played for one in records)
-    lost = sum(100 * one.lost >= rate * one.played for one in records)
+    records, rate = list(map(_BY_MATCHES.record, tallies)), part.win_rate
+    won = sum(scheme.reaches(_percent(one.won, one.played), rate) for one in records)
+    lost = sum(scheme.reaches(_percent(one.lost, one.played), rate) for one in records)
     void = sum(one.void == one.played for one in records)
     record = Record(len(records), won, len(records) - won - lost - void, lost, void)
     origin = (

@@ -75,7 +75,7 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
         ),
         "grades": (
             Grade.objects.filter(pk__in=grades),
-            "grading__name value most is_excused reason",
+            "grading__name value most is_excused reason changes",
         ),
         "sections": (
             SectionMember.objects.filter(

@@ -52,4 +52,7 @@ def _planned(course: Course) -> Iterator[tuple[FutureRun, Deadlines]]:
             if own.closes > run.deadline:
                 extended[team] = OwnDeadline(own.closes, own.free_until)
         fixed = {one.team: one.until for one in given.values() if not one.hours}
-        yield run, Deadlines(str(run), run.deadline, teams[run.series], extended, fixed)
+        yield (
+            run,
+            Deadlines(str(run), run.deadline, teams[run.series], extended, fixed, run.unsaved),
+        )

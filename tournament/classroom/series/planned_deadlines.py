@@ -16,7 +16,7 @@ from tournament.domain.tournaments.deadline_rule import (
 )
 from tournament.domain.tournaments.extra_time import accommodated, accommodations_by_team
 from tournament.domain.tournaments.late_window import end_after
-from tournament.domain.tournaments.models import Accommodation, PlannedExtension
+from tournament.domain.tournaments.models import Accommodation, PlannedExtension, Tournament
 
 from .models import Series
 
@@ -33,6 +33,12 @@ class FutureRun(NamedTuple):
     @property
     def deadline(self) -> datetime:
         return self.series.moment(self.day)
+
+    @property
+    def unsaved(self) -> Tournament:
+        """The tournament that the run will be, without its name and teams."""
+        series = self.series
+        return Tournament(course=series.course, series=series, night=self.day, **series.pattern)
 
     @property
     def late_until(self) -> datetime | None:

@@ -94,7 +94,7 @@ def _plan(
     accommodations = accommodations_by_team(team.course_id).get(team.pk, [])
     own = PlannedDeadline.of(run, planned, accommodations).own
     message = extensions.granted_message(
-        team, format_moment(own.closes, zone), reason, penalty_note(own.free_until, zone)
+        team, format_moment(own.closes, zone), reason, penalty_note(run.unsaved, own.free_until)
     )
     _announce(run, team, message)
     return extensions.Outcome(message)

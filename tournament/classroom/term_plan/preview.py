@@ -16,12 +16,19 @@ from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
 from tournament.domain.games.comparison import GameFields
 from tournament.domain.games.selectors import game_of
-from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 from .columns import ColumnCopy, copy_column, copy_league_column
 from .dates import Shift, weeks_until
-from .tournaments import NextTerm, TournamentCopy, copy_series, copy_tournament, first_date, key_of
+from .tournaments import (
+    NextTerm,
+    TournamentCopy,
+    copy_series,
+    copy_tournament,
+    first_date,
+    key_of,
+    seed_key,
+)
 
 
 class FirstDayNeeded(Refusal):
@@ -94,7 +101,7 @@ def preview_plan(
         game=GameFields.of(game_of(former)),
         retired_layouts=set(former.layouts.filter(retired=True).values_list("name", flat=True)),
         baselines=baselines,
-        tournaments={one.slug for one in sources if isinstance(one, Tournament)},
+        tournaments=set(map(seed_key, sources)),
     )
     copies = {
         one: copy_series(one, term) if isinstance(one, Series) else copy_tournament(one, term)

@@ -15,11 +15,10 @@ from tournament.classroom.series.services import create_series
 from tournament.core.errors import EditConflict, Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.planning.drafts import create_tournament
 
 from .preview import TermPlan
-from .tournaments import TournamentCopy
+from .tournaments import TournamentCopy, seed_key
 
 
 @transaction.atomic
@@ -64,26 +63,23 @@ def _copy_plan(plan: TermPlan, course: Course, baselines: Mapping[int, int], act
 def _create_tournaments(
     plan: TermPlan, course: Course, baselines: Mapping[int, int], actor: User
 ) -> dict[Source, Source]:
-    """Single tournaments come first, because any tournament may take its seeds from one."""
-    drafts = {
-        copy.source: create_tournament(
-            course=course, actor=actor, **copy.own, **_settings(copy, baselines)
-        )
-        for copy in plan.tournaments
-        if isinstance(copy.source, Tournament)
-    }
-    slugs = {old.slug: new.slug for old, new in drafts.items()}
-    for draft in drafts.values():
-        if draft.seeded_from:
-            draft.seeded_from = slugs[draft.seeded_from]
-            draft.save(update_fields=["seeded_from"])
-    created: dict[Source, Source] = dict(drafts.items())
-    for copy in plan.tournaments:
+    """The seeds are set last, because any tournament may take them from any other."""
+    created: dict[Source, Source] = {}
+    for copy in sorted(plan.tournaments, key=lambda one: isinstance(one.source, Series)):
+        settings = _settings(copy, baselines)
         if isinstance(copy.source, Series):
-            pattern = _settings(copy, baselines)
-            if slug := pattern.get("seeded_from"):
-                pattern["seeded_from"] = slugs[slug]
-            created[copy.source] = create_series(course=course, pattern=pattern, **copy.own)
+            created[copy.source] = create_series(course=course, pattern=settings, **copy.own)
+        else:
+            created[copy.source] = create_tournament(
+                course=course, actor=actor, **copy.own, **settings
+            )
+    for old, new in created.items():
+        course.tournaments.filter(seeded_from=seed_key(old)).update(seeded_from=seed_key(new))
+    keys = {seed_key(old): seed_key(new) for old, new in created.items()}
+    for one in created.values():
+        if isinstance(one, Series) and (key := one.pattern.get("seeded_from")):
+            one.pattern["seeded_from"] = keys[key]
+            one.save(update_fields=["pattern"])
     return created
 
 

@@ -17,6 +17,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.games.comparison import GameFields
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.domain.tournaments.seed_sources import season_in, season_key
 from tournament.domain.tournaments.settings_table import SETTINGS, Kind
 from tournament.domain.tournaments.visibility_settings import results_setting
 
@@ -32,7 +33,7 @@ _TIMES = [name for name, one in SETTINGS.items() if one.kind in (Kind.TIME, Kind
 class NextTerm:
     """The facts about the next course that decide what a tournament's copy can keep.
 
-    `baselines` and `tournaments` are the former course's keys and slugs of those that are copied.
+    `baselines` and `tournaments` are the former course's keys and `seed_key`s of the copied ones.
     """
 
     shift: Shift
@@ -197,6 +198,11 @@ def _in_the_past(label: str, moment: datetime) -> str:
     )
 
 
+def seed_key(source: Tournament | Series) -> str:
+    """Return the value of `seeded_from` that names `source`."""
+    return season_key(source.pk) if isinstance(source, Series) else source.slug
+
+
 def _adopt(
     copy: TournamentCopy, settings: Mapping[str, Any], selected: list[Team] | None, term: NextTerm
 ) -> None:
@@ -211,7 +217,8 @@ def _adopt(
     _keep_layouts(copy, term)
     if (slug := settings.get("seeded_from")) and slug not in term.tournaments:
         copy.settings["seeded_from"] = ""
-        source = Tournament.objects.filter(slug=slug).first() or "a deleted tournament"
+        season = Series.objects.filter(pk=season_in(slug) or 0).first()
+        source = season or Tournament.objects.filter(slug=slug).first() or "a deleted tournament"
         copy.warnings.append(
             f"Its seeds came from {source}, which is not copied. They will come from the"
             " leaderboard, unless you choose a tournament before the start."

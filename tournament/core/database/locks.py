@@ -102,6 +102,7 @@ GUARDED = {
     "lti.SectionMember": "courses.Course",
     "lti.SentGrade": "courses.Course",
     "tournaments.Extension": "tournaments.Tournament",
+    "tournaments.LateChoice": "tournaments.Tournament",
     "tournaments.Accommodation": "courses.Course",
     "tournaments.PlannedExtension": "courses.Course",
     "tournaments.ReplacedSubmission": "tournaments.Tournament",

@@ -6,8 +6,11 @@ from collections.abc import Sequence
 
 from pacman_engine.rules.options import PRESETS, Rules
 from pacman_engine.rules.text import PRESET_SUMMARIES, changes_phrase, title
+from pacman_engine.teams.limits import TimeLimits
 from tournament.core.plurals import counted, listed
 from tournament.domain.games.models import CourseGame
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS
 
 
 def rules_label(name: str) -> str:
@@ -34,6 +37,30 @@ def joined(names: Sequence[str], limit: int = 5) -> str:
 def difference_note(labels: Sequence[str]) -> str:
     """Return a sentence about the settings in which a tournament differs from the game, or ""."""
     return f"This differs from the course's game in its {joined(labels)}." if labels else ""
+
+
+def game_values(game: CourseGame | Tournament) -> dict[str, str]:
+    """Return the text of each setting that a game shares with a tournament, by its label."""
+    limits = TimeLimits.parse(game.limits).document()
+    values = {
+        "rules": f"“{title(Rules.named(game.rules))}”",
+        "length": str(game.length),
+        **{name: f"{limits[name]:.15g}" for name in LIMITS},
+    }
+    return {SETTINGS[name].label: text for name, text in values.items()}
+
+
+def game_changes(before: CourseGame | Tournament, after: CourseGame | Tournament) -> list[str]:
+    old, new = game_values(before), game_values(after)
+    sentences = [
+        f"Changed the game's “{label}” from {old[label]} to {new[label]}."
+        for label in old
+        if old[label] != new[label]
+    ]
+    if set(before.layouts) != set(after.layouts):
+        names = joined(after.layouts) or "all that the course offers"
+        sentences.append(f"Changed the game's layouts to {names}.")
+    return sentences
 
 
 def game_summary(game: CourseGame) -> str:

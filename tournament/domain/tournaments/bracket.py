@@ -157,6 +157,15 @@ def build(
     return Bracket(range(1, teams + 1), removed, pairings)
 
 
+def final_ranks(teams: int, *, third_place: bool) -> list[int]:
+    """Return the ranks that a knockout of this size gives, one for each team, best first."""
+    results: dict[JobKey, Played] = {}
+    while not (bracket := build(teams, results, third_place=third_place)).is_complete:
+        needed = filter(None, (one.needs for one in bracket.pairings))
+        results |= {key: Played(0, True, key.first, {}) for key in needed}
+    return sorted(bracket.ranks().values())
+
+
 def _decide(
     pairing: Pairing, results: Mapping[JobKey, Played], removed: Collection[int]
 ) -> Pairing:

@@ -14,6 +14,7 @@ from tournament.domain.tournaments.deadline_rule import (
     minute_of,
     team_deadline,
 )
+from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -80,11 +81,12 @@ def open_extensions() -> QuerySet[Extension]:
     return running.exclude(tournament__state=TournamentState.CANCELLED)
 
 
-def penalty_note(penalty_after: datetime | None, zone: tzinfo) -> str:
-    """Return the sentence that follows the end of a team's extra time, with a leading space."""
+def penalty_note(run: Tournament, penalty_after: datetime | None) -> str:
+    """Return the sentences that follow the end of a team's extra time, with a leading space."""
     if penalty_after is None:
         return ""
-    return f" The late penalty applies after {format_moment(penalty_after, zone)}."
+    late = format_moment(penalty_after, run.course.zone)
+    return f" The late penalty applies after {late}. {rate_sentence(run)}"
 
 
 def format_moment(moment: datetime, zone: tzinfo) -> str:

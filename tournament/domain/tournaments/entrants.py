@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from copy import copy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
 from typing import TYPE_CHECKING, NamedTuple
@@ -62,19 +62,29 @@ class AgentVersion(NamedTuple):
     turn: int
     native_only: bool
 
+    @classmethod
+    def of(cls, agent: Agent) -> AgentVersion:
+        return cls(agent.pk, agent.team_id, agent.version, agent.version, agent.native_only)
+
 
 @dataclass(frozen=True)
 class Entrant:
     """A team that may enter a tournament, with the submission that will play (`agent`), if any.
 
     `other` is a submission that the team might expect to play instead, and `reason` explains why it
-    does not.
+    does not. `has_entered` is set if `agent` is the team's entry in a started tournament.
     """
 
     team: Team
     agent: AgentVersion | None
     other: Agent | None = None
     reason: NotPlayingReason | None = None
+    has_entered: bool = False
+
+    @property
+    def expected(self) -> Agent | AgentVersion | None:
+        """The submission that plays if every pending check passes."""
+        return self.other if self.is_awaited else self.agent
 
     @property
     def is_awaited(self) -> bool:
@@ -92,6 +102,8 @@ class Entrant:
     def status_text(self) -> str:
         """A text such as "v3 will play (v4 was submitted after the deadline)"."""
         plays = f"v{self.agent.version} will play" if self.agent else "your team will not take part"
+        if self.agent and self.has_entered:
+            plays = f"your team keeps its entry, v{self.agent.version}"
         if self.other and self.is_awaited:
             return f"v{self.other.version} will play if it passes its check (otherwise {plays})"
         own_choice = self.reason == NotPlayingReason.NOT_CHOSEN
@@ -127,16 +139,30 @@ def entrant_before_deadline(team: int, backend: str) -> Entrant:
     return _entrants(Tournament(backend=backend), Team.objects.filter(pk=team))[0]
 
 
+def entrant_with(tournament: Tournament, chosen: Agent, otherwise: Entrant) -> Entrant:
+    """Return the team with the `chosen` submission, or as `otherwise` if that cannot play."""
+    if _eligible(Tournament(backend=tournament.backend)).filter(pk=chosen.pk).exists():
+        return Entrant(otherwise.team, AgentVersion.of(chosen))
+    return replace(otherwise, other=chosen, reason=_reason_of_state(chosen))
+
+
 def may_take_part(tournament: Tournament, team: Team) -> bool:
     return candidates(tournament).filter(pk=team.pk).exists()
 
 
 def _by_deadline(
-    tournament: Tournament, teams: QuerySet[Team], extensions: Iterable[Extension]
+    tournament: Tournament, teams: QuerySet[Team], extensions: QuerySet[Extension]
 ) -> Iterator[tuple[Tournament, QuerySet[Team]]]:
-    """Yield (tournament, teams) per deadline. An extension gets a copy of the tournament."""
+    """Yield (tournament, teams) per deadline. An extension gets a copy of the tournament.
+
+    A submission that was chosen for the late window enters only when the window ends.
+    """
     closes = tournament.submissions_close_at
-    later = {one.team_id: one.until for one in extensions if closes and one.until > closes}
+    ends: dict[int, datetime | None] = {one.team_id: one.until for one in extensions}
+    if in_window := {one.team_id: one.own_until for one in extensions if one.window_until}:
+        chosen = tournament.late_choices.filter(team__in=in_window).exclude(agent=None)
+        ends |= {team: in_window[team] for team in chosen.values_list("team", flat=True)}
+    later = {team: end for team, end in ends.items() if closes and end and end > closes}
     yield tournament, teams.exclude(pk__in=later) if later else teams
     for until in set(later.values()):
         extended = copy(tournament)
@@ -213,10 +239,14 @@ def _reason(
     closed = cutoff(tournament)
     if closed is not None and agent.uploaded_at > closed:
         return NotPlayingReason.LATE
+    if agent.state != AgentState.REJECTED and playing is not None and agent.turn < playing.turn:
+        return NotPlayingReason.NOT_CHOSEN
+    return _reason_of_state(agent)
+
+
+def _reason_of_state(agent: Agent) -> NotPlayingReason:
     if agent.state == AgentState.REJECTED:
         return NotPlayingReason.REJECTED
-    if playing is not None and agent.turn < playing.turn:
-        return NotPlayingReason.NOT_CHOSEN
     if agent.state == AgentState.READY:
         return NotPlayingReason.NATIVE
     return NotPlayingReason.BROKEN if has_check_error(agent) else NotPlayingReason.CHECKING

@@ -31,7 +31,11 @@ def days_late(tournaments: Iterable[Tournament]) -> dict[int, int]:
 
 def days_late_with(extension: Extension, agent: Agent) -> int:
     """Return the days by which a submission is late if it enters through this extension."""
-    return _days_late_at(extension, _uploads(agent.team_id, agent.sha256)[0][0])
+    return _days_late_at(extension, first_upload(agent))
+
+
+def first_upload(agent: Agent) -> datetime:
+    return _uploads(agent.team_id, agent.sha256)[0][0]
 
 
 def _days_late_at(extension: Extension, moment: datetime) -> int:

@@ -259,8 +259,8 @@ _TABLE = (
         default="", optional=True,
         api=ApiKey(
             "seeded_from",
-            "The slug of the tournament whose ranks give a knockout's seeds. By default, the"
-            " leaderboard gives them.",
+            "The slug of the tournament whose ranks give a knockout's seeds, or `season:ID` for the"
+            " season of the series with that ID. By default, the leaderboard gives them.",
         ),
     ),
     Setting(

@@ -14,6 +14,7 @@ from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.deadline_rule import Deadline, end_of, latest
 from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
+from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
 from tournament.domain.tournaments.states import TournamentState
@@ -58,6 +59,11 @@ class TeamDeadline:
     def penalty_after(self) -> datetime | None:
         """The deadline after which the team's extra time has a late penalty, if it has one."""
         return self.extension.free_until if self.extension else None
+
+    @property
+    def rate_sentence(self) -> str:
+        """The price of being late, or "" if the team has no time in which it is late."""
+        return rate_sentence(self.tournament) if self.penalty_after else ""
 
     @property
     def is_penalty_ahead(self) -> bool:
@@ -179,7 +185,7 @@ def first_played_by(team_deadlines: list[TeamDeadline], agent: Agent) -> TeamDea
 
 
 def _will_play(entrant: Entrant | None, agent: Agent) -> bool:
-    expected = (entrant.other if entrant.is_awaited else entrant.agent) if entrant else None
+    expected = entrant.expected if entrant else None
     return expected is not None and expected.pk == agent.pk
 
 
@@ -192,11 +198,15 @@ def _window_extension(tournament: Tournament, team: int | None) -> Deadline | No
 
 def _extended(tournament: Tournament, team: Team, *, has_extension: bool) -> TeamDeadline | None:
     own = _window_extension(tournament, team.pk)
-    if not own and has_extension and (row := tournament.extensions.filter(team=team).first()):
-        own = deadlines.deadline_of(row)
-    if own is None:
+    if not (own or has_extension):
         return None
-    entrant = entrant_after_extension(tournament, team.pk, own.extra_until)
+    row = tournament.extensions.filter(team=team).first()
+    if not (own := own or (deadlines.deadline_of(row) if row else None)):
+        return None
+    if own.is_late_window:
+        entrant = late_window.entrant_of(tournament, team.pk, row)
+    else:
+        entrant = entrant_after_extension(tournament, team.pk, own.extra_until)
     return TeamDeadline(tournament, entrant, extension=own)
 
 

@@ -27,7 +27,12 @@ from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH, record
 from tournament.domain.tournaments.deadline_rule import end_of, hours_after
-from tournament.domain.tournaments.entrants import agents_of, entrant_after_extension, entrants_of
+from tournament.domain.tournaments.entrants import (
+    Entrant,
+    agents_of,
+    entrant_after_extension,
+    entrants_of,
+)
 from tournament.domain.tournaments.extra_time import accommodations_by_team
 from tournament.domain.tournaments.models import GRANTED, Backend, Entry, Extension, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
@@ -96,7 +101,7 @@ def extend(
         extension.refresh_from_db()
         if extension.until > until:
             ends = deadlines.format_moment(extension.until, zone)
-        penalty = deadlines.penalty_note(deadlines.deadline_of(extension).free_until, zone)
+        penalty = deadlines.penalty_note(row, deadlines.deadline_of(extension).free_until)
         message = granted_message(team, ends, reason, penalty)
         _announce(extension, Action.EXTEND, message, actor)
     is_over = row.started_at and extension.until <= now
@@ -199,7 +204,7 @@ def settle(extension: Extension) -> Outcome | None:
     """Enter the team's submission after its extension. Return None if that must wait."""
     stored = (extension.tournament.course_id, end_of(extension.until))
     seen = uploads_during_start.stored_count(*stored, team=extension.team_id)
-    entrant = entrant_after_extension(extension.tournament, extension.team_id, extension.until)
+    entrant = _entrant_at_end(extension)
     agent = next(iter(agents_of([entrant])), None)
     lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
     if lacks_numpy and missing_numpy():
@@ -215,12 +220,13 @@ def settle(extension: Extension) -> Outcome | None:
         if uploads_during_start.stored_count(*stored, team=extension.team_id) != seen:
             return None
         refused = False
+        choice_failed = bool(current.window_until and entrant.other and entrant.has_entered)
         is_unused = (
             agent is None
             or row.entries.filter(team=agent.team_id, agent__sha256=agent.sha256).exists()
         )
         try:
-            if agent is None:
+            if agent is None or choice_failed:
                 raise Refusal(f"{entrant.explanation}.")
             image = pins_for(row.backend, [agent], row.library).image if lacks_numpy else ""
             outcome = _enter(row, current, agent, image)
@@ -228,7 +234,7 @@ def settle(extension: Extension) -> Outcome | None:
             outcome = mention(entrant.team) + f" could not enter: {refusal}"
             refused = True
         same.update(outcome=outcome[:MAX_MESSAGE_LENGTH])
-        if is_unused and not current.one_off_until:
+        if is_unused and not (current.one_off_until or choice_failed):
             # Nobody asked for this extra time, so it is not worth a message if it changes nothing.
             return Outcome(outcome, refused)
         key = _announce(extension, Action.LATE_ENTRY, outcome, None)
@@ -237,6 +243,12 @@ def settle(extension: Extension) -> Outcome | None:
     if row.unpaired:
         retried(partial(add_jobs, row))
     return Outcome(outcome, refused)
+
+
+def _entrant_at_end(extension: Extension) -> Entrant:
+    if extension.window_until:
+        return late_window.entrant_of(extension.tournament, extension.team_id, extension)
+    return entrant_after_extension(extension.tournament, extension.team_id, extension.until)
 
 
 def _enter(tournament: Tournament, extension: Extension, agent: Agent, image: str) -> str:

@@ -1,8 +1,8 @@
 """Entering a submission into a tournament that has started.
 
 By default the entry is one-sided: its new pairings count only for its own team. The pairings of a
-replaced submission are kept and still count for the opponents. In a knockout, only one team can
-advance, so the new pairings always replace the old ones.
+replaced submission are kept and still count for the opponents, so staff can restore it. In a
+knockout, only one team can advance, so the new pairings always replace the old ones.
 """
 
 from __future__ import annotations
@@ -10,8 +10,9 @@ from __future__ import annotations
 import secrets
 from collections import Counter
 from collections.abc import Iterable
+from typing import Any
 
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
@@ -19,13 +20,19 @@ from tournament.core.sentences import (
     mention,
 )
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import removals_from_series
 from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Entry, Job, ReplacedSubmission, Tournament
+from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.job_specs import layouts_of, spec_of
+from tournament.pipeline.planning.pairing import Pairer
 from tournament.pipeline.planning.start import record_participants
+from tournament.results.notices.services import Notification, notify_teams
+from tournament.results.totals import update_totals
 
 
 def enter(
@@ -47,14 +54,14 @@ def enter(
             record_participants([existing], joined_after=tournament.started_at)
         kept = f" keeps v{existing.agent.version} in this tournament, so its results are unchanged."
         return mention(agent.team) + kept
-    if existing and not existing.is_active:
-        raise Refusal("the team was removed from the tournament.")
-    if not existing and tournament.is_knockout:
-        raise Refusal("a knockout's bracket is fixed at the start.")
-    if not existing and removals_from_series(tournament).filter(team=agent.team_id).exists():
-        raise Refusal("the team was removed from all runs.")
+    _check_may_enter(tournament, agent.team_id, existing)
+    may_restore = [existing.pk] if existing and not counts_for_all else []
+    same_code = restorable(may_restore).filter(agent__sha256=agent.sha256).first()
+    if existing and same_code:
+        record_participants([existing], joined_after=tournament.started_at)
+        return _swap(tournament, existing, same_code)
     entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
-    before = {"agent_id": entry.agent_id, "secret": entry.secret, "image": entry.image}
+    before = _submission_of(entry)
     entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
     layouts = layouts_of(tournament)
     if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
@@ -73,12 +80,7 @@ def enter(
             f" be played.{others_stand}"
         )
     if entry.one_sided:
-        # The new row locks its submission, so the jobs and the team must be locked first.
-        lock_rows(controls.jobs_of(entry))
-        lock_rows(Team.objects.filter(pk=entry.team_id))
-        replaced = entry.replaced.create(**before)
-        entry.jobs_as_first.filter(first_replaced=None).update(first_replaced=replaced)
-        entry.jobs_as_second.filter(second_replaced=None).update(second_replaced=replaced)
+        _set_aside(entry, before)
     elif tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
         controls.unpair(entry)  # its opponents were chosen for the old submission's strength
     else:
@@ -103,6 +105,81 @@ def enter(
         + f" entered v{agent.version}. The team's pairings will be played again."
         f"{others_stand}"
     )
+
+
+def _check_may_enter(tournament: Tournament, team: int, existing: Entry | None) -> None:
+    if existing and not existing.is_active:
+        raise Refusal("the team was removed from the tournament.")
+    if not existing and tournament.is_knockout:
+        raise Refusal("a knockout's bracket is fixed at the start.")
+    if not existing and removals_from_series(tournament).filter(team=team).exists():
+        raise Refusal("the team was removed from all runs.")
+
+
+def restorable(entries: Iterable[int]) -> QuerySet[ReplacedSubmission]:
+    """Return the replaced submissions of the entries with these IDs whose results still exist."""
+    own = Job.objects.filter(tournament=OuterRef("entry__tournament"))
+    has_results = Exists(own.filter(first_replaced=OuterRef("pk"))) | Exists(
+        own.filter(second_replaced=OuterRef("pk"), one_sided=False)
+    )
+    found = ReplacedSubmission.objects.filter(has_results, entry__in=list(entries))
+    return found.select_related("agent")
+
+
+def restore(*, entry: Entry, version: int, actor: controls.Actor) -> None:
+    """Let a replaced submission and its results count for the team again, with its own lateness.
+
+    The submission that it displaces can be restored in turn. Raises Refusal.
+    """
+    with controls.locked_tournament(entry.tournament) as row:
+        current = row.entries.select_related("team", "agent").get(pk=entry.pk)
+        if row.state == TournamentState.CANCELLED or not current.is_active:
+            raise Refusal(f"{current.team} is no longer in {row}, so nothing was restored.")
+        if current.agent.version == version:
+            return
+        if not (earlier := restorable([entry.pk]).filter(agent__version=version).first()):
+            raise Refusal(f"{row} has no results of v{version} of {current.team} to restore.")
+        message = _swap(row, current, earlier)
+        used = row.extensions.filter(team=current.team).exclude(window_until=None)
+        if used.exclude(outcome="").exists():  # so that later extra time does not undo this
+            chosen = {"agent": earlier.agent}
+            new = chosen | {"chosen_at": row.late_until}
+            row.late_choices.update_or_create(
+                team=current.team, defaults=chosen, create_defaults=new
+            )
+        event = record(tournament=row, actor=actor, action=Action.LATE_ENTRY, sentence=message)
+        update_totals(row)  # before any notification, as the lock order requires
+        notification = Notification(f"event-{event.pk}", row.name, message, "my-team/", "My team")
+        notify_teams(row.course_id, {current.team_id: notification})
+
+
+def _swap(tournament: Tournament, entry: Entry, earlier: ReplacedSubmission) -> str:
+    """Only a pairing that the earlier submission never had is played, such as a new baseline's."""
+    displaced = entry.agent.version
+    _set_aside(entry, _submission_of(entry))
+    entry.jobs_as_first.filter(first_replaced=earlier).update(first_replaced=None)
+    entry.jobs_as_second.filter(second_replaced=earlier).update(second_replaced=None)
+    entry.agent, entry.secret, entry.image = earlier.agent, earlier.secret, earlier.image
+    entry.save(update_fields=["agent", "secret", "image"])
+    earlier.delete()
+    if Pairer(tournament).next_step().pairings:
+        controls.reopen(tournament, pair=True)
+    restored = f" has v{entry.agent.version} and its results again, instead of v{displaced}."
+    return mention(entry.team) + restored
+
+
+def _submission_of(entry: Entry) -> dict[str, Any]:
+    return {"agent_id": entry.agent_id, "secret": entry.secret, "image": entry.image}
+
+
+def _set_aside(entry: Entry, submission: dict[str, Any]) -> None:
+    """Mark the entry's pairings as those of a replaced submission."""
+    # The new row locks its submission, so the jobs and the team must be locked first.
+    lock_rows(controls.jobs_of(entry))
+    lock_rows(Team.objects.filter(pk=entry.team_id))
+    replaced = entry.replaced.create(**submission)
+    entry.jobs_as_first.filter(first_replaced=None).update(first_replaced=replaced)
+    entry.jobs_as_second.filter(second_replaced=None).update(second_replaced=replaced)
 
 
 def smallest_group(entries: Iterable[Entry]) -> int:

@@ -5,21 +5,27 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from django.db.models import Q
 
 from pacman_engine.job.random_choices import JobRandom
+from tournament.core.exact_numbers import Exact
 from tournament.core.plurals import counted, listed
 from tournament.core.sentences import mention
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason
+from tournament.domain.tournaments.late_window import open_filter
 from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.seed_sources import season_in, season_key
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
 from tournament.domain.tournaments.visibility import withholding
 from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.standings.season import average_ranks
 from tournament.results.standings.selectors import standings
 
 MAX_NAMED_TEAMS = 6
+_GONE = "The tournament that gives the seeds was cancelled or deleted. Choose another."
 
 
 @dataclass(frozen=True)
@@ -63,16 +69,11 @@ def seed_teams(tournament: Tournament, teams: Sequence[Team]) -> Seeding:
     Teams that share a rank, or have none, are ordered at random. If only the top teams play, a team
     needs a rank, however few teams there are.
     """
-    same_course = Tournament.objects.filter(course=tournament.course_id)
-    source = same_course.filter(slug=tournament.seeded_from).first()
-    if tournament.seeded_from and (problem := _source_problem(source)):
-        return Seeding(list(teams), problem=problem)
-    if source:
-        ranks = {line.entry.team_id: line.rank for line in standings(source) if line.rank}
-    else:
-        ranks = leaderboard_ranks(tournament)
-    removals = _removals(tournament, source, teams)
-    barred = {one.team: one for one in removals if _bars(one, tournament, source)}
+    source = _source_of(tournament)
+    if source.problem:
+        return Seeding(list(teams), problem=source.problem)
+    ranks, removals = source.ranks, _removals(tournament, teams)
+    barred = {one.team: one for one in removals if _bars(one, tournament)}
     left_out = {team: NotPlayingReason.REMOVED for team in teams if team in barred}
     if tournament.top:
         unranked = (team for team in teams if team.pk not in ranks and team not in barred)
@@ -86,7 +87,7 @@ def seed_teams(tournament: Tournament, teams: Sequence[Team]) -> Seeding:
             rng.number(2**64, team.name),
         ),
     )
-    warnings = [] if source else list(_hidden_results(tournament))
+    warnings = list(source.warnings)
     if tournament.top and len(ordered) < 2:
         problem = (
             "Only ranked teams qualify, and fewer than two teams have a rank, so this knockout"
@@ -103,9 +104,45 @@ def seed_teams(tournament: Tournament, teams: Sequence[Team]) -> Seeding:
     return Seeding(seeds, left_out, warnings=warnings)
 
 
-def _source_problem(source: Tournament | None) -> str:
+class _Source(NamedTuple):
+    """`ranks` is by team ID, and lower is better."""
+
+    ranks: Mapping[int, Exact] = {}
+    problem: str = ""
+    warnings: Sequence[str] = ()
+
+
+def _source_of(knockout: Tournament) -> _Source:
+    if not knockout.seeded_from:
+        return _Source(leaderboard_ranks(knockout), warnings=list(_hidden_results(knockout)))
+    if series := season_in(knockout.seeded_from):
+        return _season(knockout, series)
+    same_course = Tournament.objects.filter(course=knockout.course_id)
+    source = same_course.filter(slug=knockout.seeded_from).first()
     if source is None or source.state == TournamentState.CANCELLED:
-        return "The tournament that gives the seeds was cancelled or deleted. Choose another."
+        return _Source(problem=_GONE)
+    if problem := _unready(source):
+        return _Source(problem=problem)
+    return _Source({line.entry.team_id: line.rank for line in standings(source) if line.rank})
+
+
+def _season(knockout: Tournament, pk: int) -> _Source:
+    """A run that is hidden or being played is missing from the season, so the knockout waits."""
+    if not (series := knockout.course.series.filter(pk=pk).first()):
+        return _Source(problem=_GONE)
+    runs = series.nights.exclude(pk=knockout.pk).order_by("night")
+    for run in runs.filter(state__in=(TournamentState.STARTING, *STARTED_STATES)):
+        if problem := _unready(run):
+            return _Source(problem=problem)
+    warnings = []
+    if series.next_at:
+        warnings.append(f"{series} has more runs. The seeds use those played before the start.")
+    elif runs.filter(open_filter() | Q(extensions__outcome="")).exists():
+        warnings.append(f"Late submissions can still change the season of {series}.")
+    return _Source(average_ranks(pk), warnings=warnings)
+
+
+def _unready(source: Tournament) -> str:
     if source.state != TournamentState.FINISHED:
         return f"The seeds come from {source}, which has not finished."
     if source.withholds:
@@ -116,25 +153,29 @@ def _source_problem(source: Tournament | None) -> str:
     return ""
 
 
-def _removals(
-    knockout: Tournament, source: Tournament | None, teams: Sequence[Team]
-) -> list[Entry]:
+def _removals(knockout: Tournament, teams: Sequence[Team]) -> list[Entry]:
     """Return the teams' disqualifications, and their withdrawals from the source or a series."""
-    matters = Q(state=EntryState.DISQUALIFIED) | Q(is_out_of_series=True) | Q(tournament=source)
+    matters = Q(state=EntryState.DISQUALIFIED) | Q(is_out_of_series=True)
     entries = Entry.objects.filter(
-        matters, tournament__course=knockout.course_id, tournament__state__in=STARTED_STATES
+        matters | Q(tournament__slug=knockout.seeded_from),
+        tournament__course=knockout.course_id,
+        tournament__state__in=STARTED_STATES,
     )
-    removed = entries.exclude(state=EntryState.ACTIVE).select_related("team", "tournament")
+    removed = entries.exclude(state=EntryState.ACTIVE).select_related("team", "tournament__series")
     return [one for one in removed if one.team in teams]
 
 
-def _bars(removal: Entry, knockout: Tournament, source: Tournament | None) -> bool:
+def _bars(removal: Entry, knockout: Tournament) -> bool:
     """Return True if a removal from the source of the seeds keeps a team out of the knockout.
 
-    The leaderboard's sources are all rated tournaments. Without a limit, only a disqualification
+    The leaderboard's sources are all rated tournaments. A team that was removed from one run of a
+    series plays on, unless that very run gives the seeds. Without a limit, only a disqualification
     keeps a team out, and staff can overrule it by selecting the team.
     """
-    is_source = removal.tournament == source if source else removal.tournament.counts
+    run, key = removal.tournament, knockout.seeded_from
+    if run.series_id and not removal.is_out_of_series:
+        return bool(knockout.top) and key == run.slug
+    is_source = key in (run.slug, season_key(run.series_id or 0)) if key else run.counts
     is_sanction = removal.state == EntryState.DISQUALIFIED and knockout.all_ready
     return is_source and bool(knockout.top or is_sanction)
 
@@ -145,8 +186,9 @@ def _removal_warnings(
     for team, one in ({one.team: one for one in removals} | barred).items():
         if team in barred or team in seeds:
             effect = "so it is left out" if team in barred else "but it plays in this knockout"
-            state = one.get_state_display().lower()
-            yield mention(team) + f" was {state} from {one.tournament}, {effect}."
+            state, run = one.get_state_display().lower(), one.tournament
+            where = f"all runs of {run.series}" if one.is_out_of_series else run
+            yield mention(team) + f" was {state} from {where}, {effect}."
 
 
 def _hidden_results(knockout: Tournament) -> Iterator[str]:
@@ -158,8 +200,8 @@ def _hidden_results(knockout: Tournament) -> Iterator[str]:
         )
 
 
-def _random_choices(ordered: list[Team], ranks: Mapping[int, int], places: int) -> Iterator[str]:
-    by_rank: dict[int | None, list[Team]] = defaultdict(list)
+def _random_choices(ordered: list[Team], ranks: Mapping[int, Exact], places: int) -> Iterator[str]:
+    by_rank: dict[Exact | None, list[Team]] = defaultdict(list)
     for team in ordered:
         by_rank[ranks.get(team.pk)].append(team)
     free, tied = places, 0

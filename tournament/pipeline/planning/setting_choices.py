@@ -15,7 +15,7 @@ from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import BackendStatus, offered_backends
 from tournament.domain.agents.models import PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
-from tournament.domain.courses.models import AnyCourse
+from tournament.domain.courses.models import AnyCourse, Course, key_of
 from tournament.domain.games.comparison import GameFields
 from tournament.domain.games.labels import rules_label
 from tournament.domain.games.models import CourseGame
@@ -24,6 +24,7 @@ from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.layouts.selectors import built_in_layouts
 from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.seed_sources import season_key
 from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS, Backend
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility_settings import visibility_settings
@@ -114,7 +115,9 @@ class SettingChoices:
     def _seeding_sources(self) -> dict[str, str]:
         found = Q(state__in=STARTED_STATES) | Q(slug=self.earlier.get("seeded_from") or "")
         rows = Tournament.objects.filter(found, course=self.course).values_list("slug", "name")
-        return dict(rows)
+        series = Course.objects.filter(pk=key_of(self.course), series__isnull=False)
+        leagues = series.order_by("series").values_list("series", "series__name")
+        return {season_key(pk): f"{name} (whole season)" for pk, name in leagues} | dict(rows)
 
     @cached_property
     def _layouts(self) -> list[Layout]:

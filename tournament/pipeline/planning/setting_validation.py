@@ -41,7 +41,7 @@ INVALID_SEEDS = f"Enter whole numbers below {MAX_SEED:,}, such as 7, 42."
 _NOT_OFFERED = {
     "teams": "Each team must have a submission that is accepted or being checked.",
     "baselines": "Each of these teams must be a baseline with a submission.",
-    "seeded_from": "This course has no started tournament with the slug {!a}.",
+    "seeded_from": "This course has no started tournament or season called {!a}.",
     "layouts": "This course has no layout with the name {!a}.",
 }
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from contextlib import nullcontext
 from datetime import timedelta
 
@@ -25,6 +26,7 @@ from tournament.domain.agents.states import AgentState
 from tournament.pipeline.submissions.uploads_during_start import submitting
 
 from .checks import queue
+from .late_choices import store_choice
 from .repeated_uploads import RepeatedUpload, reject_repeat, remember_key
 
 MAX_NOTES = 5
@@ -74,6 +76,7 @@ def upload(
     main: str = "",
     note: str = "",
     based_on: int | None = None,
+    late: Sequence[str] = (),
 ) -> Agent:
     """Store an upload as the team's next submission and queue its check.
 
@@ -83,11 +86,19 @@ def upload(
 
     `based_on` is the newest version that the user knows of, or 0 for none. If it is given, raise
     NewerSubmission instead of replacing a later version from a teammate.
+
+    `late` has the slugs of the tournaments for whose late windows the user chose this code.
     """
     check_quota(team)
     archive = _read_archive(data, filename, main)
     return add_version(
-        team=team, user=user, filename=filename, archive=archive, note=note, based_on=based_on
+        team=team,
+        user=user,
+        filename=filename,
+        archive=archive,
+        note=note,
+        based_on=based_on,
+        late=late,
     )
 
 
@@ -146,6 +157,7 @@ def add_version(
     note: str = "",
     based_on: int | None = None,
     key: str | None = None,
+    late: Sequence[str] = (),
 ) -> Agent:
     """Store an already parsed archive as the team's next submission and queue its check.
 
@@ -178,6 +190,8 @@ def add_version(
         )
         remember_key(agent, key or "")
         queue(Check.objects.create(agent=agent, report=first_report(archive)))
+        for slug in late:
+            store_choice(agent, slug, user, arrival)
     return agent
 
 

@@ -1,7 +1,7 @@
 """Storing the use of a late window as ordinary `Extension` rows.
 
-A row includes the window exactly if its team has uploaded or activated a submission between its own
-deadline and the window's end. The other teams cost no rows, messages or polling.
+A row includes the window exactly if its team has a `LateChoice` in force, or has submitted between
+an early start and the deadline. The other teams cost no rows, messages or polling.
 """
 
 from __future__ import annotations
@@ -35,14 +35,19 @@ def update(tournament: Tournament, team: int) -> None:
 
 def _update_rows(tournament: Tournament, of_team: dict[str, int]) -> None:
     rows = {one.team_id: one for one in tournament.extensions.filter(**of_team)}
-    submitted = _last_submissions(tournament, of_team)
-    teams = late_window.eligible_teams(tournament).filter(pk__in=submitted) if submitted else ()
-    for team in sorted({*rows, *(one.pk for one in teams)}):
+    submitted = _last_submissions(tournament, of_team, tournament.late_until)
+    early = _last_submissions(tournament, of_team, tournament.submissions_close_at)
+    chosen = tournament.late_choices.filter(**of_team).values_list("team", flat=True)
+    active = {*submitted, *chosen}
+    teams = late_window.eligible_teams(tournament).filter(pk__in=active) if active else ()
+    eligible = {one.pk for one in teams}
+    for team in sorted({*rows, *eligible}):
         row = rows.get(team) or Extension(tournament=tournament, team_id=team)
-        own, last = row.own_until, submitted.get(team)
-        is_used = last is not None and (own is None or last > end_of(own))
-        may_use = row.window_until or any(one.pk == team for one in teams)
-        end = tournament.late_until if is_used and may_use else None
+        own, end = row.own_until, None
+        if row.window_until or team in eligible:
+            is_early = team in early and (own is None or early[team] > end_of(own))
+            if _has_choice(tournament, row, submitted.get(team)) or is_early:
+                end = tournament.late_until
         if end == row.window_until:
             continue
         if end or own:
@@ -53,10 +58,25 @@ def _update_rows(tournament: Tournament, of_team: dict[str, int]) -> None:
             row.delete()
 
 
-def _last_submissions(tournament: Tournament, of_team: dict[str, int]) -> dict[int, datetime]:
-    """Return the time of each team's last upload or activation in the window, by team ID."""
-    opens, end = deadlines.cutoff(tournament), tournament.late_until
-    if opens is None or end is None:
+def _has_choice(tournament: Tournament, row: Extension, submitted: datetime | None) -> bool:
+    """For a team without an entry, first record its latest submission as a choice."""
+    choice = late_window.choice_of(tournament, row.team_id, row)
+    if (choice and choice.agent) or not submitted:
+        return choice is not None
+    is_late = late_window.is_in_window(tournament, row, submitted)
+    if not is_late or late_window.kept_entrant(tournament, row.team_id, row).expected:
+        return choice is not None
+    fields = {"agent": None, "chosen_at": submitted}
+    tournament.late_choices.update_or_create(team_id=row.team_id, defaults=fields)
+    return True
+
+
+def _last_submissions(
+    tournament: Tournament, of_team: dict[str, int], end: datetime | None
+) -> dict[int, datetime]:
+    """Return the time of each team's last upload or activation from the cutoff to `end`."""
+    opens = deadlines.cutoff(tournament)
+    if opens is None or end is None or end_of(end) <= opens:
         return {}
     found: dict[int, datetime] = {}
     for model, time in ((Agent, "uploaded_at"), (Choice, "chosen_at")):

@@ -14,6 +14,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import CommandError
 from django.db import DatabaseError
 
+from tournament.classroom.marks.doubts import scheme_doubts
 from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.classroom.submission_downloads.listing import as_json
 from tournament.core.errors import Refusal
@@ -56,7 +57,9 @@ def _dry_run(options: Options) -> int:
     read_library(options)
     download = read_submissions(options)
     check_marks(options, {team.name: team.baseline for team in download.teams})
-    download = replace(download, warnings=(*download.warnings, *engine_notes(download, options)))
+    doubts = scheme_doubts(options.marks.scheme) if options.marks else []
+    notes = (*download.warnings, *engine_notes(download, options), *doubts)
+    download = replace(download, warnings=notes)
     if options.json:
         print(json.dumps(as_json(download), indent=1))
     else:

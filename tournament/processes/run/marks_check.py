@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from tournament.classroom.marks.document import DocumentError
+from tournament.classroom.marks.doubts import scheme_doubts
 from tournament.classroom.marks.problems import Plan, plan_problems, ranking_note
 from tournament.classroom.marks.text import marks as marks_text
 from tournament.core.plurals import counted
@@ -34,7 +35,7 @@ def marks_lines(options: Options, plan: Plan, absent: int) -> list[str]:
     """Say what the marks will be. `absent` is the number of submissions that do not play."""
     if (marks := options.marks) is None:
         return []
-    notes = []
+    notes = scheme_doubts(marks.scheme)
     if note := ranking_note(marks.scheme, plan):
         notes.append(f"{note} To change that, use --ranked-by matches.")
     if absent:

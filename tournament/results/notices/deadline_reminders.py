@@ -53,7 +53,7 @@ def remind(tournament: Tournament) -> None:
     people = _subscribers().filter(course=course).exclude(team__in=extended)
     key = f"{DEADLINE_PREFIX}-{tournament.pk}-{closes.timestamp():.0f}"
     when = f"Submissions close on {format_moment(closes, course.zone)}."
-    when += window_note(tournament.late_until, course.zone)
+    when += window_note(tournament)
     entrants = entrants_of(tournament) if people else []
     by_team = {entrant.team.pk: _reminder(tournament, key, when, entrant) for entrant in entrants}
     notifications = {one.user_id: by_team[one.team_id] for one in people if one.team_id in by_team}
@@ -96,10 +96,10 @@ def remind_of_extension(extension: Extension) -> None:
     if not people or removed.exists():
         return
     zone = tournament.course.zone
-    when = f"{penalty_note(own.free_until, zone)} Your extra time ends on ".lstrip()
+    when = f"{penalty_note(tournament, own.free_until)} Your extra time ends on ".lstrip()
     when += f"{format_moment(own.extra_until, zone)}."
     if tournament.late_until and own.closes_before(tournament.late_until):
-        when += window_note(tournament.late_until, zone)
+        when += window_note(tournament)
     entrant = entrant_after_extension(tournament, extension.team_id, own.extra_until)
     notification = _reminder(tournament, key, when, entrant)
     with transaction.atomic():

@@ -1,4 +1,4 @@
-"""Telling teams and staff about deadlines that have moved.
+"""Telling teams and staff about deadlines that have moved, and about a changed game or late window.
 
 The caller compares the deadlines before and after a whole change, so that a team gets one
 notification however many of its deadlines move.
@@ -16,10 +16,12 @@ from typing import NamedTuple
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
+from tournament.domain.games.labels import game_changes
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.deadline_rule import minute_of
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.entrants import candidates
+from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.models import Tournament
 
 from .services import Notification, notify_teams
@@ -34,7 +36,8 @@ class OwnDeadline(NamedTuple):
 class Deadlines:
     """A snapshot of the deadlines of one draft, or of one run that has no draft yet.
 
-    `fixed` has the ends of the extensions that were not given in hours.
+    `fixed` has the ends of the extensions that were not given in hours. `run` has its settings,
+    and may be unsaved.
     """
 
     name: str
@@ -42,6 +45,7 @@ class Deadlines:
     teams: Collection[int]
     extended: Mapping[int, OwnDeadline]
     fixed: Mapping[Team, datetime]
+    run: Tournament
 
     def of(self, team: int) -> OwnDeadline:
         return self.extended.get(team) or OwnDeadline(self.common)
@@ -65,6 +69,7 @@ def deadlines_of(draft: Tournament) -> Deadlines:
             if common and (own := deadlines.deadline_of(one)).closes > common
         },
         {one.team: one.one_off_until for one in extensions if one.one_off_until and not one.hours},
+        draft,
     )
 
 
@@ -76,8 +81,15 @@ def announce(course: Course, moves: Iterable[Move]) -> list[str]:
     """
     by_team: dict[int, list[Move]] = defaultdict(list)
     warnings: list[str] = []
+    changed: dict[int, Notification] = {}
     for move in moves:
         before, after = move
+        if (
+            after.common
+            and not changed.keys() >= set(after.teams)
+            and (news := _changed_terms(move))
+        ):
+            changed = dict.fromkeys(after.teams, news) | changed
         has_moved = _minutes([before.common]) != _minutes([after.common])
         for team in after.teams if has_moved else after.extended:
             if team in before.teams and _minutes(before.of(team)) != _minutes(after.of(team)):
@@ -91,9 +103,23 @@ def announce(course: Course, moves: Iterable[Move]) -> list[str]:
         )
         for team, own in by_team.items()
     }
-    if notifications:
-        notify_teams(course.pk, notifications)
+    for found in filter(None, (notifications, changed)):
+        notify_teams(course.pk, found)
     return warnings
+
+
+def _changed_terms(move: Move) -> Notification | None:
+    old, new = move.before.run, move.after.run
+    sentences = game_changes(old, new)
+    if new.late_hours and new.late_hours != old.late_hours:
+        hours = counted(new.late_hours, "hour")
+        sentences.append(f"You can now submit up to {hours} late. {rate_sentence(new)}")
+    elif old.late_hours and not new.late_hours:
+        sentences.append("The late window was removed.")
+    if not sentences:
+        return None
+    key = f"terms-{secrets.token_hex(8)}"
+    return Notification(key, move.after.name, " ".join(sentences), "rules/", "Course rules")
 
 
 def _minutes(moments: Iterable[datetime | None]) -> list[datetime | None]:
@@ -108,7 +134,7 @@ def _sentence(team: int, moves: list[Move], zone: tzinfo) -> str:
     if old.closes and old.closes != new.closes:
         text += f" instead of {format_moment(old.closes, zone)}"
     text += ". This includes your extra time." if team in moves[0].after.extended else "."
-    text += deadlines.penalty_note(new.penalty_after, zone)
+    text += deadlines.penalty_note(moves[0].after.run, new.penalty_after)
     if others := len(moves) - 1:
         text += f" {counted(others, 'other deadline')} moved too."
     return text

@@ -49,12 +49,12 @@ class ClosedDeadline:
 
 @dataclass(frozen=True)
 class DeadlinesCard:
-    """`late` and `penalties` concern the team's `newest` submission."""
+    """`late` concerns the `newest` submission. So do the `penalties`, or else a chosen one."""
 
     deadlines: Sequence[TeamDeadline]
     newest: Agent | None
     late: LateSubmission | None = None
-    penalties: Sequence[LatePenalty] = ()
+    penalties: Sequence[tuple[Agent, list[LatePenalty]]] = ()
 
     @property
     def closed(self) -> list[ClosedDeadline]:
@@ -71,6 +71,10 @@ class DeadlinesCard:
             for one in self.deadlines
             if one.is_open
         ]
+
+    @property
+    def has_late_window(self) -> bool:
+        return any(one.is_late_window and not one.is_window_ahead for one in self.deadlines)
 
     @property
     def awaits_check(self) -> bool:

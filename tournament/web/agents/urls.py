@@ -56,6 +56,7 @@ urlpatterns = [
     path("agents/<int:pk>/source/", uploads.source, name="source"),
     path("agents/<int:pk>/film.gif", uploads.gif, name="film"),
     path("agents/<int:pk>/choose/", team.activate, name="choose"),
+    path("agents/<int:pk>/late/", uploads.choose_late, name="late"),
     path("agents/<int:pk>/again/", uploads.retry, name="again"),
     path("agents/<int:pk>/publish/", uploads.publish, name="publish"),
     path(_MATCH, trial_matches.match, name="match"),

@@ -116,7 +116,9 @@ class NewGrading(StrictBody):
         None, description="Give 0 to students who did not take part. By default, they get no grade."
     )
     is_shown_to_students: bool | None = Field(
-        None, description="Show the rules to students before any grade is published."
+        None,
+        description="Show the rules to students before any grade is published. The default"
+        " is false. The late penalty is always shown.",
     )
 
 
@@ -154,6 +156,7 @@ def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
         raise invalid(*((names.get(name, name), message) for name in missing))
     unchanged = {name: blank.initial[name] for name in ("name", "source")}
     form = GradingForm(unchanged | values, grading=grading)
+    form.asks_about_doubts = False  # The response has them as warnings.
     form.fields["baselines"].error_messages["invalid_choice"] = _NOT_A_BASELINE
     cleaned_data(form, names)
     return form.settings

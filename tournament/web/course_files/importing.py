@@ -29,7 +29,7 @@ from tournament.domain.games.models import CourseGame
 from tournament.domain.layouts.batches import add_layouts
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.tournaments.settings_table import GAME, SETTING_OPTIONS
-from tournament.pipeline.games import GameChange, change_game
+from tournament.pipeline.games import GameChange, announce_game, change_game
 from tournament.pipeline.planning.setting_choices import SettingChoices
 from tournament.pipeline.planning.setting_validation import validate, validate_game
 from tournament.web.tournaments.setting_fields import read_settings
@@ -78,7 +78,8 @@ def import_file(file: CourseFile, *, course: Course, actor: User, is_preview: bo
         if "layouts" in texts:
             texts["layouts"] = _layouts(file, _texts(texts["layouts"], "layouts"), course, done)
         given = _validated(texts, course)
-        done.change = change_game(course, actor, **validate_game(given, _usual_choices(course)))
+        game = validate_game(given, _usual_choices(course))
+        done.change = change_game(course, actor, announces=False, **game)
         done.settings = {name: value for name, value in given.items() if name not in GAME}
         _add_baselines(wanted, course, done)
     except ValidationError as error:
@@ -89,6 +90,7 @@ def import_file(file: CourseFile, *, course: Course, actor: User, is_preview: bo
     _read_marks(file, course, done)
     for sentence in done.added:
         CourseEvent.objects.create(course=course, actor=actor, sentence=sentence)
+    announce_game(done.change)
     transaction.set_rollback(is_preview)
     return done
 
@@ -172,6 +174,7 @@ def _read_marks(file: CourseFile, course: Course, done: Imported) -> None:
         scheme = marks.for_baselines({name: team.pk for name, team in known.items()})
         column = Grading(**Grading.fields_for(scheme.parts), maximum=scheme.maximum, **marks.rules)
         done.rules = describe_parts(column)
+        done.warnings += column.terms.doubts
         numbers = {"maximum": scheme.maximum, **marks.rules}.items()
         done.marks = {"parts": column.parts} | {
             name: value if isinstance(value, int) else str(value)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
@@ -11,11 +11,13 @@ from typing import Any
 from django import forms
 
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.doubts import scheme_doubts
 from tournament.classroom.marks.problems import Plan
 from tournament.classroom.marks.scheme import MAX_BEST_RUNS
 from tournament.core.plurals import counted
-from tournament.web.common.number_fields import DecimalField, IntegerField
+from tournament.web.common.number_fields import IntegerField
 
+from .late_rate_form import RATE_FIELDS, LateRateFields, is_edited_with_window
 from .marks_preview import MarksPreview
 from .parts_form import PartsForm
 
@@ -35,27 +37,17 @@ _ADVANCED = (
 _BLANK_MEANS = {"late_penalty": Decimal(), "best_runs": 1, "nights": 1}
 
 
-def _percent(label: str, help_text: str) -> DecimalField:
-    return DecimalField(
-        label=label,
-        help_text=help_text,
-        min_value=0,
-        max_value=100,
-        decimal_places=2,
-        required=False,
-    )
-
-
 def _day(label: str, help_text: str) -> forms.DateField:
     widget = forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d")
     return forms.DateField(label=label, help_text=help_text, required=False, widget=widget)
 
 
-class MarksForm(PartsForm):
+class MarksForm(PartsForm, LateRateFields):
     """The parts of a grading, and its rules for runs, lateness and absence.
 
     `run_days` has the dates of a repeating tournament, and may be assigned until validation. None
-    means that the tournament runs once. A text field that a post lacks keeps the value in
+    means that the tournament runs once. `find_places` returns the ranks that a new tournament will
+    have. A text field that a post lacks keeps the value in
     `grading`, because the forms of earlier releases had fewer fields.
     """
 
@@ -66,8 +58,6 @@ class MarksForm(PartsForm):
         max_value=MAX_BEST_RUNS,
         required=False,
     )
-    late_penalty = _percent("Late penalty per day (%)", "Of the maximum marks.")
-    late_penalty_cap = _percent("Highest late penalty (%)", "Leave blank for no limit.")
     first_day = _day("First graded day", "Earlier runs do not count.")
     last_day = _day("Last graded day", "Later runs do not count.")
     absent_get_zero = forms.BooleanField(
@@ -77,7 +67,7 @@ class MarksForm(PartsForm):
     )
     is_shown_to_students = forms.BooleanField(
         label="Show these rules to students",
-        help_text="They can then read the rules before you release any grade.",
+        help_text="They are told of changes. The late penalty is shown in any case.",
         required=False,
     )
     confidence = IntegerField(
@@ -107,6 +97,7 @@ class MarksForm(PartsForm):
     ) -> None:
         super().__init__(data, grading=grading, prefix=prefix, plan=plan)
         self.run_days = run_days
+        self.find_places: Callable[[], list[int]] | None = None
         self.initial["late_penalty"] = self.initial["late_penalty"] or None
         # Only a scheme that already has one of these options offers it.
         for name, is_used in (("confidence", grading.confidence), ("nights", grading.nights > 1)):
@@ -118,13 +109,23 @@ class MarksForm(PartsForm):
         return MarksPreview(self)
 
     @property
+    def has_rate_fields(self) -> bool:
+        """A page of an earlier release may have posted them, with an error to correct."""
+        return not is_edited_with_window(self.grading) or any(map(self.was_posted, RATE_FIELDS))
+
+    @property
+    def doubts(self) -> list[str]:
+        return (scheme_doubts(self._scheme) if not self.problems else []) + self.entered_doubts
+
+    @property
     def stored_options(self) -> list[forms.BoundField]:
         return [self[name] for name in ("confidence", "nights") if name in self.fields]
 
     @property
     def has_advanced_values(self) -> bool:
         """Whether *Advanced* must be open, because it has an error or a value that was chosen."""
-        fields = [self[name] for name in _ADVANCED if name in self.fields]
+        unseen = {"is_shown_to_students", *(() if self.has_rate_fields else RATE_FIELDS)}
+        fields = [self[name] for name in self.fields.keys() & {*_ADVANCED} - unseen]
         return any(
             field.errors or str(field.value() or "") not in ("", str(_BLANK_MEANS.get(field.name)))
             for field in fields
@@ -133,16 +134,10 @@ class MarksForm(PartsForm):
     @property
     def has_advanced_errors(self) -> bool:
         """For the tournament form, which has the late penalty beside the deadline."""
-        return bool(self.errors.keys() & {*_ADVANCED} - {"late_penalty"})
+        return bool(self.errors.keys() & {*_ADVANCED} - {*RATE_FIELDS})
 
     def uses_runs(self) -> bool:
         return self.run_days is not None
-
-    def clean_late_penalty_cap(self) -> Decimal | None:
-        cap: Decimal | None = self.cleaned_data["late_penalty_cap"]
-        if cap == 0:
-            raise forms.ValidationError("Enter more than 0, or leave this blank for no limit.")
-        return cap
 
     def clean(self) -> None:
         data = self.cleaned_data
@@ -152,6 +147,7 @@ class MarksForm(PartsForm):
                 self.errors.pop(name, None)
         self._fill_in_blanks()
         super().clean()
+        self.ask_about(self.doubts, self.grading)
         if self.errors:
             self.settings = {}
             return

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from copy import copy
 from decimal import Decimal
 from functools import cached_property
-from typing import NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
+
+from django.db.models import Count, Q
 
 from pacman_engine.match.text import ordinal
+from tournament.classroom.grades import schemes
+from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.explanations import Explanation
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import (
@@ -19,21 +22,26 @@ from tournament.classroom.grades.results.team_marks import (
 )
 from tournament.classroom.grades.scheme_texts import missing_baselines, plans
 from tournament.classroom.marks.calculation import calculate
-from tournament.classroom.marks.examples import TEAMS, example_teams
+from tournament.classroom.marks.examples import USUAL_PLACES, example_teams
 from tournament.classroom.marks.problems import plan_problems, ranking_note
-from tournament.classroom.marks.scheme import Scheme
+from tournament.classroom.marks.scheme import Measure, Scheme
 from tournament.classroom.marks.shares import win_rate
 from tournament.classroom.marks.text import plain, rounded
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
-from .parts_form import PartsForm
+from .late_rate_form import RATE_FIELDS
+
+if TYPE_CHECKING:
+    from .marks_form import MarksForm
 
 MAX_ROWS = 15
 _RECENT = 3
+_BY_PLACE = (Measure.RANK, Measure.PARTICIPATION)
 T = TypeVar("T")
 
 
@@ -45,9 +53,12 @@ class PreviewRow(NamedTuple):
 
 
 class MarksPreview:
-    """Uses the graded tournament's results, or else the course's latest that suit the marks."""
+    """Uses the graded tournament's results, or else earlier or made-up ones.
 
-    def __init__(self, form: PartsForm) -> None:
+    Marks for a rank depend on the number of teams, so they need results with the expected number.
+    """
+
+    def __init__(self, form: MarksForm) -> None:
         self.form = form
 
     @property
@@ -73,10 +84,13 @@ class MarksPreview:
             reason = "because no results fit these marks yet"
             if self._scheme.confidence is not None:
                 reason = "which leave out the required confidence"
-            return f"Examples from a course of {TEAMS} teams, {reason}."
+            if self.form.plan.system == System.KNOCKOUT and self._places:
+                return f"The places in a knockout of {len(self._places)} teams."
+            return f"Examples for {len(self._places or USUAL_PLACES)} teams, {reason}."
         average = plain(rounded(sum((one.value for one in teams), Decimal()) / len(teams)))
         some = f"{MAX_ROWS} of " if len(teams) > MAX_ROWS else ""
-        return f"{some}{counted(len(teams), 'team')} in {self._tournament}. Average: {average}."
+        where = str(self._tournament) + ("" if self._is_graded else ", as an example")
+        return f"{some}{counted(len(teams), 'team')} in {where}. Average: {average}."
 
     @property
     def warnings(self) -> list[str]:
@@ -84,6 +98,7 @@ class MarksPreview:
             missing_baselines.failed_checks_note(self._scheme),
             ranking_note(self._scheme, self.form.plan),
             missing_matches_note(self._teams),
+            *self.form.doubts,
         )
         return list(filter(None, found))
 
@@ -98,10 +113,14 @@ class MarksPreview:
             return None
         if isinstance(source, Tournament) and source.started_at:
             return source
+        if self.form.plan.system == System.KNOCKOUT:
+            return None
         finished = self.form.grading.course.tournaments.filter(state=TournamentState.FINISHED)
-        if self.form.plan.system != System.KNOCKOUT:
-            finished = finished.exclude(system=System.KNOCKOUT)
-        recent = finished.order_by("-finished_at", "-pk")
+        students = Count("entries", filter=Q(entries__team__is_baseline=False))
+        finished = finished.exclude(system=System.KNOCKOUT).annotate(size=students)
+        size = self._scheme.part(Measure.RANK) and len(self._places)
+        fitting = finished.filter(size=size) if size else finished.exclude(size=0)
+        recent = fitting.order_by("-finished_at", "-pk")
         own = recent.filter(series=source)[:1] if isinstance(source, Series) else []
         for one in (*own, *recent[:_RECENT]):
             if not plan_problems(self._scheme, plans.plan_of(one), names):
@@ -109,19 +128,42 @@ class MarksPreview:
         return None
 
     @cached_property
+    def _places(self) -> list[int]:
+        form = self.form
+        if form.find_places:
+            return form.find_places()
+        return plans.places_in(form.source) if form.source else []
+
+    @property
+    def _is_graded(self) -> bool:
+        return self._tournament == self.form.source
+
+    @cached_property
     def _teams(self) -> list[TeamMarks]:
         if self._tournament is None:
             return []
-        grading = copy(self.form.grading)
-        vars(grading).update(Grading.fields_for(self._scheme.parts))
-        grading.confidence = None
-        return [one for one in team_marks(grading, [self._tournament], {}) if one.rank]
+        form, scheme = self.form, self._scheme
+        entered = getattr(form, "cleaned_data", {})
+        fields = {name: entered[name] for name in entered.keys() & RATE_FIELDS}
+        if scheme.parts != form.grading.scheme.parts:
+            fields |= Grading.fields_for(scheme.parts)
+        fields |= {"maximum": scheme.maximum, "confidence": None}
+        regrade = entered.get("regrade") or not self._is_graded
+        grading, sources = schemes.edited(form.grading, fields, regrade=regrade), [self._tournament]
+        late = days_late(sources) if self._is_graded and grading.has_late_penalty else {}
+        if self._is_graded and grading.tournament == self._tournament:
+            sources = source_tournaments(grading)
+        return [one for one in team_marks(grading, sources, late) if one.rank]
 
     def _examples(self) -> Iterator[PreviewRow]:
+        """If only the place matters, each row is exact, and needs no made-up matches."""
         scheme = Scheme(self._scheme.parts)
-        for team in example_teams(self.form.playing):
+        by_place = all(one.measure in _BY_PLACE and not one.condition for one in scheme.parts)
+        for team in example_teams(self.form.playing, self._places or USUAL_PLACES):
             parts = calculate(scheme, team, self.form.baseline_names)
             wins = f"wins {round(win_rate([team.stages[0].tally]).percent)}%"
+            if by_place:
+                wins, parts = "place", [one._replace(details="") for one in parts]
             yield PreviewRow(ordinal(team.rank), wins, *added_up(parts))
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import Any
 
 from django import forms
 from django.db.models import Q
+from django.urls import reverse
 
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.schemes import version_of
@@ -16,6 +18,7 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common import earlier_posts
 
 from .marks_form import RUN_FIELDS, MarksForm
+from .regrade_card import earlier_runs_note
 
 Source = Tournament | Series | None
 
@@ -29,11 +32,28 @@ class GradingForm(MarksForm):
 
     seen = forms.CharField(widget=forms.HiddenInput, required=False)
     name = forms.CharField(label="Name in the gradebook", max_length=60)
+    regrade = forms.BooleanField(
+        label="Also regrade earlier runs",
+        help_text="You will see the effect before anything is saved.",
+        required=False,
+    )
 
     def __init__(self, data: Any, *, grading: Grading) -> None:
         super().__init__(data, grading=grading)
         self.initial["seen"] = version_of(grading) if grading.pk else ""
         self._add_source_field()
+
+    @cached_property
+    def earlier_runs_note(self) -> str:
+        return earlier_runs_note(self.grading)
+
+    @property
+    def window_url(self) -> str:
+        """The page on which the late window and its penalty are edited."""
+        series, tournament = self.grading.series_id, self.grading.tournament
+        if tournament:
+            return reverse("tournaments:settings", args=[tournament.slug])
+        return reverse("series:settings", args=[series])
 
     def _add_source_field(self) -> None:
         grading, course = self.grading, self.grading.course

@@ -8,6 +8,7 @@ from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.grades import schemes
+from tournament.classroom.grades.comparison.regrade import effect_of
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts.description import describe
 from tournament.classroom.series.models import Series
@@ -20,6 +21,7 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 
+from .regrade_card import RegradeCard
 from .scheme_forms import GradingForm
 from .views import get_grading, render_grades_tab
 
@@ -76,7 +78,7 @@ def _grade(request: SignedInRequest, source: Tournament | Series) -> HttpRespons
 
 
 def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
-    originals = schemes.copyable(request.user)
+    originals, blank.is_shown_to_students = schemes.copyable(request.user), True
     if not (key := request.GET.get("copy")):
         return _edit(request, blank, originals=originals)
     original = next((one for one in originals if str(one.pk) == key), None)
@@ -86,6 +88,7 @@ def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
     if blank.name:
         grading.name = blank.name
     grading.tournament, grading.series = blank.tournament, blank.series
+    grading.is_shown_to_students = True
     return _edit(request, grading, original=original, missing=missing)
 
 
@@ -95,9 +98,19 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
     if is_preview:
         form.errors.clear()
     status = 422 if form.errors else 200
-    if form.is_valid() and not is_preview:
+    is_saved = form.is_valid() and not is_preview
+    regrade, context["regrade"] = (
+        bool(is_saved and grading.pk and form.cleaned_data["regrade"]),
+        None,
+    )
+    if regrade and (effect := effect_of(grading, form.settings)).digest != request.POST.get(
+        "effect"
+    ):
+        context["regrade"] = RegradeCard(effect)
+    elif is_saved:
+        seen, before = form.cleaned_data["seen"], grading.terms
         try:
-            schemes.save(grading=grading, seen=form.cleaned_data["seen"], **form.settings)
+            schemes.save(grading=grading, seen=seen, regrade=regrade, **form.settings)
         except EditConflict as conflict:
             # The form keeps the user's input, and the next save replaces the version shown.
             grading, data = get_grading(grading.pk), request.POST.copy()
@@ -107,7 +120,12 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
         except Refusal as refusal:
             messages.error(request, str(refusal))
         else:
-            messages.success(request, f"Marks saved. The maximum is {format_number(grading.most)}.")
+            text = f"Marks saved. The maximum is {format_number(grading.most)}."
+            if regrade:
+                text += " The earlier runs were regraded."
+            elif grading.earlier_terms and grading.terms != before:
+                text += " Earlier runs keep their marks."
+            messages.success(request, text)
             return redirect(grading)
     response = render_grades_tab(request, grading, "grades/form.html", form=form, **context)
     response.status_code = status

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from itertools import groupby
@@ -11,6 +12,7 @@ from django.core.paginator import Paginator
 from django.db.models import prefetch_related_objects
 
 from tournament.classroom.grades.comparison.preview import Change, Preview
+from tournament.classroom.grades.comparison.steps import Step
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.rules import Mark, rescaled
 from tournament.classroom.grades.selectors import Group
@@ -18,7 +20,7 @@ from tournament.classroom.marks.text import rounded
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted
 
-from .reasons import Reasons
+from .reasons import reasons_of
 from .selection import Selection
 from .team_grades import TeamGrades, team_grades
 
@@ -49,7 +51,7 @@ class Line:
     old: str = ""
     new: str = ""
     trend: str = ""
-    reason: str = ""
+    reasons: Sequence[Step] = ()
     lower: Box | None = None
 
     @property
@@ -64,7 +66,6 @@ class GradeTable:
         self, grading: Grading, preview: Preview, groups: list[Group], selection: Selection
     ) -> None:
         self._most, self._selection = rounded(grading.most), selection
-        self._reasons = Reasons(grading)
         teams = team_grades(grading, sorted(groups, key=_order))
         places = [(team, other) for team in teams for other in team.others or _NO_OTHERS]
         self.page = Paginator(places, PER_PAGE).get_page(selection.page)
@@ -108,11 +109,8 @@ class GradeTable:
             return Line(name, box, tag, issues)
         row = min(rows, key=lambda one: (one.has_own_override, one.has_moved))
         old, new = (_text(grade, self._most) for grade in (row.old, row.new))
-        reason, lower = self._reasons.of(row), None
-        if row.is_kept:
-            reason += ". Kept, although it would fall."
-            lower = self._lower_box(rows)
-        return Line(name, box, tag, issues, old, new, _trend(row), reason, lower)
+        lower = self._lower_box(rows) if row.is_kept else None
+        return Line(name, box, tag, issues, old, new, _trend(row), reasons_of(row), lower)
 
     def _lower_box(self, rows: list[Change]) -> Box:
         keys, grade = [row.key for row in rows], rows[0].recalculated

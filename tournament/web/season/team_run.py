@@ -71,7 +71,7 @@ class TeamRun:
         if started and self.visitor.is_staff:
             for one in self.run.series.gradings.all():
                 own = results_of([started], one)[started.pk].get(self.team.pk)
-                if has_marks(one, self.run.day) and own and own.marks is not None:
+                if has_marks(one, started) and own and own.marks is not None:
                     found.append((one, score(own.marks, one.most), own.explanation))
         return found
 

@@ -7,12 +7,13 @@ from typing import NamedTuple
 
 from django.urls import reverse
 
+from pacman_engine.match.text import ordinal
 from tournament.classroom.grades.comparison.overview import Overview
 from tournament.classroom.grades.gradebook.cells import Cell
-from tournament.classroom.grades.results.run_results import average_ranks
 from tournament.classroom.marks.text import plain
 from tournament.classroom.series.models import Series
 from tournament.domain.courses.models import Enrolment
+from tournament.results.standings.season import average_ranks
 
 from .cells import NONE
 
@@ -30,11 +31,14 @@ class Totals(NamedTuple):
     note: str
     by_team: dict[int, Total]
     url: str = ""  # followed by a team's ID
+    rule: str = ""
 
 
 def of_ranks(series: Series) -> Totals:
-    found = {team: Total(f"{rank:.1f}", rank) for team, rank in average_ranks(series).items()}
-    return Totals("Average", "rank", found)
+    ranks = {team: float(rank) for team, rank in average_ranks(series.pk).items()}
+    found = {team: Total(f"{rank:.1f}", rank) for team, rank in ranks.items()}
+    rule = f"In the average rank, a missed run counts as last place ({ordinal(len(found))})."
+    return Totals("Average", "rank", found, rule=rule if found else "")
 
 
 def of_grades(overview: Overview, *, is_current: bool) -> Totals:

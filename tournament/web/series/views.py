@@ -57,6 +57,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
     about_dates = [*form.game_warnings, *form.warnings_about_dates()]
     with flash_result(request, "Settings saved."):
         values = earlier_posts.series_settings(request.POST, form.values())
+        form.save_rates()
         about_dates += services.change(series=series, actor=request.user, **values)
         series.refresh_from_db()
         for warning in filter(
@@ -75,7 +76,7 @@ def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> Htt
     context["columns"] = [(one, rules[one.pk]) for one in columns]
     context["is_release_due"] = False  # the form has the main button
     response = render_tab(request, series, "settings", "series/settings.html", **context)
-    response.status_code = 422 if form.errors and not context["is_preview"] else 200
+    response.status_code = 422 if context["layout"].form_with_errors else 200
     return response
 
 

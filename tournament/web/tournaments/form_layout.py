@@ -9,9 +9,8 @@ from itertools import groupby
 
 from django.forms import BoundField, Form
 
-from tournament.classroom.grades.models import Grading
-from tournament.classroom.marks.text import plain
 from tournament.classroom.series.month_grid import MonthGrid
+from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.settings_table import SETTINGS, Kind, Section, Setting
 from tournament.domain.tournaments.visibility_settings import VISIBILITY
 from tournament.web.grades.marks_form import MarksForm
@@ -99,12 +98,11 @@ class FormLayout:
         return "at" in self.form.fields
 
     @property
-    def penalties(self) -> list[tuple[str, Grading]]:
-        """The stored late penalties, which are edited with the marks."""
-        return [
-            (f"{plain(one.late_penalty)}%" if one.late_penalty else "None", one)
-            for one in self.form.gradings
-        ]
+    def series_rate(self) -> str:
+        """The late penalty of a run's series, which is not edited here."""
+        run = self.form.tournament
+        is_graded = any(one.series_id for one in self.form.gradings)
+        return rate_sentence(run) if run and is_graded else ""
 
     @property
     def has_weekly_release(self) -> bool:
@@ -129,7 +127,10 @@ class FormLayout:
         """The form whose errors are listed at the top. A preview lists none."""
         if self.is_preview:
             return None
-        return next((one for one in (self.form, self.marks) if one and one.errors), None)
+        return next(
+            (one for one in (self.form, self.marks, *self.form.rate_forms) if one and one.errors),
+            None,
+        )
 
     @property
     def has_advanced_errors(self) -> bool:

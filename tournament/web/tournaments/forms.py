@@ -38,6 +38,7 @@ from tournament.pipeline.planning.seeding import seed_teams
 from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
 from tournament.pipeline.planning.setting_validation import SCHEDULE, validate
 from tournament.pipeline.planning.worst_case import WorstCase
+from tournament.web.grades.late_rate_form import LateRateForm, is_edited_with_window
 from tournament.web.tournaments.release_fields import ReleaseFields
 from tournament.web.tournaments.setting_fields import form_field
 
@@ -168,6 +169,23 @@ class TournamentForm(ReleaseFields):
         series = self.tournament.series if self.tournament else None
         return [one for source in (edited, series) if source for one in source.gradings.all()]
 
+    @cached_property
+    def rate_forms(self) -> list[LateRateForm]:
+        """The late penalties of the edited tournament's own columns, which `save_rates` saves."""
+        edited, data = self._edited(), self.data if self.is_bound else None
+        own = [one for one in self.gradings if (one.tournament or one.series) == edited]
+        return [LateRateForm(data, grading=one) for one in own if is_edited_with_window(one)]
+
+    def is_valid(self) -> bool:
+        return super().is_valid() and not any(one.errors for one in self.rate_forms)
+
+    def save_rates(self) -> None:
+        for one in self.rate_forms:
+            one.save()
+
+    def places(self) -> list[int]:
+        return plans.places_of(self._proposal(), self.candidates())
+
     def marks_plan(self) -> Plan:
         return plans.plan_for(self._proposal(), self.candidates())
 
@@ -182,6 +200,7 @@ class TournamentForm(ReleaseFields):
                 "seeded_from", ""
             ),
             top=self.value("top"),
+            third_place=bool(self.value("third_place")),
             secret=secrets.token_hex(),  # No note depends on the outcome of a random choice.
             all_ready=not selected["teams"],
             baselines=selected["baselines"],

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from datetime import datetime
-from decimal import Decimal
 
 from django.core.exceptions import ValidationError
 from django.utils import timezone
 
-from tournament.classroom.marks.text import plain
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.deadline_rule import hours_after
 from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.late_rate import LateRate
+from tournament.web.grades.late_rate_form import RATE_FIELDS, LateRateFields
 from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import TournamentForm
@@ -29,7 +29,9 @@ def late_window_text(form: TournamentForm, marks: MarksForm | None) -> str:
     hours, deadlines = form.value("late_hours"), _deadlines(form)
     if not (hours and deadlines) or form.value("system") == System.KNOCKOUT:
         return ""
-    rates = [_entered_rate(marks)] if marks else [one.late_penalty for one in form.gradings]
+    entered = {one.grading: _entered_rate(one) for one in form.rate_forms}
+    stored = [entered.get(one, one.terms.late) for one in form.gradings]
+    rates = [_entered_rate(marks)] if marks else stored
     text = f" Teams may submit up to {counted(hours, 'hour')} late{_penalty(set(rates))}."
     zone = timezone.get_current_timezone()
     is_early = any(_is_public(form, one, hours_after(one, hours, zone)) for one in deadlines)
@@ -43,21 +45,21 @@ def _deadlines(form: TournamentForm) -> list[datetime]:
     return list(map(dates.moment, dates.days_from(timezone.now()))) if dates else []
 
 
-def _entered_rate(marks: MarksForm) -> Decimal:
-    field = marks["late_penalty"]
-    try:
-        return field.field.clean(field.value()) or Decimal()
-    except ValidationError:
-        return Decimal()
+def _entered_rate(form: LateRateFields) -> LateRate:
+    values = []
+    for field in map(form.__getitem__, RATE_FIELDS):
+        try:
+            values.append(field.field.clean(field.value()))
+        except ValidationError:
+            values.append(None)
+    return LateRate(*values) if values[0] else LateRate()
 
 
-def _penalty(rates: set[Decimal]) -> str:
+def _penalty(rates: set[LateRate]) -> str:
     if len(rates) != 1:
         return ", with the late penalty" if rates else ""
     (rate,) = rates
-    return (
-        f", and lose {plain(rate)}% of the maximum per day" if rate else ", but no penalty is set"
-    )
+    return f", and lose {rate}" if rate.daily else ", but no penalty is set"
 
 
 def _is_public(form: TournamentForm, deadline: datetime, end: datetime) -> bool:

@@ -62,6 +62,7 @@ class NewTournament:
     def marks_form(self, data: QueryDict | None) -> MarksForm:
         grading, plan = self.preset.grading(self.course), self.form.marks_plan()
         marks = MarksForm(data, grading=grading, prefix="marks", plan=plan)
+        marks.find_places = self.form.places
         if isinstance(self.form, SeriesForm) and self.form.calendar:
             marks.run_days = self.form.calendar.upcoming
         return marks

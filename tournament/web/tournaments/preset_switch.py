@@ -13,7 +13,7 @@ from tournament.web.tournaments.release_fields import WEEKLY
 FROM = "from:"
 """A preset's button posts `preview=from:KEY`, with the key of the preset that the page showed."""
 _DEFINING = ("repeat", "graded", "system")
-_SUGGESTED = ("name", "release", "rounds", "top", "third_place")
+_SUGGESTED = ("name", "release", "rounds", "top", "third_place", "seeded_from")
 
 
 def switched(posted: QueryDict, *, course: Course, preset: Preset) -> NewTournament:

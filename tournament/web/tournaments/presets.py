@@ -16,6 +16,7 @@ from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.games.selectors import game_layout_names, game_of
 from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.seed_sources import season_key
 from tournament.domain.tournaments.settings_table import MAX_ROUNDS
 
 WEEKS, THURSDAY = 12, 3
@@ -52,11 +53,11 @@ class Preset:
             layouts = game_layout_names(game_of(course))
             values["rounds"] = min(MAX_ROUNDS, -(-len(layouts) // 2))
         if self.system == System.KNOCKOUT:
-            values |= {"top": FINALISTS, "third_place": True}
+            values |= {"top": FINALISTS, "third_place": True, "seeded_from": _only_season(course)}
         return values
 
     def grading(self, course: Course) -> Grading:
-        return Grading(course=course, **self.marks)
+        return Grading(course=course, is_shown_to_students=True, **self.marks)
 
 
 PRESETS = {
@@ -80,6 +81,12 @@ PRESETS = {
         system=System.BASELINES,
     ),
 }
+
+
+def _only_season(course: Course) -> str:
+    """Among several leagues, none is preselected, because the seeds decide who gets marks."""
+    leagues = list(course.series.values_list("pk", flat=True))
+    return season_key(leagues[0]) if len(leagues) == 1 else ""
 
 
 def _unused_name(course: Course, name: str) -> str:

@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from django.urls import reverse
+
 from pacman_engine.rules import Rules
 from pacman_engine.rules.text import title
 from pacman_engine.teams.limits import TimeLimits
@@ -15,6 +17,7 @@ from tournament.domain.games.labels import difference_note
 from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.seed_sources import season_in
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.tournaments.confirmation import Confirmation
 from tournament.web.tournaments.ranking_rules import RankingRules
@@ -57,6 +60,14 @@ class DetailsCard:
     def seeds_lead(self) -> str:
         """The words before the source of a knockout's seeds."""
         return f"The top {self.tournament.top} of" if self.tournament.top else "From"
+
+    @property
+    def seeds_link(self) -> tuple[str, str]:
+        """The words and the URL of the source of the seeds, unless that is the leaderboard."""
+        key = self.tournament.seeded_from
+        if series := season_in(key):
+            return "a league's season", reverse("series:season", args=[series])
+        return "an earlier tournament", reverse("tournaments:detail", args=[key])
 
     @property
     def environment(self) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
+from collections.abc import Sequence
 from copy import copy
 from dataclasses import dataclass
 
@@ -11,6 +13,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Entry, Participant
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
+from tournament.pipeline.planning.late_entry import restorable
 from tournament.results.standings.knockout import Knockout
 from tournament.web.dashboard.rows import members_of
 
@@ -19,13 +22,19 @@ from tournament.web.dashboard.rows import members_of
 class TeamRow:
     """`entry` is None if the team has not played. `people` took part, or else are its members.
 
-    In a knockout, `effects` previews removing or reinstating the team.
+    In a knockout, `effects` previews removing or reinstating the team. `replaced` has the
+    versions whose results can be restored.
     """
 
     team: Team
     entry: Entry | None
     people: list[Enrolment]
     effects: list[str] | None = None
+    replaced: Sequence[int] = ()
+
+    @property
+    def restorable_versions(self) -> Sequence[int]:
+        return self.replaced if self.can_remove else ()
 
     @property
     def can_remove(self) -> bool:
@@ -64,6 +73,10 @@ def team_rows(source: Source, teams: list[Team]) -> list[TeamRow]:
         Participant.objects.filter(entry__in=latest.values()).values_list("user", "entry")
     )
     enrolled = source.course.enrolments.filter(user__in=took_part).select_related("user")
+    replaced = defaultdict(list)
+    late = [one.pk for one in entries.values() if one.one_sided]
+    for one in restorable(late):
+        replaced[one.entry_id].append(one.agent.version)
     knockout = Knockout.of(source) if source.is_knockout else None
     return [
         TeamRow(
@@ -71,6 +84,7 @@ def team_rows(source: Source, teams: list[Team]) -> list[TeamRow]:
             entries[team.pk],
             [one for one in enrolled if took_part[one.user_id] == latest[team.pk]],
             knockout.effects_of(_toggled(entries[team.pk])) if knockout else None,
+            replaced[latest[team.pk]],
         )
         for team in teams
     ]

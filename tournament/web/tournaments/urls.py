@@ -55,6 +55,7 @@ urlpatterns = [
     ),
     path(f"{_SLUG}entries/<int:number>/out/", manage_views.remove_entry, name="take_out"),
     path(f"{_SLUG}entries/<int:number>/in/", manage_views.reinstate, name="reinstate"),
+    path(f"{_SLUG}entries/<int:number>/restore/", manage_views.restore_entry, name="restore"),
     path(f"{_SLUG}entries/<int:number>/participants/", participants.edit, name="participants"),
     path("jobs/<int:pk>/", job_views.job, name="job"),
     path("jobs/<int:pk>/live/", job_views.job, {"template": _JOB}, name="live_job"),

@@ -56,7 +56,7 @@ def play_half_a_season(clock) -> None:
             run_extensions.extend(run=FutureRun(series, day + 7 * DAY), **extra)
         elif late := {1: "Larch", 3: "Birch", 5: "Maple"}.get(week):
             clock.shift(2 * DAY * (week == 1))
-            submit(teams[late])
+            submit(teams[late], late=True)
         clock.move_to(series.moment(day) + 3 * DAY)
         play_to_completion(partial(_play_by_chance, chance))
         if week < 6:

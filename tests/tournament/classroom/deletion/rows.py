@@ -46,6 +46,7 @@ def fill_tournament(job, user):
     with transaction.atomic():
         record(tournament=cup, action="requeue", sentence="Requeued.", job=job)
         replaced = ReplacedSubmission.objects.create(entry=entry, agent=entry.agent)
+    cup.late_choices.create(team=entry.team, agent=entry.agent, chosen_at=cup.created_at)
     cup.jobs.filter(first=entry).exclude(pk=job.pk).update(first_replaced=replaced)
     Failure.objects.create(job=job, attempt=1)
     TimeoutSearch.objects.create(entry=entry, state="done")

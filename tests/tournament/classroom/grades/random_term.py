@@ -1,6 +1,9 @@
 """A random term, which makes each change both on the site and in `term_model`.
 
 The facts depend only on the seed, so a term can be repeated with other release times.
+
+Besides the model's arithmetic, it checks what people intend: a run's marks change only through an
+action that names the run, and every preview equals what then happens.
 """
 
 from datetime import datetime, time, timedelta
@@ -10,8 +13,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from pacman_engine.teams.upload.archive import builtin_team
 from tests.tournament.classroom.grades import term_model as rules
-from tests.tournament.classroom.grades.term_model import EXCUSED, TEAMS, Model, Run
+from tests.tournament.classroom.grades.term_model import EXCUSED, LATEST, TEAMS, Model, Run, Terms
 from tests.tournament.factories import add_agent
 from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournament
 from tests.tournament.simulated_term import play_quickly, play_to_completion
@@ -25,20 +29,33 @@ from tournament.classroom.grades import (
     selectors,
 )
 from tournament.classroom.grades.calculation import calculate_grades
+from tournament.classroom.grades.comparison.causes import causes_of
+from tournament.classroom.grades.comparison.regrade import effect_of
+from tournament.classroom.grades.comparison.steps import UNKNOWN
 from tournament.classroom.grades.gradebook.cells import Columns, load_cells
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.results.late_penalties import penalties_of
+from tournament.classroom.grades.results.run_results import results_of
 from tournament.classroom.people import merge_plan, merging
 from tournament.classroom.series import removals, run_extensions
 from tournament.classroom.series import services as schedule
 from tournament.classroom.series.planned_deadlines import FutureRun
 from tournament.classroom.teams import assignment
 from tournament.core.errors import Refusal
+from tournament.core.files import store
 from tournament.domain.agents.models import Check, Team
 from tournament.domain.courses.enrolment import appoint
+from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
-from tournament.pipeline.planning import extensions
+from tournament.pipeline.games import change_game
+from tournament.pipeline.planning import extensions, late_entry
+from tournament.pipeline.planning.drafts import create_tournament
+from tournament.pipeline.planning.start import start_tournament
+from tournament.pipeline.submissions import late_choices
+from tournament.pipeline.submissions.uploads_during_start import submitting
+from tournament.web.grades.scheme_forms import GradingForm
 
 ZONE = ZoneInfo("Europe/Berlin")
 THURSDAY, FRIDAY = 3, 4
@@ -47,6 +64,7 @@ MOVERS = ("m0", "m1", "unregistered")
 ON_ROSTER = ("unregistered", "teamless")
 ACCOUNTS = (*LEADS, "m0", "m1", "second-account")
 STUDENTS = (*LEADS, *MOVERS, "teamless")
+SHARES = ["matches", "opponents", "tournament-points"]
 CHANGES = [("set", 55), ("adjust", 15), ("adjust", -45)]
 
 
@@ -62,10 +80,11 @@ class Term:
         tables = Random(f"tables {seed}")
         self.model = Model(
             [Run(first + timedelta(weeks=week)) for week in range(weeks)],
-            rules.random_parts(tables, ["matches", "opponents", "tournament-points"]),
+            Terms(rules.random_parts(tables, SHARES, 30), {1.5: 10}),
             rules.random_parts(tables, ["rank"]),
         )
         ranked_by = tables.choice(["pairings", "matches"])
+        window = {"late_hours": 48}
         self.series = schedule.create_series(
             course=course,
             name="League",
@@ -73,17 +92,19 @@ class Term:
             weekdays=[THURSDAY],
             first_day=monday,
             last_day=monday + timedelta(weeks=weeks, days=-1),
-            pattern={"layouts": LAYOUTS, "length": 24, "rounds": 1, "ranked_by": ranked_by},
+            pattern={"layouts": LAYOUTS, "length": 24, "rounds": 1, "ranked_by": ranked_by}
+            | window,
             shown_until=HIDDEN,
         )
         self.league = Grading(course=course, series=self.series, name="League")
-        marks = {"parts": self.model.parts, "best_runs": rules.BEST_RUNS}
-        schemes.save(grading=self.league, late_penalty=rules.PENALTY, **marks)
         self.report = manual.create(course=course, name="Report", maximum=Decimal(100), actor=ada)
-        self.teams = [
-            Team.objects.create(course=course, name=f"Team {n}", slug=f"t{course.pk}-{n}")
-            for n in TEAMS
-        ]
+        course.teams.update(retired=True)  # the baselines of the former course
+        self.model.game = game_of(course).rules
+        by_age = {age: self.add_team(age) for age in sorted([*TEAMS, self.model.baseline])}
+        self.teams, self.baselines = [by_age.pop(team) for team in TEAMS], by_age
+        marks = self.fields_of(self.model.terms)
+        schemes.save(grading=self.league, best_runs=rules.BEST_RUNS, **marks)
+        self.run_marks = {}
         for who in STUDENTS:
             self.enrol(who)
         for team, who in [*enumerate(LEADS), *enumerate(MOVERS, 1)]:
@@ -91,19 +112,33 @@ class Term:
         for team in (0, 2, 3):
             self.upload(team, "a")
 
+    def add_team(self, age):
+        """Older teams win. A baseline's age is not a whole number."""
+        names = {"name": f"Team {age}", "slug": f"t{self.course.pk}-{round(10 * age)}"}
+        team = Team.objects.create(course=self.course, is_baseline=age not in TEAMS, **names)
+        if team.is_baseline:
+            code = store.put(builtin_team("baseline").to_zip())
+            Check.objects.create(agent=add_agent(team, sha256=code), state="done")
+        return team
+
     # The course of the term
 
     def play_league(self):
         facts = [self.upload, self.extend, self.give_hours, self.move_deadlines, self.change_team]
         facts += [self.remove_or_return, self.mark_student, self.mark_team, self.merge]
-        facts += [self.override, self.disqualify_or_reinstate]
+        facts += [self.override, self.disqualify_or_reinstate, self.restore]
+        facts += [self.edit_marks, self.replace_baseline, self.change_game]
         while self.model.upcoming:
             for fact in self.random.sample(facts, len(facts)):
                 self.wait(self.random.choice([0, 0, 24]))
                 fact()
+                if self.model.runs and self.model.runs[-1].has_window:
+                    self.act_in_the_window()
+                self.check_runs()
                 self.release_at_random()
         while self.model.next_event():
             self.wait(24)
+        self.check_runs()
         self.release_league()
         self.release_report()
 
@@ -123,12 +158,18 @@ class Term:
         out = teams.pop(self.random.randrange(len(teams)))
         entry = qualifier.entries.get(team=self.teams[out])
         controls.remove_entry(entry=entry, state="disqualified", reason="", actor=self.ada)
-        final = self.play(
-            "Final", system="knockout", top=top, third_place=True, seeded_from=qualifier.slug
+        knockout = {"system": "knockout", "top": top, "third_place": True, "layouts": LAYOUTS}
+        final = create_tournament(
+            course=self.course, name="Final", actor=None, seeded_from=qualifier.slug, **knockout
         )
         column = schemes.unsaved_for(final)
         schemes.save(grading=column, parts=self.model.final_parts)
-        self.release(column, self.model.final_grades(teams[:top]))
+        previewed = [row.value for row in GradingForm(None, grading=column).preview.rows]
+        start_tournament(tournament=final, actor=None)
+        play_to_completion(play_quickly)
+        expected = self.model.final_grades(teams[:top])
+        self.release(Grading.objects.get(pk=column.pk), expected)
+        assert previewed == [expected[LEADS[team]] for team in teams[:top]]
         marked = disqualifications.of_course(self.course.pk)
         expected = self.model.disqualified_students() | {*self.model.members(out)}
         assert set(marked) == {self.person(who).pk for who in expected}
@@ -205,8 +246,49 @@ class Term:
         team = self.random.choice(TEAMS) if team is None else team
         code = code or self.random.choice("abcd")
         self.wait()
-        Check.objects.create(agent=add_agent(self.teams[team], sha256=code * 64), state="done")
-        self.model.uploads[team].append((self.now, code))
+        with submitting(self.teams[team]):
+            agent = add_agent(self.teams[team], sha256=code * 64)
+            Check.objects.create(agent=agent, state="done")
+        self.model.upload(team, code, self.now)
+        return agent
+
+    def act_in_the_window(self):
+        """A team uploads. Usually that is for next week, but it may choose the late window."""
+        team, code = self.random.choice(TEAMS), self.random.choice("abcdefgh")
+        agent, intent = self.upload(team, code), self.random.choice(["", "", "use", "use", "undo"])
+        if not (run := self.model.open_window(team, self.now)) or team not in run.code:
+            return
+        given = {"slug": self.tournament_of(run).slug, "user": self.ada}
+        if intent == "use" and code != run.code[team]:
+            (offer,) = (one for one in penalties_of(agent) if one.tournament.slug == given["slug"])
+            late_choices.choose(agent=agent, **given)
+            run.chosen[team] = code
+            percent = self.model.penalty(run, team, code)
+            assert (f"costs {percent}%" in offer.message) == bool(percent)
+        elif intent and run.chosen.get(team, LATEST) != LATEST:
+            late_choices.withdraw(team=self.teams[team], **given)
+            del run.chosen[team]
+
+    def restore(self):
+        settled = [run for run in self.model.runs if not (run.has_window or run.until)]
+        cases = [
+            (run, team, code)
+            for run in settled
+            for team, codes in run.replaced.items()
+            for code in codes
+            if team not in run.disqualified
+        ]
+        if not (cases and self.model.upcoming):
+            return
+        run, team, code = self.random.choice(cases)
+        cup = self.tournament_of(run)
+        entry, jobs = cup.entries.get(team=self.teams[team]), cup.jobs.count()
+        version = entry.replaced.get(agent__sha256=code * 64).agent.version
+        late_entry.restore(entry=entry, version=version, actor=self.ada)
+        play_to_completion(play_quickly)
+        assert cup.jobs.count() == jobs
+        run.enter(team, code)
+        self.model.named.add(run)
 
     def tournament_of(self, run):
         return self.series.nights.get(night=run.due.date())
@@ -218,10 +300,13 @@ class Term:
             return
         run = self.model.runs[-1]
         cup = self.tournament_of(run)
+        if team in run.chosen:
+            return
+        self.model.named.add(run)
         if extension := cup.extensions.filter(team=self.teams[team]).first():
             extensions.set_penalty(extension=extension, applies=is_penalised, actor=self.ada)
         else:
-            run.until[team] = until = self.now + timedelta(hours=30, minutes=5)
+            run.until[team] = run.extended[team] = until = self.now + timedelta(hours=30, minutes=5)
             given = {"until": until.replace(tzinfo=ZONE), "is_penalised": is_penalised}
             extensions.extend(
                 tournament=cup, team=self.teams[team], reason="Asked", actor=self.ada, **given
@@ -267,15 +352,72 @@ class Term:
         else:
             remove = removals.remove if in_all_runs else controls.remove_entry
             remove(entry=entry, state="disqualified", reason="", actor=self.ada)
+        self.model.named.update(self.model.runs if in_all_runs else [run])
         changed = [one.disqualified for one in self.model.runs if team in one.code]
         for found in [banned, *changed] if in_all_runs else [run.disqualified]:
             (found.discard if is_out else found.add)(team)
+
+    # Facts about the terms
+
+    def fields_of(self, terms):
+        steps = [[self.baselines[age].pk, marks] for age, marks in terms.baselines.items()]
+        return {
+            "parts": [*terms.parts, {"measure": "best-baseline", "steps": steps}],
+            "maximum": Decimal(terms.most),
+            "late_penalty": Decimal(terms.penalty),
+            "late_penalty_cap": terms.cap and Decimal(terms.cap),
+        }
+
+    def edit_marks(self):
+        choice, terms = self.random.choice, self.model.terms
+        changes = {
+            "parts": rules.random_parts(self.random, SHARES, 30),
+            "penalty": choice([5, 10, 20]),
+            "cap": choice([None, 15]),
+            "most": choice([100, 200]),
+        }
+        self.save_terms(terms._replace(**dict(self.random.sample(list(changes.items()), 2))))
+
+    def replace_baseline(self):
+        """The new baseline gets the top marks, although earlier runs could not play it."""
+        if not self.model.upcoming:
+            return
+        old, new = self.model.baseline, max(self.model.baseline, len(TEAMS) - 0.5) + 1
+        Team.objects.filter(pk=self.baselines[old].pk).update(retired=True)
+        self.model.baseline, self.baselines[new] = new, self.add_team(new)
+        marks = dict.fromkeys(self.model.terms.baselines, 4) | {new: 10}
+        self.save_terms(self.model.terms._replace(baselines=marks))
+
+    def save_terms(self, terms):
+        regrade, fields = self.random.random() < 0.25, self.fields_of(terms)
+        if not self.model.upcoming:
+            return
+        before = self.with_hidden_runs()
+        effect = effect_of(Grading.objects.get(pk=self.league.pk), fields) if regrade else None
+        schemes.save(grading=self.league, regrade=regrade, **fields)
+        self.model.edit(terms, regrade=regrade)
+        if effect:
+            shown = {name: row.after for row in effect.rows for name in row.students}
+            assert before | shown == self.with_hidden_runs()
+
+    def with_hidden_runs(self):
+        later = release.after_release(self.league, self.series.nights.all())
+        later.loaded_sources = None
+        return {str(one.person): one.value for one in calculate_grades(later)}
+
+    def change_game(self):
+        self.model.game = "classic" if self.model.game == "modern" else "modern"
+        notices = self.person(LEADS[0]).user.notices
+        before = notices.count()
+        change_game(self.course, self.ada, rules=self.model.game)
+        assert notices.count() == before + 1
 
     # Marks that staff enter
 
     def save(self, column, target, change):
         given, (kind, value) = {"grading": column, "target": target}, change
         seen = override_services.version_of(override_services.override_of(**given))
+        value = value * column.most / 100
         override_services.save(
             **given, kind=kind, value=value, comment="Agreed", actor=self.ada, seen=seen
         )
@@ -308,6 +450,39 @@ class Term:
 
     # Releases, and the comparison with the model
 
+    def check_runs(self):
+        """Check that the runs that nobody has named have kept their percentages."""
+        cups = {run: self.tournament_of(run) for run in self.model.runs}
+        results, most = results_of(list(cups.values()), self.league), self.league.most
+        for run, cup in cups.items():
+            marks = {team: results[cup.pk][self.teams[team].pk].marks for team in run.code}
+            shares = {team: float(100 * value / most) for team, value in marks.items()}
+            if run in self.run_marks and run not in self.model.named:
+                assert shares == pytest.approx(self.run_marks[run], abs=0.0101)
+            self.run_marks[run] = shares
+            assert marks == {team: self.model.marks(run, team) for team in run.code}
+            entered = dict(cup.entries.values_list("team", "agent__sha256"))
+            assert {team: entered[self.teams[team].pk][0] for team in run.code} == run.code
+            assert cup.rules == run.game
+        self.model.named.clear()
+
+    def check_reasons(self, column, rows):
+        """The reasons that the release showed account for each change, and students get them."""
+        stored = {one.person_id: one for one in column.grades.all()}
+        days = {str(run.pk): f"{run.night:%-d %b} " for run in self.series.nights.all()}
+        for row in rows:
+            if row.is_kept or not (row.old and row.new):
+                continue
+            steps, grade = causes_of(row), stored[row.person.pk]
+            assert sum(step.effect for step in steps) == grade.value - row.old.value
+            assert not any(UNKNOWN.lower() in step.text.lower() for step in steps)
+            old, new = row.old.run_marks or {}, grade.run_marks or {}
+            for run in {*old, *new} if row.old.most == grade.most else ():
+                is_listed = any(step.text.startswith(days[run]) for step in steps)
+                assert is_listed or old.get(run) == new.get(run)
+            if steps:
+                assert [one["text"] for one in grade.changes["steps"]] == [s.text for s in steps]
+
     def release_at_random(self):
         assert self.by_student(calculate_grades(self.league)) == self.model.values()
         if self.timing.random() >= self.releases:
@@ -338,8 +513,10 @@ class Term:
 
     def release(self, column, expected, runs=(), kept=(), **options):
         later = release.after_release(Grading.objects.get(pk=column.pk), runs)
-        seen = selectors.preview_of(later, calculate_grades(later)).digest
-        release.release(runs=runs, actor=self.ada, grading=column, seen=seen, **options)
+        preview = selectors.preview_of(later, calculate_grades(later))
+        release.release(runs=runs, actor=self.ada, grading=column, seen=preview.digest, **options)
+        if column == self.league:
+            self.check_reasons(column, preview.rows)
         assert self.by_student(column.grades.all()) == expected
         calculated.refresh(column)
         assert not Grading.objects.get(pk=column.pk).has_unpublished_changes

@@ -7,9 +7,11 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from fractions import Fraction
 from math import floor
+from typing import NamedTuple
 
 TEAMS = range(4)
-PENALTY, BEST_RUNS = 10, 2
+BEST_RUNS, WINDOW = 2, timedelta(hours=48)
+LATEST = "the latest upload"
 EXCUSED = "EX"
 
 
@@ -20,7 +22,7 @@ def to_hundredths(value):
 def random_part(rng, measure, most):
     """Return a part in the form of a course file, with a table that reaches `most`."""
     is_rank, size = measure == "rank", rng.randint(1, 4)
-    choices = [1, 2, 3, 4] if is_rank else [0, 12.5, 25, 33.33, 33.34, 50, 66.67, 75, 100]
+    choices = [1, 2, 3, 4] if is_rank else [0, 12.5, 25, 33.33, 33.34, 50, 66.67, 66.7, 75, 100]
     thresholds = sorted(rng.sample(choices, size), reverse=is_rank)
     marks = [*sorted(rng.randrange(100 * most) / 100 for _ in range(size - 1)), most]
     rows = [list(row) for row in zip(thresholds, marks, strict=True)]
@@ -31,10 +33,10 @@ def random_part(rng, measure, most):
     return part | ({"win_rate": win_rate} if measure == "opponents" else {})
 
 
-def random_parts(rng, measures):
-    """Return parts that are worth 100 marks, and perhaps one of extra credit."""
-    playing = {"measure": "participation", "marks": 40}
-    parts = [playing, *(random_part(rng, rng.choice(measures), most) for most in (35, 25))]
+def random_parts(rng, measures, playing=40):
+    """Return parts that are worth 60 marks more than `playing`, and perhaps one of extra credit."""
+    taking_part = {"measure": "participation", "marks": playing}
+    parts = [taking_part, *(random_part(rng, rng.choice(measures), most) for most in (35, 25))]
     extra = random_part(rng, rng.choice(measures), 5) | {"extra_credit": True}
     return parts + [extra] * rng.randint(0, 1)
 
@@ -49,29 +51,61 @@ def part_marks(part, rank, percent):
     table = part.get("steps") or part["lines"]
     rows, value = [(sign * Fraction(str(at)), Fraction(str(marks))) for at, marks in table], 0
     for (at, marks), following in zip(rows, [*rows[1:], None], strict=True):
-        if sign * result >= at:
+        places = 1 if at.denominator == 1 else 10 if (10 * at).denominator == 1 else 100
+        shown = Fraction(floor(result * places + Fraction(1, 2)), places) if places > 1 else result
+        if sign * shown >= at:
             value = marks
             if following and "lines" in part:
-                value += (following[1] - marks) * (sign * result - at) / (following[0] - at)
+                value += (following[1] - marks) * max(0, sign * result - at) / (following[0] - at)
     return to_hundredths(value)
 
 
-def changed(value, change):
-    kind, marks = change or ("adjust", 0)
-    return marks if kind == "set" else max(0, min(max(100, value), value + marks))
+def changed(value, change, most):
+    """A change was entered as a percentage of the maximum."""
+    kind, percent = change or ("adjust", 0)
+    marks = Fraction(percent * most, 100)
+    return marks if kind == "set" else max(0, min(max(most, value), value + marks))
+
+
+class Terms(NamedTuple):
+    """`baselines` has the marks for beating each one, by its place in the order of age."""
+
+    parts: list
+    baselines: dict
+    penalty: int = 10
+    cap: int | None = None
+    most: int = 100
 
 
 @dataclass(eq=False)
 class Run:
     due: datetime
     is_hidden: bool = True
-    hours: dict = field(default_factory=dict)  # by team, like the next three
+    terms: Terms | None = None
+    baseline: float = 0
+    game: str = ""
+    has_window: bool = True
+    hours: dict = field(default_factory=dict)  # by team, like the next six
     code: dict = field(default_factory=dict)
     until: dict = field(default_factory=dict)  # of the open extensions
     is_penalised: dict = field(default_factory=dict)
+    extended: dict = field(default_factory=dict)  # the ends of all extensions
+    chosen: dict = field(default_factory=dict)  # the code for the late window
+    replaced: dict = field(default_factory=dict)  # lists of code
     team_of: dict = field(default_factory=dict)  # by student
     late_teams: set = field(default_factory=set)
     disqualified: set = field(default_factory=set)
+
+    def has_entry(self, team, uploads):
+        own = self.extended.get(team)
+        return team in self.code or bool(own and uploads and uploads[0][0] <= own)
+
+    def enter(self, team, code):
+        if team not in self.code:
+            self.late_teams.add(team)
+        elif (old := self.code[team]) != code:
+            self.replaced[team] = sorted({*self.replaced.get(team, ()), old} - {code})
+        self.code[team] = code
 
 
 @dataclass
@@ -81,6 +115,7 @@ class Overrides:
     of_student: dict = field(default_factory=dict)
     of_team: dict = field(default_factory=dict)
     team_of: dict = field(default_factory=dict)
+    most: int = 100
 
     def give_to_team(self, team, change, students):
         """Return False if nobody would get it."""
@@ -94,7 +129,8 @@ class Overrides:
     def apply(self, who, value):
         if (own := self.of_student.get(who)) == ("excuse", 0):
             return EXCUSED
-        return changed(changed(value, self.of_team.get(self.team_of.get(who))), own)
+        value = changed(value, self.of_team.get(self.team_of.get(who)), self.most)
+        return changed(value, own, self.most)
 
     def grades(self, results):
         values = dict.fromkeys([*self.of_student, *self.team_of], 0) | results
@@ -104,8 +140,11 @@ class Overrides:
 @dataclass
 class Model:
     upcoming: list
-    parts: list
+    terms: Terms
     final_parts: list
+    baseline: float = 1.5
+    game: str = "modern"
+    named: set = field(default_factory=set)  # the runs that somebody has chosen to change
     enrolled: set = field(default_factory=set)
     team_of: dict = field(default_factory=dict)
     uploads: dict = field(default_factory=lambda: {team: [] for team in TEAMS})  # (time, code)
@@ -127,6 +166,7 @@ class Model:
 
     def next_event(self):
         ends = [until for run in self.runs for until in run.until.values()]
+        ends += [run.due + WINDOW for run in self.runs if run.has_window]
         return min([*ends, *(run.due for run in self.upcoming)], default=None)
 
     def pass_time(self, now):
@@ -135,40 +175,74 @@ class Model:
         for run in self.runs:
             for team in [team for team, until in run.until.items() if until < now]:
                 self.end_extension(run, team)
+            if run.has_window and run.due + WINDOW < now:
+                self.end_window(run)
+
+    def edit(self, terms, *, regrade=False):
+        self.terms, self.league.most = terms, terms.most
+        for run in self.runs if regrade else ():
+            run.terms = terms
+            self.named.add(run)
+
+    def open_window(self, team, now):
+        """Return the run to which a team can submit late, if there is one."""
+        run = self.runs[-1] if self.runs else None
+        is_open = run and run.has_window and run.extended.get(team, run.due) < now
+        return run if is_open and team not in self.banned | run.disqualified else None
+
+    def upload(self, team, code, now):
+        self.uploads[team].append((now, code))
+        run = self.open_window(team, now)
+        if run and not run.has_entry(team, self.uploads[team]):
+            run.chosen.setdefault(team, LATEST)
 
     def start(self, run):
         entrants = set(self.with_code()) - self.banned
         run.code = {team: self.uploads[team][-1][1] for team in entrants}
         run.team_of = {who: team for who, team in self.team_of.items() if team in run.code}
         run.until = {team: run.due + timedelta(hours=hours) for team, hours in run.hours.items()}
+        run.extended = dict(run.until)
+        run.terms, run.baseline, run.game = self.terms, self.baseline, self.game
         self.runs.append(run)
 
     def end_extension(self, run, team):
         del run.until[team]
-        is_out = team in (run.disqualified if team in run.code else self.banned)
-        if not self.uploads[team] or is_out:
-            return
-        uploaded_at, code = self.uploads[team][-1]
-        if team in run.code and uploaded_at <= run.due:
-            return
-        if team not in run.code:
-            run.late_teams.add(team)
-        run.code[team] = code
-        run.team_of = dict.fromkeys(self.members(team), team) | run.team_of
+        if self.uploads[team] and not (team in run.code and self.uploads[team][-1][0] <= run.due):
+            self.enter_late(run, team, self.uploads[team][-1][1])
 
-    def days_late(self, run, team):
-        first = min(at for at, code in self.uploads[team] if code == run.code[team])
-        days = -((run.due - first) // timedelta(days=1))
-        return max(0, days) if run.is_penalised.get(team) else 0
+    def end_window(self, run):
+        run.has_window = False
+        for team, code in run.chosen.items():
+            self.enter_late(run, team, self.uploads[team][-1][1] if code == LATEST else code)
+
+    def enter_late(self, run, team, code):
+        if team not in (run.disqualified if team in run.code else self.banned):
+            run.enter(team, code)
+            run.team_of = dict.fromkeys(self.members(team), team) | run.team_of
+            self.named.add(run)
+
+    def days_late(self, run, team, code=None):
+        first = min(at for at, one in self.uploads[team] if one == (code or run.code[team]))
+        is_penalised = run.is_penalised.get(team)
+        due = run.due if is_penalised else run.extended.get(team, run.due)
+        days = -((due - first) // timedelta(days=1))
+        return max(0, days) if is_penalised or team in run.chosen else 0
+
+    def penalty(self, run, team, code=None):
+        """Return the percentage that lateness costs."""
+        return min(run.terms.penalty * self.days_late(run, team, code), run.terms.cap or 9999)
 
     def marks(self, run, team):
         if team in run.disqualified:
             return 0
-        opponents = set(run.code) - run.disqualified - run.late_teams - {team}
-        won = sum(team < other for other in opponents)
-        percent = Fraction(100 * won, len(opponents)) if opponents else None
-        earned = sum(part_marks(part, None, percent) for part in self.parts)
-        return max(0, earned - PENALTY * self.days_late(run, team))
+        terms, teams = run.terms, set(run.code) - run.disqualified - run.late_teams - {team}
+        earned = terms.baselines.get(run.baseline, 0) * (team < run.baseline)
+        for part in terms.parts:
+            others = teams if part.get("against") == "teams" else teams | {run.baseline}
+            won = sum(team < other for other in others)
+            earned += part_marks(part, None, Fraction(100 * won, len(others)) if others else None)
+        own = max(0, earned - Fraction(self.penalty(run, team) * terms.most, 100))
+        return to_hundredths(Fraction(own) * self.terms.most / terms.most)
 
     def results(self):
         """Return each student's league grade before overrides, with the sanctions in it."""
@@ -179,8 +253,8 @@ class Model:
             best = sorted((self.marks(*one) for one in own), reverse=True)[:BEST_RUNS]
             sanctions = {(run, "out") for run, team in own if team in run.disqualified}
             for run, team in own:
-                days = 0 if team in run.disqualified else self.days_late(run, team)
-                sanctions |= {(run, day) for day in range(days)}
+                percent = 0 if team in run.disqualified else self.penalty(run, team)
+                sanctions |= {(run, point) for point in range(percent)}
             found[who] = to_hundredths(Fraction(sum(best), min(BEST_RUNS, len(public)))), sanctions
         return found
 

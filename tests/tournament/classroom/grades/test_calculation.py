@@ -9,6 +9,7 @@ from django.utils import timezone
 from tests.tournament import factories
 from tests.tournament.classroom.marks.facts import facts
 from tournament.classroom.grades import calculation
+from tournament.classroom.grades.basis import MISSED, Basis
 from tournament.classroom.grades.calculation import calculate_grades, is_provisional
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.entry_results import results_by_entry
@@ -151,7 +152,10 @@ def test_a_series_grade_lists_its_runs(league, teams):
     left.entries.filter(team=teams[0]).update(state="withdrawn")
     eve, bob = by_student(series=league, best_runs=3).values()
     assert (eve.value, bob.value, bob.most) == (10, Decimal("4.67"), 10)
-    assert (bob.entry.tournament, bob.run_marks) == (last, {f"{first.pk}": "4", f"{last.pk}": "10"})
+    basis = Basis.loads(bob.basis)
+    assert (bob.entry.tournament, basis.result(bob.most), basis.best) == (last, bob.value, 3)
+    assert basis.run_marks(bob.most) == {f"{first.pk}": "4", f"{last.pk}": "10"}
+    assert [one.day for one in basis.runs.values()] == [str(day(n)) for n in (1, 2, 3, 4)]
     assert [(one.kind, facts(one.text, "missed Missed")) for one in bob.explanation.lines] == [
         ("part", "4.67 10 3 4"),
         ("run", "1 2026 4 10 “Night Owls”"),
@@ -203,6 +207,40 @@ def test_a_late_penalty_stops_at_its_cap_and_at_zero(teams, daily, cap, value, l
     first, late = team_marks(grading, [cup], {cup.entries.get(team=teams[1]).pk: 2})
     assert (first.value, late.rank, late.value) == (10, 2, value)
     assert facts(late.explanation.lines[-1].text) == line
+
+
+def test_a_run_has_its_own_marks_and_penalty_and_keeps_its_percentage(league, teams):
+    now = timezone.now()
+    first, second = (run(league, n, teams, submissions_close_at=now - HOUR) for n in (1, 2))
+    for cup in (first, second):
+        cup.extensions.create(team=teams[0], until=now, is_penalised=True, outcome="Entered.")
+    old = {"parts": [{"measure": "rank", "steps": [[1, 40], [2, 10]]}], "late_penalty": "25"}
+    column = {
+        "series": league,
+        "best_runs": 2,
+        "earlier_terms": [{"terms": old, "runs": [first.pk]}],
+    }
+    grades = by_student(**column)
+    assert {name: one.value for name, one in grades.items()} == {"bob": 8.75, "eve": 3.25}
+    scaled = grades["bob"].explanation.lines[4]
+    assert (scaled.kind, facts(scaled.text)) == ("part", "30 40 7.5 10")
+    first.entries.filter(team=teams[1]).update(state="disqualified")
+    assert "scaled" not in by_student(**column)["eve"].reason
+
+
+def test_the_basis_of_a_grade_has_the_facts_of_its_run(teams, vic):
+    cup, grading = run(None, 1, teams), Grading(parts=BY_RANK, late_penalty=Decimal(10))
+    first, second = (cup.entries.get(team=team) for team in teams)
+    won, lost = (one.facts for one in team_marks(grading, [cup], {second.pk: 2}))
+    assert won[:8] == (10, 0, 10, "", first.pk, "active", 1, 1)
+    assert lost[:8] == (4, 2, 10, "", second.pk, "active", 1, 2)
+    assert (won.marks, lost.marks) == (grading.terms.marks_digest,) * 2
+    assert len({won.results, lost.results, "", None}) == 4
+    grades = by_student(tournament=cup, absent_get_zero=True)
+    assert Basis.loads(grades["bob"].basis) == Basis({cup.pk: won}, 1)
+    assert Basis.loads(grades["vic"].basis) == Basis({cup.pk: MISSED}, 1)
+    cup.entries.filter(pk=second.pk).update(state="disqualified")
+    assert team_marks(grading, [cup], {})[-1].facts[5:8] == ("disqualified", 1, 0)
 
 
 @pytest.fixture

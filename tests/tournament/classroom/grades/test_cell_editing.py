@@ -126,7 +126,7 @@ def test_an_excuse_rescales_the_total_and_reaches_the_student_when_released(
     page = client_of(eve).get("/my-team/grades/")
     assert (page.context["report"].total.value, page.context["report"].open_share) == (100, 0)
     assert "You are excused" in page.text
-    assert "0.00 of 100" not in page.text.replace("100.00 of 100", "")
+    assert not re.search(r"\b0\.00 of 100", page.text)
 
 
 def test_an_excuse_is_never_exported_or_charted_as_zero(staff, cup, report, eve, vic, course):

@@ -417,7 +417,7 @@ def test_after_the_upgrade_staff_decide_about_a_final_grade_from_week_one(
     migrate(course)
     (row,) = preview(staff, league).kept
     assert (row.new.value, row.recalculated.value) == (100, 60)
-    assert "last run" in cause_of(row)
+    assert all(day in cause_of(row) for day in ("12 Nov", "19 Nov"))
     assert publish(staff, league, lower="all")["bob"] == 60
 
 

@@ -1,5 +1,6 @@
 """Tests for the late penalties that a team is shown with a submission."""
 
+import re
 from datetime import time
 
 import pytest
@@ -7,8 +8,10 @@ import pytest
 from tests.tournament.domain.tournaments.moments import DUE, TICK, at, end
 from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
 from tournament.classroom.grades.results.late_penalties import penalties_of
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.controls import locked_tournament
 
 
 @pytest.fixture
@@ -78,20 +81,19 @@ def test_the_message_has_the_days_the_tournament_and_the_local_deadline(cup, lat
 @pytest.mark.parametrize(
     ("schemes", "rates"),
     [
-        ([{}], ["1%"]),
-        ([{"late_penalty_cap": 40}], ["1%", "40%"]),
-        ([{"is_shown_to_students": False}], []),
-        ([{"is_shown_to_students": False, "published_at": DUE}], ["1%"]),
+        ([{}], ["20%", "10%"]),
+        ([{"late_penalty_cap": 15}], ["15%", "10%", "15%"]),
+        ([{"is_shown_to_students": False}], ["20%", "10%"]),
         ([{"tournament": None}], []),
-        ([{}, {}, {"late_penalty": 0}], ["1%"]),
-        ([{}, {"late_penalty": 2}], []),
+        ([{}, {}, {"late_penalty": 0}], ["20%", "10%"]),
+        ([{}, {"late_penalty": 2}], ["20%", "10%", "4%", "2%"]),
     ],
 )
-def test_the_rate_is_given_if_students_know_exactly_one(cup, course, late, schemes, rates):
-    shown = {"tournament": cup, "late_penalty": 1, "is_shown_to_students": True}
+def test_the_message_has_the_price_and_the_rate_of_each_column(cup, course, team, schemes, rates):
+    shown = {"tournament": cup, "late_penalty": 10, "is_shown_to_students": True}
     for number, fields in enumerate(schemes):
         course.gradings.create(name=f"Marks {number}", **shown | fields)
-    assert [word.strip("()") for word in message(late).split() if "%" in word] == rates
+    assert re.findall(r"\d+%", message(add_agent(team, uploaded_at=at(26)))) == rates
 
 
 def test_a_run_has_the_rate_of_its_series(course, late):
@@ -102,20 +104,38 @@ def test_a_run_has_the_rate_of_its_series(course, late):
     assert "5%" in message(late)
 
 
-def test_a_team_is_told_of_its_punctual_code_while_the_window_is_open(cup, late, clock):
-    plain = message(late)
-    assert "v2" not in plain
-    cup.extensions.update(window_until=at(30))
+def test_a_run_outside_the_graded_days_has_no_rate(course, late):
+    series = course.series.create(name="League", at=time(2), pattern={})
+    course.gradings.create(name="League", series=series, late_penalty=5, first_day=at(48).date())
+    Tournament.objects.update(series=series, night=DUE.date())
+    assert "%" not in message(late)
+
+
+@pytest.fixture
+def window(cup, team, clock):
+    team.agents.filter(version__lte=2).update(uploaded_at=at(-1))
+    with locked_tournament(cup):
+        cup.extensions.all().delete()
+    Tournament.objects.update(late_until=at(30))
+    Team.objects.update(plays_without_members=True)
     clock.move_to(at(30))
-    assert all(fact in message(late) for fact in (plain, "v2", "04:59"))
+    return cup
+
+
+def test_a_team_is_told_of_its_punctual_code_while_the_window_is_open(window, team, late, clock):
+    (offer,) = penalties_of(late)
+    assert (offer.needs_choice, offer.kept_version, offer.days) == (True, 2, 1)
+    assert all(fact in offer.message for fact in ("v2", "04:59"))
+    window.late_choices.create(team=team, agent=late, chosen_at=at(2))
+    (chosen,) = penalties_of(late)
+    assert (chosen.needs_choice, chosen.kept_version) == (False, 2)
+    assert penalties_of(team.agents.get(version=2)) == []
     clock.shift(60)
-    assert message(late) == plain
+    assert penalties_of(late) == []
 
 
-def test_a_team_without_punctual_code_has_none_to_return_to(cup, team, late):
-    plain = message(late)
-    cup.extensions.update(window_until=at(30))
-    cup.entries.filter(team=team).update(agent=late)
-    assert message(late) == plain
-    cup.entries.filter(team=team).update(team=make_teams(1)[0])
-    assert message(late) == plain
+def test_a_team_without_punctual_code_has_none_to_return_to(window, team, late):
+    team.agents.update(uploaded_at=at(1))
+    window.late_choices.create(team=team, chosen_at=at(1))
+    (penalty,) = penalties_of(late)
+    assert (penalty.days, penalty.has_choice) == (1, False)

@@ -54,12 +54,16 @@ def test_clear_wins_in_49_matches(wins, value):
         (13, 20, 65, 3, "65%"),
         (131, 2500, 5.24, 3, "5.24%"),
         (4, 7, 57.14, 3, "57.14%"),
-        (2, 3, 66.67, 0, "66.667%"),
+        (2, 3, 66.67, 3, "66.7%"),
+        (2, 3, 66.7, 3, "66.7%"),
+        (2, 3, 66.68, 0, "66.67%"),
+        (2, 3, 67, 0, "66.7%"),
+        (1, 3, 33.34, 0, "33.3%"),
+        (1, 6, 16.67, 3, "16.7%"),
+        (1249, 2499, 50, 0, "49.98%"),
     ],
 )
-def test_a_share_is_compared_exactly_and_shown_on_its_side_of_the_threshold(
-    won, played, threshold, value, shown
-):
+def test_a_share_reaches_a_threshold_if_it_does_so_as_shown(won, played, threshold, value, shown):
     results = team({BASELINE: matches(won, played - won)})
     found = marks_for(WIN_RATE | {"steps": [[threshold, 3]]}, results)
     assert (found.value, f"({shown})" in found.details) == (value, True)
@@ -142,7 +146,8 @@ def test_new_marks_round_an_exact_half_up():
     [
         (3, 50, 5, "3 6 “Baseline” 50% reaches 50% 1"),
         (3, 50.01, 0, "not 3 6 “Baseline” 50% short 50.01%"),
-        (4, 66.67, 0, "not 4 6 “Baseline” 66.667% short 66.67%"),
+        (4, 66.67, 5, "4 6 “Baseline” 66.7% reaches 66.67% 1"),
+        (4, 66.68, 0, "not 4 6 “Baseline” 66.67% short 66.68%"),
     ],
 )
 def test_a_win_rate_that_equals_the_condition_meets_it(won, needed, value, details):
@@ -235,3 +240,23 @@ def test_only_the_chosen_baselines_that_play_count(verdicts, confidence, best, e
 def test_stored_marks_keep_their_short_explanations():
     found = calculate(Grading(for_place=3, for_points=3).scheme, team(rank=2), {})
     assert [facts(one.details, "possible") for one in found] == ["2 21", "0 0 possible"]
+
+
+@pytest.mark.parametrize(("is_exact", "values"), [(False, [8, 10, 5, 5]), (True, [4, 0, 0, 5])])
+def test_two_thirds_reach_their_rounded_value_except_in_a_run_of_an_earlier_release(
+    is_exact, values
+):
+    needs = {"baseline": BASELINE, "win_rate": 66.67}
+    beaten = {"measure": "opponents", "win": 1, "draw": 1, "steps": [[100, 5]]} | needs
+    parts = [
+        WIN_RATE | {"steps": [[33.33, 4], [66.67, 8], [100, 10]]},
+        WIN_RATE | {"lines": [[66.7, 10], [66.8, 100]]},
+        {"measure": "participation", "marks": 5, "condition": needs},
+        beaten,
+    ]
+    scheme = Scheme(read_parts(parts, int), is_exact=is_exact)
+    found = calculate(scheme, team({BASELINE: matches(2, 1)}), NAMES)
+    assert [one.value for one in found] == values
+    assert ("beat 1," in found[-1].details) != is_exact
+    lost = calculate(scheme, team({BASELINE: matches(1, 2)}), NAMES)[-1]
+    assert lost.value == 5 * is_exact

@@ -81,6 +81,9 @@ def test_the_year_is_shown_unless_it_is_obvious(clock, now, moment, text):
     assert deadlines.format_moment(utc(moment), BERLIN) == text
 
 
-def test_the_note_on_a_penalty_has_its_local_time():
-    assert "23:59" in deadlines.penalty_note(DUE, BERLIN)
-    assert deadlines.penalty_note(None, BERLIN) == ""
+def test_the_note_on_a_penalty_has_its_local_time_and_the_rate(course):
+    course.time_zone = BERLIN.key
+    cup = make_tournament(course=course)
+    cup.gradings.create(name="Cup", late_penalty=35)
+    assert all(fact in deadlines.penalty_note(cup, DUE) for fact in ("23:59", "35%"))
+    assert deadlines.penalty_note(cup, None) == ""

@@ -2,9 +2,10 @@
 
 import pytest
 
-from tests.tournament.domain.tournaments.moments import BERLIN, DUE, TICK, at
+from tests.tournament.domain.tournaments.moments import BERLIN, DUE, TICK, at, end
 from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
-from tournament.domain.agents.models import Membership, Team
+from tournament.domain.agents.models import Check, Membership, Team
+from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.models import Extension, Tournament
 
@@ -69,6 +70,133 @@ def test_a_window_is_open_in_its_last_minute_unless_cancelled(db, clock):
     assert set(late_window.open_windows()) == still_open
 
 
-def test_the_note_on_a_window_has_its_local_time():
-    assert "23:59" in late_window.window_note(DUE, BERLIN)
-    assert late_window.window_note(None, BERLIN) == ""
+def test_the_note_on_a_window_has_its_local_time_and_the_rate(course):
+    course.time_zone = BERLIN.key
+    cup = make_tournament(course=course, late_until=DUE)
+    cup.gradings.create(name="Cup", late_penalty=35, late_penalty_cap=70)
+    assert all(fact in late_window.window_note(cup) for fact in ("23:59", "35%", "70%"))
+    assert late_window.window_note(Tournament()) == ""
+
+
+@pytest.fixture
+def cup(bobs_team, eves_team, clock):
+    """It is two hours into a window of nine. Both teams entered v1, and bob's has a late v2."""
+    clock.move_to(at(2), tick=False)
+    cup = make_tournament(
+        state="running", started_at=at(0.1), submissions_close_at=DUE, late_until=at(9)
+    )
+    enter_teams(cup, [add_agent(team, uploaded_at=at(-1)).team for team in (eves_team, bobs_team)])
+    add_agent(bobs_team, uploaded_at=at(1))
+    return cup
+
+
+def offer(cup, team):
+    """Return the versions that the team keeps and that will play, and whether uploads enter."""
+    (found,) = late_window.open_offers(team)
+    assert (found.tournament, found.deadline.closes) == (cup, at(9))
+    assert found.kept.team == found.playing.team == team
+    versions = (one.expected and one.expected.version for one in (found.kept, found.playing))
+    return *versions, found.takes_uploads
+
+
+def choose(cup, team, version, hours=2):
+    agent = team.agents.filter(version=version).first()
+    fields = {"agent": agent, "chosen_at": at(hours)}
+    if not cup.late_choices.filter(team=team).update(**fields):
+        cup.late_choices.create(team=team, **fields)
+
+
+def leave_out(cup, team):
+    Team.objects.update(plays_without_members=True)
+    cup.entries.filter(team=team).update(team=make_teams(1)[0])
+
+
+def test_a_team_keeps_its_entry_until_it_chooses_another(cup, bobs_team, eves_team):
+    assert offer(cup, bobs_team) == (1, 1, False)
+    assert late_window.kept_entrant(cup, bobs_team.pk, None).has_entered
+    choose(cup, bobs_team, 2)
+    add_agent(bobs_team)
+    assert (offer(cup, bobs_team), offer(cup, eves_team)) == ((1, 2, False), (1, 1, False))
+    choose(cup, bobs_team, 0)
+    assert offer(cup, bobs_team) == (1, 3, True)
+
+
+@pytest.mark.parametrize(
+    ("change", "version"),
+    [({"state": "rejected"}, 1), ({"native_only": True}, 1), ({"state": "checking"}, 2)],
+)
+def test_a_chosen_submission_plays_only_if_it_can(cup, bobs_team, change, version):
+    choose(cup, bobs_team, 2)
+    Check.objects.create(agent=bobs_team.agents.get(version=2))
+    bobs_team.agents.filter(version=2).update(**change)
+    assert offer(cup, bobs_team) == (1, version, False)
+
+
+@pytest.mark.parametrize("has_late_entry", [False, True])
+def test_a_team_without_punctual_code_enters_by_uploading(cup, bobs_team, has_late_entry):
+    bobs_team.agents.update(uploaded_at=at(1))
+    if not has_late_entry:
+        leave_out(cup, bobs_team)
+    assert offer(cup, bobs_team) == (None, None, True)
+    assert late_window.kept_entrant(cup, bobs_team.pk, None).explanation
+    choose(cup, bobs_team, 0)
+    assert offer(cup, bobs_team) == (None, 2, True)
+
+
+def test_a_team_that_was_left_out_has_no_entry_unless_its_extra_time_brings_it_in(cup, bobs_team):
+    leave_out(cup, bobs_team)
+    assert offer(cup, bobs_team) == (None, None, True)
+    cup.extensions.create(team=bobs_team, until=at(1.5))
+    assert offer(cup, bobs_team) == (2, 2, False)
+
+
+def test_code_from_a_teams_own_extra_time_is_kept_unless_staff_restored_another(cup, bobs_team):
+    own = cup.extensions.create(team=bobs_team, until=at(1.5))
+    assert offer(cup, bobs_team) == (2, 2, False)
+    choose(cup, bobs_team, 1, hours=1.5)
+    assert offer(cup, bobs_team) == (2, 2, False)
+    entry, late = cup.entries.get(team=bobs_team), bobs_team.agents.get(version=2)
+    entry.replaced.create(agent=late)
+    assert offer(cup, bobs_team) == (1, 1, False)
+    entry.replaced.update(agent=entry.agent)
+    cup.entries.filter(pk=entry.pk).update(agent=late)
+    assert late_window.kept_entrant(cup, bobs_team.pk, own).has_entered
+
+
+@pytest.mark.parametrize(("started", "version"), [(-0.5, 2), (0, 1)])
+def test_code_between_an_early_start_and_the_deadline_is_kept(cup, bobs_team, started, version):
+    bobs_team.agents.filter(version=2).update(uploaded_at=at(-0.1))
+    Tournament.objects.update(started_at=at(started))
+    cup.extensions.create(team=bobs_team, until=at(9), window_until=at(9))
+    assert offer(cup, bobs_team) == (version, version, False)
+
+
+def test_before_the_start_or_the_deadline_nothing_has_entered(cup, bobs_team, clock):
+    Tournament.objects.update(state="draft", started_at=None)
+    assert not late_window.open_offers(bobs_team)[0].kept.has_entered
+    clock.move_to(DUE)
+    assert not late_window.kept_entrant(cup, bobs_team.pk, None).has_entered
+
+
+def test_the_offer_lasts_from_the_teams_own_deadline_to_the_windows_last_minute(cup, bobs_team):
+    def is_offered(moment):
+        return late_window.offer_to(bobs_team.pk, cup, moment) is not None
+
+    moments = end(0), end(0) + TICK, end(9), end(9) + TICK
+    assert list(map(is_offered, moments)) == [False, True, True, False]
+    cup.extensions.create(team=bobs_team, until=at(3))
+    assert (is_offered(end(3)), is_offered(end(3) + TICK)) == (False, True)
+    assert late_window.open_offers(bobs_team) == []
+    assert late_window.offer_to(bobs_team.pk, cup, at(4)).deadline.free_until == at(3)
+    cup.state = "cancelled"
+    assert not is_offered(at(4))
+
+
+def test_no_offer_goes_to_a_removed_team_another_course_or_an_archived_one(
+    cup, bobs_team, eves_team, course, robotics
+):
+    cup.entries.filter(team=eves_team).update(state="withdrawn")
+    make_tournament("Other", course=robotics, submissions_close_at=DUE, late_until=at(9))
+    assert (len(late_window.open_offers(bobs_team)), late_window.open_offers(eves_team)) == (1, [])
+    Course.objects.update(archived_at=DUE)
+    assert late_window.open_offers(bobs_team) == []

@@ -109,13 +109,13 @@ def test_the_penalty_is_named_wherever_the_submission_is_shown(cup, submit, bob,
 def test_the_team_learns_the_cap_of_the_penalty(cup, submit, bob, client_of):
     Grading.objects.update(late_penalty_cap=15)
     page = client_of(bob).get(submit(NEW_CODE, after=DAY + HOUR).get_absolute_url()).text
-    assert "at most 15%" in page
+    assert "costs 15%" in page
 
 
-def test_the_rate_stays_private_while_the_scheme_does(cup, submit, bob, client_of):
+def test_the_rate_is_shown_even_if_the_marks_are_not(cup, submit, bob, client_of):
     Grading.objects.update(is_shown_to_students=False)
     page = client_of(bob).get(submit(NEW_CODE, after=timedelta(hours=1)).get_absolute_url()).text
-    assert ("1 day late" in page, "10% of" in page) == (True, False)
+    assert ("1 day late" in page, "10% of" in page) == (True, True)
 
 
 def test_only_the_staff_and_the_team_learn_why_a_pairing_was_added(

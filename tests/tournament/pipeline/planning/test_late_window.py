@@ -1,31 +1,43 @@
 """Tests for the late window, in which every team may submit after the deadline."""
 
 from datetime import time
+from importlib import import_module
 
 import pytest
+from django.apps import apps
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
-from tests.tournament.simulated_term import DAY, HOUR, play_quickly, play_to_completion, tick, utc
+from tests.tournament.simulated_term import (
+    DAY,
+    HOUR,
+    notifications_of,
+    play_quickly,
+    play_to_completion,
+    tick,
+    utc,
+)
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.results.late_penalties import penalties_of
 from tournament.classroom.series import services as series_services
 from tournament.classroom.series.calendar_feed import render_calendar
 from tournament.classroom.series.planned_deadlines import planned_deadlines
 from tournament.core.errors import Refusal
-from tournament.domain.agents.models import Agent, Choice, Membership, Team
+from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.labels import still_private
+from tournament.domain.tournaments.late_window import open_offers
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import PERSONAL, Participant, Tournament
 from tournament.domain.tournaments.team_deadlines import deadlines_for, missed_by, open_deadlines
 from tournament.pipeline import controls
-from tournament.pipeline.planning import accommodations, extensions
+from tournament.pipeline.planning import accommodations, extensions, late_entry
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
 from tournament.pipeline.planning.start import start_tournament
+from tournament.pipeline.submissions import activation, late_choices
 from tournament.pipeline.submissions.uploads_during_start import submitting
 from tournament.results.notices.models import Notice
 from tournament.web.extensions.rows import rows_of_source
@@ -52,9 +64,17 @@ def at(cup, clock):
     return move
 
 
-def submit(team, **fields):
+def upload(team, **fields):
     with submitting(team):
         return add_agent(team, **fields)
+
+
+def submit(team, **fields):
+    """Upload code, and choose it if a late window is open."""
+    agent = upload(team, **fields)
+    for offer in open_offers(team):
+        late_choices.choose(agent=agent, slug=offer.tournament.slug, user=None)
+    return agent
 
 
 def late_days(cup):
@@ -82,6 +102,122 @@ def test_late_code_enters_when_the_window_ends_and_counts_for_its_team_only(cup,
     assert late_days(cup) == {rivals[0]: 2}
     assert not cup.extensions.get().is_personal
     assert not cup.extensions.filter(PERSONAL).exists()
+
+
+@pytest.mark.parametrize("has_started", [True, False])
+def test_an_upload_or_an_activation_alone_replaces_nothing(cup, rivals, at, bob, has_started):
+    update_draft(tournament=cup, actor=None, name="Cup", starts_itself=has_started)
+    at(1)
+    activation.choose(agent=upload(rivals[0]), user=bob)
+    if not has_started:
+        start_tournament(tournament=cup, actor=None)
+    at(73)
+    assert cup.entries.get(team=rivals[0]).agent.version == 1
+    assert (cup.jobs.count(), cup.extensions.count()) == (1, 0)
+
+
+@pytest.mark.database
+@pytest.mark.parametrize("has_started", [True, False])
+def test_later_uploads_do_not_change_a_choice(cup, rivals, at, has_started):
+    update_draft(tournament=cup, actor=None, name="Cup", starts_itself=has_started)
+    at(1)
+    chosen = submit(rivals[0])
+    at(50)
+    upload(rivals[0])
+    if not has_started:
+        start_tournament(tournament=cup, actor=None)
+    at(73)
+    entry = cup.entries.get(team=rivals[0])
+    assert (entry.agent, entry.replaced.get().agent.version) == (chosen, 1)
+    assert late_days(cup) == {rivals[0]: 1}
+
+
+def test_a_choice_that_fails_its_check_leaves_the_entry(cup, rivals, at, bob):
+    at(1)
+    upload(rivals[0])
+    chosen = submit(rivals[0])
+    Agent.objects.filter(pk=chosen.pk).update(state="rejected")
+    at(73)
+    assert (cup.entries.get(team=rivals[0]).agent.version, late_days(cup)) == (1, {})
+    assert any("v3 did not pass" in text for text in notifications_of(bob))
+
+
+def test_a_choice_is_refused_outside_the_window_and_for_rejected_code(cup, rivals, at):
+    def choose(agent, slug=cup.slug):
+        with pytest.raises(Refusal) as refusal:
+            late_choices.choose(agent=agent, slug=slug, user=None)
+        return str(refusal.value)
+
+    early = upload(rivals[0])
+    assert "not open" in choose(early)
+    at(1)
+    assert "no late window" in choose(early, "other")
+    assert "did not pass" in choose(upload(rivals[0], state="rejected"))
+    late = submit(rivals[0])
+    at(73)
+    assert "ended" in choose(late)
+    with pytest.raises(Refusal, match="ended"):
+        late_choices.withdraw(team=rivals[0], slug=cup.slug, user=None)
+
+
+def test_a_team_without_an_entry_plays_with_its_latest_code_unless_it_chooses(cup, rivals, at, vic):
+    newcomers = team_of(vic, "newcomers")
+    at(1)
+    first = upload(newcomers)
+    at(30)
+    second = upload(newcomers)
+    assert open_offers(newcomers)[0].playing.agent.pk == second.pk
+    with pytest.raises(Refusal, match="no earlier entry"):
+        late_choices.withdraw(team=newcomers, slug=cup.slug, user=vic)
+    late_choices.choose(agent=first, slug=cup.slug, user=vic)
+    upload(newcomers)
+    at(73)
+    assert (cup.entries.get(team=newcomers).agent, late_days(cup)) == (first, {newcomers: 1})
+
+
+def test_an_upload_after_a_teams_own_extra_time_does_not_replace_that_code(cup, rivals, at):
+    extensions.extend(tournament=cup, team=rivals[0], hours=24, reason="flu", actor=None)
+    at(10)
+    in_time = upload(rivals[0])
+    at(30)
+    upload(rivals[0])
+    at(73)
+    assert (cup.entries.get(team=rivals[0]).agent, late_days(cup)) == (in_time, {})
+
+
+def restore(cup, team, version):
+    late_entry.restore(entry=cup.entries.get(team=team), version=version, actor=None)
+
+
+def test_a_restored_entry_outlasts_later_extra_time_and_an_undone_choice(cup, rivals, at):
+    extensions.extend(tournament=cup, team=rivals[1], hours=4, reason="flu", actor=None)
+    at(1)
+    upload(rivals[1])
+    at(5)
+    restore(cup, rivals[1], 1)
+    for team in rivals:
+        submit(team)
+    late_choices.withdraw(team=rivals[1], slug=cup.slug, user=None)
+    at(73)
+    restore(cup, rivals[0], 1)
+    extensions.extend(tournament=cup, team=rivals[0], hours=2, reason="flu", actor=None)
+    at(74)
+    assert [entry.agent.version for entry in cup.entries.all()] == [1, 1]
+    assert late_days(cup) == {}
+    restore(cup, rivals[0], 2)
+    assert late_days(cup) == {rivals[0]: 1}
+
+
+@pytest.mark.database
+def test_a_team_that_used_the_window_before_the_upgrade_stays_in_it(cup, rivals, at):
+    at(1)
+    agent = submit(rivals[0])
+    migration = import_module("tournament.domain.tournaments.migrations.0029_used_windows")
+    with controls.locked_tournament(cup):
+        cup.late_choices.all().delete()
+        migration.record_choices(apps, None)
+    at(73)
+    assert (cup.entries.get(team=rivals[0]).agent, late_days(cup)) == (agent, {rivals[0]: 1})
 
 
 def test_teams_that_do_nothing_leave_no_trace_and_cost_the_master_nothing(cup, rivals, at):
@@ -112,8 +248,7 @@ def test_the_window_includes_its_last_minute_only(cup, rivals, at, clock):
 def test_a_team_that_returns_to_its_punctual_code_keeps_its_results(cup, rivals, at):
     at(1)
     submit(rivals[0])
-    with submitting(rivals[0]):
-        Choice.objects.create(team=rivals[0], agent=rivals[0].agents.get(version=1))
+    late_choices.choose(agent=rivals[0].agents.get(version=1), slug=cup.slug, user=None)
     jobs = cup.jobs.count()
     at(73)
     assert (late_days(cup), cup.jobs.count()) == ({}, jobs)
@@ -166,8 +301,8 @@ def test_a_new_team_can_enter_but_nobody_takes_part_twice(cup, rivals, at, bob, 
     at(1)
     newcomers, deserters = team_of(vic, "newcomers"), team_of(bob, "deserters")
     assert open_deadlines(cup.course, deserters.pk) == []
-    submit(newcomers)
-    submit(deserters)
+    upload(newcomers)
+    upload(deserters)
     at(73)
     assert late_days(cup) == {newcomers: 1}
     teams = dict(Participant.objects.values_list("user", "entry__team"))
@@ -200,8 +335,9 @@ def test_the_window_follows_a_drafts_settings(cup, rivals, at):
 
     closes = cup.submissions_close_at
     edit(starts_itself=False, late_hours=None)
+    rivals[0].agents.update(state="rejected")
     at(5)
-    submit(rivals[0])
+    upload(rivals[0])
     edit(late_hours=6)
     assert cup.extensions.get().until == cup.late_until == closes + 6 * HOUR
     edit(late_hours=4)

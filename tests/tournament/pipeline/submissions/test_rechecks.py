@@ -98,7 +98,7 @@ def test_a_rejected_submission_that_now_passes_is_accepted_with_its_own_time(
 ):
     monkeypatch.setattr(work, "wake", lambda *_: None)
     older, newest = (complete_check(upload_agent(bobs_team, bob), REJECTED) for _ in range(2))
-    change_game(course, ada, library=LIBRARY)
+    change_game(course, ada, library=LIBRARY, announces=False)
     with django_capture_on_commit_callbacks(execute=True):
         run_rechecks()
     active = playing_agent(bobs_team)

@@ -45,8 +45,8 @@ NOT_REFERENCES = {
     "games.CourseGame": "layouts library limits",  # `CourseLibrary` refers to every library
     "games.Recheck": "fault",
     "grades.CalculatedGrade": "sanctions",
-    "grades.Grade": "run_marks runs sanctions",
-    "grades.Grading": "baselines calculated_from parts thresholds",
+    "grades.Grade": "changes run_marks runs sanctions",
+    "grades.Grading": "baselines calculated_from earlier_terms parts thresholds",
     "lti.Connection": "grade_scopes",
     "lti.OneTimeToken": "data sha256",
     "lti.Platform": "deployment_ids origins",

@@ -34,6 +34,7 @@ CUP = "/tournaments/{tournaments/slug}"
 DRAFT = "/tournaments/{tournaments/slug/edit}"
 RUNNING = "/tournaments/{tournaments/slug/extensions}"
 KNOCKOUT = "/tournaments/{tournaments/slug/bracket}"
+LATE_WINDOW = SUBMISSION + "/late-windows/{tournaments/slug/extensions}"
 MATCH = "/matches/{matches/pk}"
 PRACTICE = "/practice/{practice/pk}"
 GRADING = "/gradings/{gradings/pk}"
@@ -118,6 +119,15 @@ def _disqualify(names):
     Entry.objects.filter(
         tournament__slug=names["tournaments/slug/extensions"], team=names["teams/team"]
     ).update(state="disqualified")
+
+
+def _open_late_window(names):
+    now, cup = timezone.now(), Tournament.objects.filter(slug=names["tournaments/slug/extensions"])
+    lock_rows(Tournament.objects.all())
+    cup.get().extensions.all().delete()
+    cup.update(submissions_close_at=now - timedelta(hours=1), late_until=now + timedelta(days=1))
+    lock_rows(Team.objects.all())
+    Agent.objects.filter(team=names["teams/team"]).update(uploaded_at=now - timedelta(days=1))
 
 
 def _override_student(names):
@@ -233,6 +243,15 @@ COURSE_ENDPOINTS = [
         f"{RUNNING}/entries/1/in/",
         prepare=_disqualify,
     ),
+    write(
+        "put",
+        f"{RUNNING}/entries/{{teams/slug}}",
+        INSTRUCTORS,
+        f"{RUNNING}/entries/1/restore/",
+        body=_with(version=1),
+    ),
+    write("put", LATE_WINDOW, allow(M), f"{REPORT}/late/", prepare=_open_late_window),
+    write("delete", LATE_WINDOW, allow(M), f"{REPORT}/late/", prepare=_open_late_window),
     # Series
     read(f"{COURSE}/series", INSTRUCTORS, f"{SERIES}/settings/"),
     read(SERIES, INSTRUCTORS, f"{SERIES}/settings/"),

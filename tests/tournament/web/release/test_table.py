@@ -67,6 +67,10 @@ def lines_of(page):
     return {line.name: line for lines in page.context["table"].teams for line in lines}
 
 
+def reason(line):
+    return "; ".join(step.text for step in line.reasons)
+
+
 def values(grading):
     return {str(one.person): one.value for one in grading.grades.all()}
 
@@ -84,7 +88,7 @@ def test_a_student_is_named_only_if_the_grade_differs(league, staff, rivals, ada
         ("vic", "100.00", "90.00"),
         (birds, "40.00", "40.00"),
     ]
-    assert (lines[owls].reason, lines["vic"].reason) == ("", "Override added")
+    assert (reason(lines[owls]), reason(lines["vic"])) == ("", "Override added")
 
 
 def test_a_student_who_changed_team_is_named_in_later_weeks_too(league, staff, rivals, ada, vic):
@@ -103,7 +107,7 @@ def test_rises_and_falls_name_the_new_run(league, staff, ada):
     play(league.series, 2, upset=True)
     lines = lines_of(open_page(staff, league)).values()
     assert [one.trend for one in lines] == ["down", "up"]
-    assert all("2 Oct" in one.reason for one in lines)
+    assert all("2 Oct" in reason(one) for one in lines)
 
 
 def test_a_kept_grade_has_both_values_and_can_be_lowered_in_its_line(final, staff, rivals):
@@ -114,7 +118,7 @@ def test_a_kept_grade_has_both_values_and_can_be_lowered_in_its_line(final, staf
     page = open_page(staff, final)
     kept = lines_of(page)[rivals[0].name]
     assert (kept.new, kept.trend, kept.lower.label) == ("100.00", "kept", "Lower to 40.00")
-    assert "Corrected result" in kept.reason
+    assert "1 Oct 100 → 40 (results changed)" in reason(kept)
     press(page, lower=kept.lower.value)
     assert values(final) == {"bob": 40, "vic": 40, "eve": 40}
 
@@ -122,7 +126,7 @@ def test_a_kept_grade_has_both_values_and_can_be_lowered_in_its_line(final, staf
 def test_a_final_grade_that_rises_is_not_blamed_on_an_override(final, staff, rivals):
     Grading.objects.update(for_playing=50, for_points=50)
     line = lines_of(open_page(staff, final))[rivals[1].name]
-    assert (line.trend, line.reason) == ("up", "Results or marks changed")
+    assert (line.trend, reason(line)) == ("up", "1 Oct 40 → 50 (regraded with other marks)")
 
 
 def test_paging_keeps_the_selection(final, staff, monkeypatch):

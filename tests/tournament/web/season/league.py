@@ -12,6 +12,8 @@ from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import calculated
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Check
+from tournament.domain.tournaments.late_window import open_offers
+from tournament.pipeline.submissions import late_choices
 from tournament.pipeline.submissions.uploads_during_start import submitting
 
 DAYS = [date(2026, 10, 29), *(date(2026, 11, day) for day in (5, 12, 19))]
@@ -66,6 +68,10 @@ class League:
         return {name: cells for name, *cells in texts}
 
 
-def submit(team):
+def submit(team, *, late=False):
+    """Upload new code. With `late`, the team also chooses it for every open late window."""
     with submitting(team):
-        Check.objects.create(agent=add_agent(team), state="done")
+        Check.objects.create(agent=(agent := add_agent(team)), state="done")
+    for offer in open_offers(team) if late else ():
+        late_choices.choose(agent=agent, slug=offer.tournament.slug, user=team.members.first())
+    return agent

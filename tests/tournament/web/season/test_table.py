@@ -98,7 +98,7 @@ def test_lateness_and_extra_time_are_private_to_the_team(league, client_of, bob,
 def test_code_from_the_late_window_is_marked_late(clock, rivals, staff):
     league = League(clock, staff, late_hours=48, **{"marks-late_penalty": 10})
     league.play(DAYS[0])
-    submit(rivals[0])
+    submit(rivals[0], late=True)
     assert [league.table()[name][0] for name in (OWLS, BIRDS)] == ["100", "20"]
     league.play(DAYS[0], 3 * DAY)
     assert [league.table()[name][0] for name in (OWLS, BIRDS)] == ["90 late", "20"]

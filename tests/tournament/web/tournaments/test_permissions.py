@@ -56,6 +56,7 @@ INSTRUCTOR_PAGES = (
 STAFF_PAGES = ("audit/", "people.csv", "report.zip", "sources.zip", "similar/", "similar/1-2/")
 INSTRUCTOR_ACTIONS = (
     *(f"{TOURNAMENT}pause/", f"{TOURNAMENT}entries/1/out/", f"{TOURNAMENT}entries/1/in/"),
+    f"{TOURNAMENT}entries/1/restore/",
     *("/jobs/{job}/requeue/", "/jobs/{job}/drop/", "/jobs/{job}/count/"),
     *("/matches/{match}/picture/", f"{TOURNAMENT}publish/", f"{TOURNAMENT}projector/reveal/"),
 )

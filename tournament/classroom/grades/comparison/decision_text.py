@@ -6,6 +6,7 @@ from decimal import Decimal
 
 from tournament.classroom.grades.explanations import Explanation, Kind
 from tournament.classroom.grades.models import Override
+from tournament.classroom.grades.results.team_marks import scaling_line
 from tournament.classroom.grades.rules import (
     ADJUST,
     EXCUSE,
@@ -35,9 +36,7 @@ def explained(decision: Decision, *, is_manual: bool) -> Decision:
     if old.result is not None and new.result is not None:
         result = old.result_explanation or old.explanation
         if old.most != new.most:
-            before, after = format_score(old.result, old.most), format_score(new.result, new.most)
-            line = Explanation.line(f"Total: {before}, scaled to {after}.", kind=Kind.WHOLE)
-            result = result.followed_by(line)
+            result = result.followed_by(scaling_line(old.result, old.most, new.most, Kind.WHOLE))
         start = result.followed_by(Explanation.detail(KEPT))
     return Decision(old, _explained(new, result, start, is_manual), recalculated)
 

@@ -102,6 +102,7 @@ class Change:
             sanctions=mark.sanctions,
             published_at=at,
             runs=runs,
+            basis=mark.basis,
         )
         grade.reason, grade.outline = mark.explanation
         if mark.result_explanation is not None:

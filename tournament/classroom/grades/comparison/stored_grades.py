@@ -21,6 +21,7 @@ Marks = defaultdict[int, dict[int, Mark]]
 """Grades by scheme ID, and then by enrolment ID. Equal grades in a column are one object."""
 # As text, so that equal rows are recognised before they are parsed.
 _SANCTIONS, _RUNS = Cast("sanctions", TextField()), Cast("runs", TextField())
+_NO_DETAILS: tuple[Any, ...] = ("", None, "", None, None, "", None)
 
 
 def released(
@@ -36,6 +37,7 @@ def released(
     fields: list[Any] = [*numbers, team, "is_provisional", "is_excused", _SANCTIONS]
     if explains:
         fields += ["reason", "outline", "base_reason", "base_outline", "entry", _RUNS]
+        fields += ["basis", Cast("run_marks", TextField())]
     else:  # see `rules.new_sanctions`
         fields.append(Case(When(sanctions__isnull=True, then="reason")))
     return _load(rows.order_by("pk") if explains else rows, fields, _released)
@@ -43,7 +45,7 @@ def released(
 
 def _released(_: int, value: int, most: int, result: int | None, *others: Any) -> Mark:
     team, is_provisional, is_excused, sanctions, reason, *details = others
-    outline, base_reason, base_outline, entry, runs = details or ("", None, "", None, None)
+    outline, base_reason, base_outline, entry, runs, basis, run_marks = details or _NO_DETAILS
     return Mark(
         from_hundredths(value),
         from_hundredths(most),
@@ -56,6 +58,8 @@ def _released(_: int, value: int, most: int, result: int | None, *others: Any) -
         None if base_reason is None else Explanation(base_reason, base_outline),
         entry,
         _parsed(runs),
+        basis=basis,
+        run_marks=_parsed(run_marks),
     )
 
 
@@ -75,13 +79,13 @@ def calculated(
 
     def mark(scheme: int, number: int, *others: Any) -> Mark:
         team, is_provisional, sanctions, *details = others
-        value, (entry, *texts) = from_hundredths(number), details or [None]
+        value, (entry, basis, *texts) = from_hundredths(number), details or [None, ""]
         numbers = (value, most[scheme], value, team, is_provisional, False, _parsed(sanctions))
-        return Mark(*numbers, Explanation(*texts), entry=entry)
+        return Mark(*numbers, Explanation(*texts), entry=entry, basis=basis)
 
     fields = [hundredths("value"), "entry__team", "is_provisional", _SANCTIONS]
     if explains:
-        return _load(rows.order_by("pk"), [*fields, "entry", "reason", "outline"], mark)
+        return _load(rows.order_by("pk"), [*fields, "entry", "basis", "reason", "outline"], mark)
     return _load(rows, fields, mark)
 
 
@@ -97,6 +101,7 @@ def unsaved(grades: Iterable[Grade]) -> dict[int, Mark]:
             sanctions=one.sanctions,
             explanation=one.explanation,
             entry=one.entry_id,
+            basis=one.basis,
         )
         for one in grades
     }

@@ -28,7 +28,7 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
     if not memberless:
         return {}
     sources, most = graded_tournaments(grading), rounded(grading.most)
-    late = days_late(sources) if grading.late_penalty else {}
+    late = days_late(sources) if grading.has_late_penalty else {}
     changes, found = overrides.of_scheme(grading), {}
     for one in team_marks(grading, sources, late):
         if one.entry.pk in memberless:

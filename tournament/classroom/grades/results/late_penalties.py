@@ -1,75 +1,129 @@
-"""The late penalties of a submission, for the pages and commands that show it to its team."""
+"""What it costs a team to be late, and what it can choose, for its pages and commands."""
 
 from __future__ import annotations
 
+from decimal import Decimal
 from typing import NamedTuple
 
 from django.db.models import Exists, OuterRef, Q
+from django.utils import timezone
 
-from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.rules import late_penalty
 from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
-from tournament.domain.agents.models import Agent
+from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.deadline_rule import minute_of
-from tournament.domain.tournaments.lateness import PENALISED, days_late_with
+from tournament.domain.tournaments.deadline_rule import Deadline, minute_of
+from tournament.domain.tournaments.entrants import entrant_with
+from tournament.domain.tournaments.late_rate import NO_PENALTY, Rates
+from tournament.domain.tournaments.late_window import Offer, open_offers
+from tournament.domain.tournaments.lateness import PENALISED, days_late_with, first_upload
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
+_RISK = "Its results count even if they are worse."
+
 
 class LatePenalty(NamedTuple):
+    """`needs_choice` is set if the code plays only if the team chooses it for the late window.
+
+    `kept_version` is the entry that the team can still keep instead.
+    """
+
     tournament: Tournament
     days: int
     message: str
+    needs_choice: bool = False
+    kept_version: int | None = None
+
+    @property
+    def has_choice(self) -> bool:
+        return self.needs_choice or self.kept_version is not None
+
+
+class UploadOffer(NamedTuple):
+    """A late window for code that is yet to be uploaded. `label` is "" if no choice is needed."""
+
+    slug: str
+    label: str
+    price: str
 
 
 def penalties_of(agent: Agent) -> list[LatePenalty]:
     """Return the penalties of a submission that has entered late, or can still do so."""
     if agent.state == AgentState.REJECTED:
         return []
+    offers = open_offers(agent.team)
     entered = Entry.objects.filter(
         tournament=OuterRef("tournament"), team=agent.team_id, agent__sha256=agent.sha256
     )
-    may_enter = Q(outcome="", until__gte=minute_of(agent.uploaded_at))
+    may_enter = Q(outcome="", window_until=None, until__gte=minute_of(agent.uploaded_at))
     extensions = (
         Extension.objects.filter(PENALISED, may_enter | Exists(entered), team=agent.team_id)
         .exclude(tournament__state=TournamentState.CANCELLED)
         .select_related("tournament__course")
     )
-    found = [(one, days_late_with(one, agent)) for one in extensions]
-    return [LatePenalty(one.tournament, days, _message(one, days)) for one, days in found if days]
+    found = {}
+    for one in extensions:
+        if days := days_late_with(one, agent):
+            late = _lateness(one.tournament, deadlines.deadline_of(one), days)
+            late += "" if one.outcome else " It plays there if it is active when your time ends."
+            found[one.tournament] = LatePenalty(one.tournament, days, f"v{agent.version} is {late}")
+    in_windows = filter(None, (_in_window(offer, agent) for offer in offers))
+    return list((found | {one.tournament: one for one in in_windows}).values())
 
 
-def _message(extension: Extension, days: int) -> str:
-    tournament = extension.tournament
-    late = f"This code is {counted(days, 'day')} late for {tournament}"
-    if free := deadlines.deadline_of(extension).free_until:
-        late += f" (due {deadlines.format_moment(free, tournament.course.zone)})"
-    applies = "applies" if extension.outcome else "applies if it plays there"
-    graded = Q(tournament=tournament) | Q(series=tournament.series_id or 0)
-    # The rate is part of a scheme's rules, which staff may not have revealed yet.
-    is_known = Q(is_shown_to_students=True) | Q(published_at__isnull=False)
-    schemes = Grading.objects.filter(graded, is_known, late_penalty__gt=0)
-    rules, rate = set(schemes.values_list("late_penalty", "late_penalty_cap")), ""
-    if len(rules) == 1:
-        daily, cap = rules.pop()
-        limit = f" (at most {plain(cap)}%)" if cap else ""
-        rate = f" of {plain(daily)}% of the maximum per day{limit}"
-    return f"{late}, so the late penalty{rate} {applies}.{_way_back(extension)}"
+def upload_offers(team: Team) -> list[UploadOffer]:
+    found = []
+    for offer in open_offers(team):
+        run, playing = offer.tournament, offer.playing.expected
+        days = offer.deadline.days_late(timezone.now(), run.course.zone)
+        price = f"New code is {_lateness(run, offer.deadline, days)}"
+        if offer.takes_uploads or playing is None:
+            price += f" Your submission that is active on {_end(offer)} plays there."
+            found.append(UploadOffer(run.slug, "", price))
+        else:
+            label = f"Also use this code for {run}, instead of v{playing.version}"
+            found.append(UploadOffer(run.slug, label, f"{price} {_RISK}"))
+    return found
 
 
-def _way_back(extension: Extension) -> str:
-    """A team may upload in a late window without meaning to, such as for a league's next run."""
-    own = deadlines.deadline_of(extension)
-    if not own.is_late_window or not deadlines.is_open(own.closes):
-        return ""
-    tournament = extension.tournament
-    entry = tournament.entries.filter(team=extension.team_id).select_related("agent").first()
-    if entry is None or days_late_with(extension, entry.agent):
-        return ""
-    ends = deadlines.format_moment(own.closes, tournament.course.zone)
-    return (
-        f" To keep the results of v{entry.agent.version} without a penalty, make it your active"
-        f" submission again by {ends}."
+def _in_window(offer: Offer, agent: Agent) -> LatePenalty | None:
+    run, kept, playing = offer.tournament, offer.kept.expected, offer.playing.expected
+    is_kept = kept and agent.team.agents.filter(pk=kept.pk, sha256=agent.sha256).exists()
+    alone = entrant_with(run, agent, offer.kept).expected
+    if is_kept or alone is None or alone.pk != agent.pk:
+        return None
+    days = offer.deadline.days_late(first_upload(agent), run.course.zone)
+    late, version = _lateness(run, offer.deadline, days), kept.version if kept else None
+    if playing and playing.pk == agent.pk:
+        instead = f" instead of v{version}" if kept else ""
+        message = f"v{agent.version} is {late} It plays there{instead} after {_end(offer)}."
+        return LatePenalty(run, days, message, kept_version=version)
+    stays = f"Your team keeps v{playing.version} for {run}." if playing else ""
+    message = (
+        f"{stays} You can choose v{agent.version} instead until {_end(offer)}. It is {late} {_RISK}"
     )
+    return LatePenalty(run, days, message.strip(), needs_choice=True, kept_version=version)
+
+
+def _lateness(run: Tournament, deadline: Deadline, days: int) -> str:
+    """Return the end of a sentence about code, with the price of its lateness."""
+    if not days:
+        return f"free of the late penalty in {run}."
+    late = f"{counted(days, 'day')} late for {run}"
+    if deadline.free_until:
+        late += f" (due {deadlines.format_moment(deadline.free_until, run.course.zone)})"
+    rates = Rates(run.course_id).of(run)
+    costs = [
+        f"{plain(late_penalty(Decimal(), days, *rate)[0])}%"
+        + (f" in “{column}”" if len(rates) > 1 else "")
+        + f" ({rate})"
+        for rate, column in rates.items()
+    ]
+    return f"{late}, which costs {' and '.join(costs)}." if costs else f"{late}. {NO_PENALTY}"
+
+
+def _end(offer: Offer) -> str:
+    return deadlines.format_moment(offer.deadline.closes, offer.tournament.course.zone)

@@ -7,24 +7,21 @@ kept until it logs an event, as every change of its entries, results or lateness
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import date
 from decimal import Decimal
 from functools import partial
 from typing import NamedTuple
 
-from django.db.models import Avg, Count
+from django.db.models import Count
 
 from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.classroom.grades.explanations import Explanation
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.series.models import Series
 from tournament.core.cache import TimedCache
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import AuditEvent, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.agent_status import MAX_FORFEIT_SHARE
-from tournament.results.standings.models import EntryTotals
 from tournament.results.standings.selectors import standings
 
 from .team_marks import team_marks
@@ -59,22 +56,17 @@ def results_of(runs: Sequence[Tournament], grading: Grading | None = None) -> di
     counts = dict(events.order_by().values_list("tournament").annotate(Count("pk")))
     found = {}
     for run in runs:
-        marks = grading if grading and has_marks(grading, run.night) else None
+        marks = grading if grading and has_marks(grading, run) else None
         rules = repr((marks.digest_values, run.course.time_zone)) if marks else ""
         key = (run.pk, run.state, run.finished_at, counts.get(run.pk), rules)
         found[run.pk] = _known.get(key, partial(_results, run, marks), refresh_after=_KEEP_SECONDS)
     return found
 
 
-def has_marks(grading: Grading, day: date | None) -> bool:
+def has_marks(grading: Grading, run: Tournament) -> bool:
     """False for a run that is not graded, and for marks that need ratings, which no page fits."""
-    return day is not None and grading.covers(day) and not grading.needs_ratings
-
-
-def average_ranks(series: Series) -> dict[int, float]:
-    """Return each team's average over the runs that it played and whose results are public."""
-    ranked = EntryTotals.objects.filter(entry__tournament__series=series, rank__gt=0)
-    return dict(ranked.order_by().values_list("entry__team").annotate(Avg("rank")))
+    is_graded = run.night is not None and grading.covers(run.night)
+    return is_graded and not grading.terms_of(run.pk).needs_ratings
 
 
 def _results(run: Tournament, grading: Grading | None) -> Results:

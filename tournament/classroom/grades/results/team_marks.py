@@ -7,12 +7,22 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from decimal import Decimal
 
-from tournament.classroom.grades.explanations import Explanation
+from tournament.classroom.grades.basis import MISSED, RunFacts
+from tournament.classroom.grades.explanations import Explanation, Kind
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rules import DISQUALIFIED, LATE, Sanctions, late_penalty
+from tournament.classroom.grades.rules import (
+    DISQUALIFIED,
+    LATE,
+    ZERO,
+    Sanctions,
+    late_penalty,
+    rescaled,
+)
+from tournament.classroom.grades.terms import Terms
 from tournament.classroom.marks.calculation import PartMarks, calculate
 from tournament.classroom.marks.scheme import Names
-from tournament.classroom.marks.text import marks, plain
+from tournament.classroom.marks.text import format_score, marks, plain
+from tournament.core.digests import repr_digest
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -32,7 +42,7 @@ class TeamMarks:
     sanctions: Sanctions = field(default_factory=dict)
     rank: int | None = None
     lacks_matches: bool = False
-    run_marks: dict[str, str] | None = None  # see `Grade`
+    facts: RunFacts = MISSED
 
     @property
     def is_withdrawn(self) -> bool:
@@ -63,39 +73,66 @@ def team_marks(
 ) -> list[TeamMarks]:
     """Return the marks of every entry of the first tournament in `sources`, best team first.
 
+    They follow that tournament's terms, and are scaled to the column's maximum.
     The other tournaments only add results to the comparison with the baselines. `days_late` is
     keyed by the primary key of an entry. `lines` are the standings, if the caller has them.
     """
-    scheme, lines = grading.scheme, lines or standings(sources[0].in_full())
-    results, names = (
-        results_by_entry(scheme, sources, lines),
-        baseline_names(scheme.named_baselines),
-    )
-    found = []
+    terms, lines = grading.terms_of(sources[0].pk), lines or standings(sources[0].in_full())
+    scheme, most = terms.scheme, grading.most
+    results = results_by_entry(scheme, sources, lines)
+    names, found = baseline_names(scheme.named_baselines), []
     for line in lines:
         entry = line.entry
         parts = calculate(scheme, results[entry.pk], names) if line.rank else []
-        value, reason = added_up(parts)
-        sanctions = {}
+        earned, reason = added_up(parts)
+        sanctions, deducted = {}, ZERO
         if not line.rank:
             reason = Explanation.line(f"The team was {entry.state}.", entry.reason)
-        elif grading.late_penalty and (days := days_late.get(entry.pk)):
-            percent, deducted, sentence = _late_penalty(grading, value, days)
-            value, reason = value - deducted, reason.followed_by(sentence)
+        elif terms.late.daily and (days := days_late.get(entry.pk)):
+            percent, deducted, sentence = _late_penalty(terms, earned, days)
+            reason = reason.followed_by(sentence)
             sanctions[f"{LATE}{entry.pk}"] = float(percent)
         if entry.state == EntryState.DISQUALIFIED:
             sanctions[f"{DISQUALIFIED}{entry.pk}"] = 100.0
-        lacks_matches = any(one.lacks_matches for one in parts)
-        found.append(TeamMarks(entry, value, reason, sanctions, line.rank, lacks_matches))
+        if line.rank and scheme.most != most:
+            reason = reason.followed_by(scaling_line(earned - deducted, scheme.most, most))
+        facts = _facts(line, terms, earned, deducted)
+        lacks = any(one.lacks_matches for one in parts)
+        found.append(
+            TeamMarks(entry, facts.value(most), reason, sanctions, line.rank, lacks, facts)
+        )
     return found
 
 
-def _late_penalty(
-    grading: Grading, value: Decimal, days: int
-) -> tuple[Decimal, Decimal, Explanation]:
+def scaling_line(
+    value: Decimal, old_most: Decimal, most: Decimal, kind: Kind = Kind.PART
+) -> Explanation:
+    before, after = (
+        format_score(value, old_most),
+        format_score(rescaled(value, old_most, most), most),
+    )
+    return Explanation.line(f"Total: {before}, scaled to {after}.", kind=kind)
+
+
+def _facts(line: StandingsLine, terms: Terms, earned: Decimal, deducted: Decimal) -> RunFacts:
+    entry = line.entry
+    return RunFacts(
+        earned,
+        deducted,
+        terms.scheme.most,
+        entry=entry.pk,
+        state=entry.state,
+        version=entry.agent.version,
+        rank=line.rank or 0,
+        results=repr_digest(line.tally.numbers)[:8],
+        marks=terms.marks_digest,
+    )
+
+
+def _late_penalty(terms: Terms, value: Decimal, days: int) -> tuple[Decimal, Decimal, Explanation]:
     """Return the penalty in percent, the marks to deduct from `value`, and the explanation."""
-    daily = grading.late_penalty
-    percent, full = late_penalty(grading.most, days, daily, grading.late_penalty_cap)
+    daily, cap = terms.late
+    percent, full = late_penalty(terms.scheme.most, days, daily, cap)
     deducted = min(full, value)
     details = (
         f"The submission was {counted(days, 'day')} late, at {plain(daily)}% of the"

@@ -5,6 +5,9 @@ Before a tournament starts, the forms refuse such marks by its plan (see `plans`
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from itertools import groupby
+
 from django.db.models import Q
 
 from tournament.classroom.grades.calculation import graded_tournaments, source_tournaments
@@ -25,44 +28,55 @@ _LISTED_RUNS = 3
 def blocker(grading: Grading, sources: list[Tournament]) -> str:
     """Return the reason why no team can earn one part of the grade, or "" if there is none."""
     tournament = grading.tournament
-    if not (graded := [tournament] if tournament else sources):
+    groups = _by_scheme(grading, [tournament] if tournament else sources)
+    if len(groups) != 1:  # Runs with one set of marks must not hold back the others.
         return ""
-    needs = [teams for part in grading.scheme.parts for teams in _needs(part)]
+    ((scheme, graded),) = groups
+    needs = [teams for part in scheme.parts for teams in _needs(part)]
     if not (tournament or needs):
         return ""
     playing = {team for teams in _playing(graded).values() for team in teams}
     if tournament and tournament.system == System.BASELINES and not playing:
         return "All baselines were removed from the tournament, so no result counts. Reinstate one."
-    where = "the tournament" if tournament else "any of the graded runs"
-    if any(_is_lacking(teams, playing) for teams in needs):
-        return f"No baseline that earns marks is in {where}. Edit the marks."
-    return ""
+    if not any(_is_lacking(teams, playing) for teams in needs):
+        return ""
+    if tournament:
+        return "No baseline that earns marks is in the tournament. Edit the marks."
+    return (
+        "No baseline that earns marks is in any of the graded runs. Edit the marks, and regrade"
+        " the earlier runs."
+    )
 
 
 def warnings(grading: Grading) -> list[str]:
     """Return a sentence for each part of the grade that a missing baseline puts out of reach."""
-    scheme = grading.scheme
-    if not any(map(_needs, scheme.parts)):
+    if not any(_needs(part) for terms in grading.all_terms for part in terms.scheme.parts):
         return []
     sources = [grading.tournament] if grading.tournament else graded_tournaments(grading)
     graded = [one for one in reversed(sources) if one.state == TournamentState.FINISHED]
-    playing, found = _playing(graded), []
+    return [text for group in _by_scheme(grading, graded) for text in _out_of_reach(*group)]
+
+
+def _by_scheme(grading: Grading, runs: list[Tournament]) -> list[tuple[Scheme, list[Tournament]]]:
+    groups = groupby(runs, lambda run: grading.terms_of(run.pk).scheme)
+    return [(scheme, list(own)) for scheme, own in groups]
+
+
+def _out_of_reach(scheme: Scheme, graded: list[Tournament]) -> Iterator[str]:
+    playing = _playing(graded)
     single: set[int] = set()
     for part in scheme.parts:
         for teams in _needs(part):
             if part.measure is Measure.BASELINES or len(teams) == 1:
                 single.update(teams)
             elif lacking := [one for one in graded if _is_lacking(teams, playing[one.pk])]:
-                found.append(
+                yield (
                     f"None of the chosen baselines is in {_names(lacking)}, so every team gets 0"
                     f" there for “{label_of(part, scheme, baseline_names(teams))}”."
                 )
     for team in Team.objects.filter(pk__in=single).order_by(*BY_STRENGTH):
         if lacking := [one for one in graded if team.pk not in playing[one.pk]]:
-            found.append(
-                f"{team} is not in {_names(lacking)}, so no team can earn its marks there."
-            )
-    return found
+            yield f"{team} is not in {_names(lacking)}, so no team can earn its marks there."
 
 
 def failed_checks_note(scheme: Scheme) -> str:
@@ -82,8 +96,9 @@ def removal_warning(entry: Entry) -> str:
     needing = [
         column
         for column in Grading.objects.filter(Q(tournament=run) | Q(series=run.series_id or 0))
-        if entry.team_id in column.scheme.named_baselines
-        or (was_last and any(() in _needs(part) for part in column.scheme.parts))
+        for scheme in [column.terms_of(run.pk).scheme]
+        if entry.team_id in scheme.named_baselines
+        or (was_last and any(() in _needs(part) for part in scheme.parts))
     ]
     return advice(entry.team, [one for one in needing if run in source_tournaments(one)])
 

@@ -9,10 +9,13 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import baseline_names
 from tournament.classroom.marks.problems import Plan, plan_problems
 from tournament.classroom.series.models import Series
-from tournament.domain.agents.models import Team
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS, final_ranks
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline.planning.seeding import seed_teams
 
 
 def plan_of(source: Tournament | Series) -> Plan:
@@ -31,6 +34,31 @@ def plan_for(tournament: Tournament, teams: QuerySet[Team]) -> Plan:
     """Return the plan of a tournament, which may be unsaved, in which `teams` take part."""
     baselines = set(teams.filter(is_baseline=True).values_list("pk", flat=True))
     return Plan(baselines, tournament.system, tournament.ranked_by)
+
+
+def places_of(tournament: Tournament, teams: QuerySet[Team]) -> list[int]:
+    """Return the ranks that a draft would give, best first, or nothing if it has too few teams.
+
+    While most `teams` have no code, they are all expected to have some by the start.
+    """
+    everyone = list(teams.filter(is_baseline=False))
+    with_code = Agent.objects.filter(state=AgentState.READY).values("team")
+    ready = list(teams.filter(is_baseline=False, pk__in=with_code))
+    expected = ready if len(ready) >= max(2, len(everyone) / 2) else everyone
+    if not tournament.is_knockout:
+        return list(range(1, len(expected) + 1)) if expected[1:] else []
+    size = len(seed_teams(tournament, expected).seeds[: tournament.top]) if expected[1:] else 0
+    size = min(size or tournament.top or 0, MAX_KNOCKOUT_TEAMS)
+    return final_ranks(size, third_place=tournament.third_place) if size > 1 else []
+
+
+def places_in(source: Tournament | Series) -> list[int]:
+    """Return `places_of` a stored draft, or of a series' next run."""
+    if isinstance(source, Series):
+        # The secret orders tied teams, which does not change how many qualify.
+        run = Tournament(course=source.course, **{"secret": "unused"} | source.pattern)
+        return places_of(run, source.candidates())
+    return places_of(source, candidates(source))
 
 
 def lost_marks(source: Tournament | Series, edited: Plan) -> list[str]:

@@ -12,6 +12,7 @@ from tournament.domain.tournaments.models.extensions import (
     PERSONAL,
     Accommodation,
     Extension,
+    LateChoice,
     PlannedExtension,
 )
 from tournament.domain.tournaments.models.jobs import (
@@ -64,6 +65,7 @@ __all__ = [
     "Failure",
     "Fault",
     "Job",
+    "LateChoice",
     "MasterSeat",
     "Match",
     "Participant",

@@ -17,7 +17,7 @@ GRANTED = Q(accommodated_until=None, window_until=None) | Q(granted_until__isnul
 PERSONAL = GRANTED | Q(accommodated_until__isnull=False)
 """Filter for the rows that include a team's own extra time, and not just the late window.
 
-A team has a row for the window only after it has submitted in it. To find out whether a window is
+A team has a row for the window only after it has used it. To find out whether a window is
 open, use `late_window.open_windows`.
 """
 
@@ -99,6 +99,29 @@ class Extension(models.Model):
         if one_off is None:
             self.reason, self.is_penalised, self.counts_for_all = "", False, False
             self.hours, self.is_on_time = None, False
+
+
+class LateChoice(models.Model):
+    """A team's use of a tournament's late window. Read it with `late_window.choice_of`.
+
+    Without an `agent`, the submission that is active at the window's end plays. The site stores
+    such a row when a team without an entry uploads in the window.
+    """
+
+    tournament = models.ForeignKey(
+        Tournament, on_delete=models.CASCADE, related_name="late_choices"
+    )
+    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="+")
+    agent = models.ForeignKey("agents.Agent", on_delete=models.PROTECT, null=True, related_name="+")
+    chosen_at = models.DateTimeField()
+
+    class Meta:
+        constraints = [
+            models.UniqueConstraint(fields=["tournament", "team"], name="team_chooses_late_once"),
+        ]
+
+    def __str__(self) -> str:
+        return f"late choice of {self.team} in {self.tournament}"
 
 
 class PlannedExtension(models.Model):

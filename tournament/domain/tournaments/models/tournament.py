@@ -98,8 +98,8 @@ class Tournament(models.Model):
     system = models.CharField(max_length=12, choices=System, default=System.ROUND_ROBIN)
     group_size = models.PositiveSmallIntegerField(default=Schedule.group_size)
     finalists = models.PositiveSmallIntegerField(default=Schedule.finalists)
-    # The slug of the tournament that gives a knockout's seeds, or "" for the leaderboard. Slugs
-    # are never reused, so a deleted tournament is noticed.
+    # The source of a knockout's seeds (see `seed_sources.py`). Slugs are never reused, so a deleted
+    # tournament is noticed.
     seeded_from = models.CharField(max_length=90, blank=True, default="", db_default="")
     top = models.PositiveSmallIntegerField(null=True, blank=True)
     third_place = models.BooleanField(default=False, db_default=False)

@@ -12,7 +12,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.classroom.grades.results.late_penalties import penalties_of
+from tournament.classroom.grades.results.late_penalties import penalties_of, upload_offers
 from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
@@ -112,6 +112,7 @@ def team_page(
     """Render the *Overview* tab for a member. The form `upload` may contain errors to display."""
     latest = next(iter(history(entries_of(team)[:1])), None)
     status_of_team = status_context(team, leaderboard(course=team.course_id))
+    card = status_of_team["deadlines_card"]
     pairings = recent_pairings(team, PAIRINGS_IN_RESULTS) if latest else []
     context = {
         **status_of_team,
@@ -120,6 +121,7 @@ def team_page(
         "matches": match_counts(latest.entry) if latest else None,
         "recent": pairings[:PAIRINGS_IN_OVERVIEW],
         "upload": upload,
+        "late_offers": upload_offers(team) if card and card.has_late_window else [],
         "sender": sender_id(request, team),
     }
     return render(request, "agents/my_team.html", context, status=status)
@@ -174,7 +176,8 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
     passed_over = selectors.latest_ready_agent(team) if was_chosen else None
     is_inactive = latest != playing
     deadlines = deadlines_for(team, latest)
-    upcoming = [deadline for deadline in deadlines if deadline.is_open]
+    kept = [one for one in deadlines if one.entrant and one.entrant.has_entered]
+    upcoming = [deadline for deadline in deadlines if deadline.is_open and deadline not in kept]
     return {
         "team": team,
         "header": TeamHeader(team, lines, playing, upcoming, awaits_results(team, playing)),
@@ -192,8 +195,14 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
 
 
 def _deadlines_card(deadlines: list[TeamDeadline], latest: Agent | None) -> DeadlinesCard:
-    has_penalty = any(one.extension and one.extension.has_penalty for one in deadlines)
-    penalties = penalties_of(latest) if latest and has_penalty else []
+    is_late = any(one.extension and not one.is_penalty_ahead for one in deadlines)
+    shown = [latest] if latest and is_late else []
+    if latest and is_late:
+        chosen = [one.entrant.expected for one in deadlines if one.is_late_window and one.entrant]
+        shown[:0] = latest.team.agents.filter(
+            pk__in={one.pk for one in chosen if one} - {latest.pk}
+        )
+    penalties = [(agent, penalties_of(agent)) for agent in shown]
     return DeadlinesCard(deadlines, latest, late_submission(deadlines, latest), penalties)
 
 

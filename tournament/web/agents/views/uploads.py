@@ -18,6 +18,7 @@ from tournament.domain.agents.models import Agent, Team
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.controls import reject_during_extension
+from tournament.pipeline.submissions import late_choices
 from tournament.pipeline.submissions.checks import retry_check
 from tournament.pipeline.submissions.uploads import NewerSubmission, upload
 from tournament.results.agent_status import failing_ids
@@ -80,7 +81,9 @@ def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Age
         return None
     try:
         with form.upload_arguments() as arguments:
-            return upload(team=team, user=request.user, **arguments)
+            return upload(
+                team=team, user=request.user, late=request.POST.getlist("late"), **arguments
+            )
     except NewerSubmission as conflict:
         form.conflict = conflict
     except Refusal as error:
@@ -88,6 +91,20 @@ def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Age
     except ArchiveError as error:
         form.reject(error.sentence, error.choices)
     return None
+
+
+@require_POST
+def choose_late(request: SignedInRequest, pk: int) -> HttpResponse:
+    """Choose a submission for the late window in `use`, or keep the entry for the one in `keep`."""
+    agent, user = get_submission_for(request, pk, Resource.UPLOAD), request.user
+    with flash_result(request):
+        if slug := request.POST.get("keep"):
+            late_choices.withdraw(team=agent.team, slug=slug, user=user)
+            messages.success(request, "Your team keeps its entry.")
+        else:
+            late_choices.choose(agent=agent, slug=request.POST.get("use", ""), user=user)
+            messages.success(request, f"You chose v{agent.version} for the late window.")
+    return redirect("agents:my_team")
 
 
 def _was_too_large(request: HttpRequest) -> bool:

@@ -12,9 +12,10 @@ from ninja import Field, Query, Router, Schema
 
 from tournament.classroom.series.planned_deadlines import PlannedDeadline, planned_deadlines
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments import deadline_rule
+from tournament.domain.tournaments import deadline_rule, late_window
 from tournament.domain.tournaments.deadlines import is_open
 from tournament.domain.tournaments.entrants import Entrant, entrant_before_deadline
+from tournament.domain.tournaments.late_rate import Rates
 from tournament.domain.tournaments.team_deadlines import TeamDeadline, open_deadlines
 from tournament.web.api.access import BearerToken
 from tournament.web.api.pagination import Page, PageQuery, paginate
@@ -33,6 +34,7 @@ class OwnExtension(Schema):
     penalty_after: datetime | None = Field(
         description="The last deadline without the late penalty. Null if there is no penalty."
     )
+    penalty: str = Field(description="A sentence with the late penalty's rate and cap, or empty.")
 
 
 class PlayingSubmission(Schema):
@@ -74,40 +76,53 @@ def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -
     def entrant_for(backend: str) -> Entrant | None:
         return entrant_before_deadline(access.team, backend) if access.team else None
 
-    found = [_existing(one, entrant_for) for one in open_deadlines(access.course, access.team)]
+    found = [
+        _existing(one, access.team, entrant_for)
+        for one in open_deadlines(access.course, access.team)
+    ]
     if not access.course.archived_at:
         planned = planned_deadlines(access.course, access.team)
-        found += [_planned(one, entrant_for) for one in planned if is_open(one.own.closes)]
+        rates = Rates(access.course.pk)
+        found += [_planned(one, entrant_for, rates) for one in planned if is_open(one.own.closes)]
     return paginate(request, query, sorted(found, key=lambda one: one["deadline"]))
 
 
-def _existing(one: TeamDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
+def _existing(
+    one: TeamDeadline, team: int | None, entrant_for: Callable[[str], Entrant | None]
+) -> dict[str, Any]:
+    run, entrant = one.tournament, entrant_for(one.tournament.backend)
+    if team and one.is_late_window and not one.is_window_ahead:
+        entrant = late_window.entrant_of(run, team, run.extensions.filter(team=team).first())
     return {
         "name": one.tournament.name,
         "tournament": one.tournament,
         "deadline": one.closes,
-        "extension": one.extension and _extension(one.extension),
-        **_submission(entrant_for(one.tournament.backend)),
+        "extension": one.extension and _extension(one.extension, one.rate_sentence),
+        **_submission(entrant),
     }
 
 
-def _planned(one: PlannedDeadline, entrant_for: Callable[[str], Entrant | None]) -> dict[str, Any]:
+def _planned(
+    one: PlannedDeadline, entrant_for: Callable[[str], Entrant | None], rates: Rates
+) -> dict[str, Any]:
     own = one.with_window
+    penalty = rates.sentence(one.run.unsaved) if own.free_until else ""
     return {
         "name": str(one.run),
         "tournament": None,
         "deadline": own.closes,
-        "extension": _extension(own) if own.closes > one.run.deadline else None,
+        "extension": _extension(own, penalty) if own.closes > one.run.deadline else None,
         **_submission(entrant_for(one.run.series.pattern.get("backend", ""))),
     }
 
 
-def _extension(own: deadline_rule.Deadline) -> OwnExtension:
+def _extension(own: deadline_rule.Deadline, penalty: str) -> OwnExtension:
     return OwnExtension(
         reason=own.reason,
         is_late_window=own.is_late_window,
         is_penalised=own.free_until is not None,
         penalty_after=own.free_until,
+        penalty=penalty,
     )
 
 

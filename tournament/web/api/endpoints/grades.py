@@ -109,6 +109,7 @@ class OwnGrade(Schema):
     grade: ExplainedMarks | None
     weight: float | None = Field(description="The share of the term's total, in percent.")
     rules: list[str] = Field(description="Empty unless the staff show the rules to students.")
+    changes: list[str] = Field(description="The steps from your earlier grade, with their effects.")
 
 
 class OwnGrades(Page[OwnGrade]):
@@ -224,9 +225,11 @@ def _gradebook_row(disqualified: ByStudent, row: Row) -> GradebookRow:
 
 
 def _own_grade(item: Item, *, shows_weight: bool) -> OwnGrade:
+    steps = item.grade.changes["steps"] if item.grade and item.grade.changes else []
     return OwnGrade(
         name=item.scheme.name,
         grade=_explained(item.grade),
         weight=float(item.share) if shows_weight and item.share else None,
         rules=item.rules,
+        changes=[": ".join(filter(None, (one["text"], one["shown"]))) for one in steps],
     )

@@ -68,7 +68,7 @@ class GradingStatus(Grading):
 
     obstacle: str = Field(description="The reason why no grade can be published now, or empty.")
     issues: list[str] = Field(description="Unresolved matters that can still change grades.")
-    warnings: list[str] = Field(description=_WARNINGS)
+    warnings: list[str] = Field(description=f"{_WARNINGS} Also about doubtful percentages.")
     unpublished_changes: int | None = Field(
         description="The number of grades that publishing would add or change. Null while the"
         " grades are being calculated."
@@ -194,7 +194,8 @@ def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
         **_describe([grading])[0],
         "obstacle": selectors.publication_blocker(grading),
         "issues": list(map(str, selectors.team_issues(grading))),
-        "warnings": selectors.grade_warnings(grading.course_id, preview.marks),
+        "warnings": selectors.grade_warnings(grading.course_id, preview.marks)
+        + grading.terms.doubts,
         "unpublished_changes": None if preview.is_pending else len(preview.changes),
         "digest": None if preview.is_pending else preview.digest,
     }

@@ -1,4 +1,4 @@
-"""Endpoints for disqualifying, withdrawing and reinstating teams."""
+"""Endpoints for disqualifying, withdrawing and reinstating teams, and restoring entries."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from tournament.domain.tournaments.models import Entry
 from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
+from tournament.pipeline.planning import late_entry
 from tournament.web.api.access import BearerToken
 from tournament.web.api.error_handlers import cleaned_data, invalid
 from tournament.web.api.form_input import Slug, StrictBody, Text
@@ -81,6 +82,20 @@ def reinstate_team(request: SignedInRequest, slug: str, team: str) -> Status[Non
         undo(entry=entry, actor=request.user)
     except IllegalTransition as error:
         raise Refusal(str(error)) from error
+    return Status(204, None)
+
+
+class RestoredEntry(StrictBody):
+    version: int = Field(ge=1, le=10**9, description="The submission's number: 1 for v1.")
+
+
+@router.put("/tournaments/{slug:slug}/entries/{slug:team}", auth=_INSTRUCTORS, response={204: None})
+def restore_entry(
+    request: SignedInRequest, slug: str, team: str, body: RestoredEntry
+) -> Status[None]:
+    """Let a submission that was replaced after the start count again, with its original results."""
+    entry = _entry(request, slug, team)
+    late_entry.restore(entry=entry, version=body.version, actor=request.user)
     return Status(204, None)
 
 

@@ -10,7 +10,7 @@ from enum import StrEnum
 from ninja import Field, Schema
 
 from pacman_engine.trials.plan import Level
-from tournament.classroom.grades.results.late_penalties import penalties_of
+from tournament.classroom.grades.results import late_penalties
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.selectors import playing_agents_of
 from tournament.domain.agents.states import AgentState
@@ -89,6 +89,10 @@ class LatePenalty(Schema):
     tournament: TournamentReference
     days: int = Field(description="The started days by which the code was late.")
     message: str
+    needs_choice: bool = Field(
+        description="True if the submission plays there only if you choose it for the late window."
+    )
+    price: str = Field(description="The `message` without the advice on how to choose.")
 
 
 class Submission(SubmissionSummary):
@@ -139,6 +143,22 @@ def summarise_all(agents: Sequence[Agent]) -> list[SubmissionSummary]:
     return [summarise(agent, active, failing) for agent in agents]
 
 
+def _late_penalty(penalty: late_penalties.LatePenalty, agent: Agent) -> LatePenalty:
+    """Terminals of earlier releases print only the `message`, so it must say how to choose."""
+    url, advice = absolute_url(agent.get_absolute_url()), ""
+    if penalty.needs_choice:
+        advice = f" To choose it, open {url} or run an up-to-date `pacman-engine submit --late`."
+    elif penalty.has_choice:
+        advice = f" To keep v{penalty.kept_version} instead, open {url} before then."
+    return LatePenalty(
+        tournament=TournamentReference.from_orm(penalty.tournament),
+        days=penalty.days,
+        message=penalty.message + advice,
+        needs_choice=penalty.needs_choice,
+        price=penalty.message,
+    )
+
+
 def describe(agent: Agent) -> Submission:
     deadlines = deadlines_for(agent.team, agent)
     missed = [
@@ -156,7 +176,7 @@ def describe(agent: Agent) -> Submission:
             penalty_after=first.penalty_after,
         )
     (summary,) = summarise_all([agent])
-    penalties = [LatePenalty.from_orm(one) for one in penalties_of(agent)]
+    penalties = [_late_penalty(one, agent) for one in late_penalties.penalties_of(agent)]
     return Submission(
         **dict(summary), missed_deadlines=missed, next_tournament=upcoming, late_penalties=penalties
     )

@@ -13,7 +13,7 @@ from tournament.domain.accounts.models import TokenScope
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import MAX_NOTE, Agent, Team
 from tournament.domain.permissions import Resource, require
-from tournament.pipeline.submissions import uploads
+from tournament.pipeline.submissions import late_choices, uploads
 from tournament.pipeline.submissions.checks import retry_check
 from tournament.pipeline.submissions.repeated_uploads import KeyReused
 from tournament.web.agents.forms import UploadForm
@@ -87,7 +87,8 @@ def create_submission(
     a repeat if it has the same files and main file as your team's newest submission, unless your
     team has made another submission active or a new check could have a better result.
 
-    A late upload is stored, but does not play in the tournaments in `missed_deadlines`.
+    A late upload is stored, but does not play in the tournaments in `missed_deadlines`. In a late
+    window, it replaces your team's entry only if you choose that: see `late_penalties`.
 
     | Status | Code | Meaning |
     | --- | --- | --- |
@@ -178,6 +179,30 @@ def check_again(request: HttpRequest, id: int) -> Status[CheckReport]:
     """Queue a submission's check again. The submission's status must be `check_failed`."""
     retry_check(agent=_checked_submission(request, id))
     return Status(202, describe_check(_checked_submission(request, id)))
+
+
+_LATE = "/submissions/{int:id}/late-windows/{slug:tournament}"
+_SUBMITS = BearerToken(Resource.ACCOUNT, TokenScope.SUBMIT)
+
+
+@router.put(_LATE, auth=_SUBMITS, response=Submission)
+def use_late_window(request: SignedInRequest, id: int, tournament: str) -> Submission:
+    """Choose this submission for a tournament's late window, at the price in `late_penalties`.
+
+    It replaces your team's entry and its results when the window ends, if it passes its check.
+    Later uploads do not change the choice.
+    """
+    agent = get_submission_for(request, id, Resource.UPLOAD)
+    late_choices.choose(agent=agent, slug=tournament, user=request.user)
+    return describe(agent)
+
+
+@router.delete(_LATE, auth=_SUBMITS, response=Submission)
+def keep_entry(request: SignedInRequest, id: int, tournament: str) -> Submission:
+    """Undo your team's choice for an open late window, so that it keeps its entry."""
+    agent = get_submission_for(request, id, Resource.UPLOAD)
+    late_choices.withdraw(team=agent.team, slug=tournament, user=request.user)
+    return describe(agent)
 
 
 def _checked_submission(request: HttpRequest, pk: int) -> Agent:

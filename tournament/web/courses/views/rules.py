@@ -15,9 +15,10 @@ from tournament.domain.games.libraries import load_library
 from tournament.domain.games.selectors import game_layouts, game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.current_course import course_of
+from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.markdown import render_untrusted
 from tournament.web.courses.forms import RulesForm
+from tournament.web.courses.upcoming_terms import upcoming_terms
 from tournament.web.play.game_description import GameDescription
 
 _MAX_LISTED = 20
@@ -33,6 +34,7 @@ def show(request: HttpRequest) -> HttpResponse:
         "game": GameDescription(game),
         "layouts": listed([layout.name for layout in game_layouts(game)], _MAX_LISTED),
         "modules": listed(library.modules, _MAX_LISTED) if library else "",
+        "upcoming": upcoming_terms(course, game, current_access(request).team),
         "rules": render_untrusted(course.rules or "", top_level=3),
     }
     return render(request, "courses/rules.html", context)

@@ -25,9 +25,11 @@ from tournament.domain.tournaments.states import EntryState, JobState, Tournamen
 from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
 from tournament.pipeline.errors import CannotStart, NotADraft
+from tournament.pipeline.planning import late_entry
 from tournament.pipeline.planning.start import revert_to_draft, start_tournament
 from tournament.pipeline.reassignment import CannotReassign, reassign
 from tournament.web.common.access import requires
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.forms import RemoveEntryForm
 from tournament.web.tournaments.frame import tab_url
@@ -116,6 +118,16 @@ def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
         lambda: undo(entry=entry, actor=_actor(request)),
         f"{entry.team.name} was reinstated.",
     )
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def restore_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
+    entry, text = _entry(get_tournament(request, slug), number), request.POST.get("version", "")
+    version = int(text) if text.isdecimal() and len(text) < 10 else 0
+    with flash_result(request, f"{entry.team.name} has v{version} and its results again."):
+        late_entry.restore(entry=entry, version=version, actor=_actor(request))
+    return redirect(_entry_page(request, entry))
 
 
 @require_POST

@@ -84,6 +84,8 @@ def form_context(
     is_preview = "preview" in request.POST
     if is_preview:
         form.drop_errors_for_preview()
+        for rate in form.rate_forms:
+            rate.errors.clear()
     layout = FormLayout(form, marks, is_preview)
     return {"form": form, "summary": summary, "is_preview": is_preview, "layout": layout}
 
@@ -116,6 +118,7 @@ def edit(request: SignedInRequest, slug: str) -> HttpResponse:
         try:
             if not is_draft:
                 raise NotADraft
+            form.save_rates()  # first, so that the notice of a new window has the new rate
             warnings = update_draft(tournament=tournament, actor=request.user, **form.values())
         except NotADraft as error:
             raise Refusal(
@@ -154,7 +157,7 @@ def _settings_tab(
     else:
         context["visibility"] = VisibilityForm(initial=visibility_settings(tournament))
     response = render_tab(request, tournament, "settings", "tournaments/settings.html", **context)
-    response.status_code = 422 if form and form.errors else 200
+    response.status_code = 422 if form and context["layout"].form_with_errors else 200
     return response
 
 

@@ -1,0 +1,51 @@
+"""`submit --late`, which chooses a submission for a late window after showing its price."""
+
+from __future__ import annotations
+
+import argparse
+
+from pacman_engine.cli.errors import UsageError
+from pacman_engine.cli.site.command import is_interactive, say, warn
+from pacman_engine.client.submitting import Submitter
+
+
+def check_options(options: argparse.Namespace) -> None:
+    """A workflow that runs on every push has no terminal, so it cannot use the window unasked."""
+    if not options.late and (options.yes or options.tournament):
+        raise UsageError("--yes and --tournament apply only with --late.")
+    if options.late and not (options.yes or is_interactive()):
+        raise UsageError(
+            "--late asks you to confirm the penalty, but there is no terminal to ask in. Submit"
+            " without --late to see the penalty, and then add --late --yes to accept it."
+        )
+
+
+def choose(submitter: Submitter, options: argparse.Namespace) -> None:
+    """Call this before the check has finished, because the window may end meanwhile."""
+    submission = submitter.submission or {}
+    named = [
+        one
+        for one in submission.get("late_penalties", [])
+        if options.tournament in (None, one["tournament"]["slug"], one["tournament"]["name"])
+    ]
+    offers = [one for one in named if one.get("needs_choice")]  # older sites need no choice
+    if len(offers) > 1:
+        slugs = " or ".join(one["tournament"]["slug"] for one in offers)
+        warn(f"Several late windows are open, so none was used. Add --tournament {slugs}.")
+    elif offers:
+        (offer,) = offers
+        say(offer["price"])
+        question = f"Use v{submission['version']} for {offer['tournament']['name']}?"
+        if options.yes or _agrees(question):
+            submitter.use_late_window(submission["id"], offer["tournament"]["slug"])
+    elif not named:
+        where = f" in {options.tournament}" if options.tournament else ""
+        warn(f"--late has no effect, because no late window is open for this code{where}.")
+
+
+def _agrees(question: str) -> bool:
+    say(f"{question} [y/N]")
+    try:
+        return input().strip().lower() in ("y", "yes")
+    except EOFError:
+        return False

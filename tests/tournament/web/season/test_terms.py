@@ -1,0 +1,197 @@
+"""A league whose terms change during the term, used through its pages."""
+
+from decimal import Decimal
+from importlib import import_module
+
+import pytest
+from django.apps import apps
+from django.db import transaction
+
+from tests.tournament.simulated_term import DAY, make_baselines, notifications_of
+from tests.tournament.web.api.clients import API, api_client
+from tests.tournament.web.season.league import DAYS, League, submit
+from tests.tournament.web.tournaments.form_posts import form_with
+from tournament.classroom.grades import calculated
+from tournament.classroom.grades.models import Grading
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.tournaments.models import Job
+from tournament.pipeline.games import change_game
+
+OWLS, BIRDS = "Night Owls", "Early Birds"
+FEWER_POINTS = {"part_0_marks": 40, "part_2_marks": 40}
+"""The preset has 60 marks for points, 20 for the rank and 20 for taking part."""
+
+
+@pytest.fixture
+def staff(clock, client_of, ada):
+    return client_of(ada)
+
+
+@pytest.fixture
+def league(clock, staff, rivals):
+    """The first run is released: the Owls have 100 marks, and the Birds 20."""
+    rate = {"marks-late_penalty": 10, "marks-late_penalty_cap": 30}
+    league = League(clock, staff, late_hours=48, **rate)
+    league.play(DAYS[0])
+    league.release()
+    return league
+
+
+def edit(league, page=None, **changes):
+    url = f"/gradings/{league.grading.pk}/edit/"
+    response = league.staff.post(url, form_with(page or league.staff.get(url), "seen") | changes)
+    calculated.refresh(league.grading)
+    return response
+
+
+def edit_settings(league, page=None, **changes):
+    page = page or league.staff.get(f"{league.base}settings/")
+    prefix = f"late-{league.grading.pk}-"
+    given = {prefix * name.startswith(("late_p", "as_")) + name: v for name, v in changes.items()}
+    return league.staff.post(f"{league.base}edit/", form_with(page, "late_hours") | given)
+
+
+def marks(league, name, runs=2):
+    return league.table()[name][:runs]
+
+
+def test_an_edit_applies_from_the_next_run(league, eve):
+    assert edit(league, **FEWER_POINTS).status_code == 302
+    assert not Grading.objects.get().has_unpublished_changes
+    assert "next run" in notifications_of(eve)[-1]
+    league.play(DAYS[1])
+    assert marks(league, BIRDS) == ["20", "40"]
+
+
+def test_a_new_baseline_takes_nothing_from_runs_that_could_not_play_it(league):
+    (baseline,) = make_baselines(1)
+    page = edit(league, preview="template:baselines")
+    assert edit(league, page, **{f"threshold_{baseline.pk}": 100}).status_code == 302
+    assert marks(league, OWLS, 1) == ["100"]
+    page = league.staff.get(f"{league.base}release/")
+    assert (page.context["obstacle"], baseline.name in page.text) == ("", False)
+    asked = edit(league, regrade="on")
+    assert baseline.name in asked.context["regrade"].effect.warnings[0]
+
+
+def test_earlier_runs_keep_their_percentage_of_a_new_maximum(league, eve, client_of):
+    edit(league, part_0_marks=10, part_1_marks=5, part_2_marks=10)
+    assert (marks(league, OWLS, 1), marks(league, BIRDS, 1)) == (["25"], ["5"])
+    league.release("grades")
+    page = client_of(eve).get("/my-team/grades/").text
+    assert all(text in page for text in ("Maximum 100 → 25", "the run of 29 Oct", "up to 60 marks"))
+
+
+def test_an_edit_that_is_undone_leaves_no_trace(league):
+    edit(league, **FEWER_POINTS)
+    edit(league, part_0_marks=60, part_2_marks=20)
+    assert Grading.objects.get().earlier_terms is None
+
+
+def test_regrading_shows_its_effect_first_and_then_has_that_effect(league, eve, client_of):
+    asked = edit(league, regrade="on", **FEWER_POINTS)
+    (row,) = asked.context["regrade"].rows
+    assert (row.team, row.students, row.before, row.after) == (BIRDS, ["eve"], 20, 40)
+    assert marks(league, BIRDS, 1) == ["20"]
+    asked = edit(league, asked, part_0_marks=50, part_2_marks=30)
+    assert asked.context["regrade"].rows[0].after == 30
+    assert edit(league, asked).status_code == 302
+    assert marks(league, BIRDS, 1) == ["30"]
+    assert "29 Oct" in notifications_of(eve)[-1]
+    league.release("grades")
+    league.release("grades")
+    assert "29 Oct 20 → 30 (regraded" in client_of(eve).get("/my-team/grades/").text
+    (own,) = (
+        api_client(eve).get(f"{API}/courses/{league.series.course.slug}/my-grades").json()["items"]
+    )
+    assert own["changes"] == ["29 Oct 20 → 30 (regraded with other marks): +10"]
+
+
+def test_the_rate_is_edited_with_the_window_and_an_open_window_keeps_its_price(
+    league, rivals, ada, bob, client_of
+):
+    editor = form_with(league.staff.get(f"/gradings/{league.grading.pk}/edit/"), "seen")
+    assert "late_penalty" not in editor
+    assert edit_settings(league, late_penalty=25, late_hours=24).status_code == 302
+    rate, window = notifications_of(bob)[-2:]
+    assert ("25%" in rate, "10%" in rate, "24 hours" in window, "25%" in window) == (True,) * 4
+    assert "costs 10%" in client_of(bob).get("/my-team/").text
+    for day in DAYS[:2]:
+        league.play(day)
+        submit(rivals[0], late=True)
+        league.play(day, 3 * DAY)
+    league.staff = client_of(ada)  # the session has expired
+    assert marks(league, OWLS) == ["90 late", "75 late"]
+
+
+def test_an_old_settings_page_does_not_undo_another_rate(league):
+    old = league.staff.get(f"{league.base}settings/")
+    edit_settings(league, late_penalty=25)
+    edit_settings(league, old, late_penalty_cap="")
+    assert Grading.objects.get().terms.late == (25, None)
+
+
+def test_after_the_last_run_the_rate_is_edited_with_the_marks(league):
+    league.staff.post(f"{league.base}end/")
+    assert form_with(league.staff.get(f"/gradings/{league.grading.pk}/edit/"), "late_penalty")
+
+
+def test_a_percentage_that_looks_like_a_fraction_is_questioned_once(league):
+    refused = edit_settings(league, late_penalty="0.1")
+    assert (refused.status_code, "enter 10" in refused.text) == (422, True)
+    assert Grading.objects.get().late_penalty == 10
+    assert edit_settings(league, refused, as_typed="on").status_code == 302
+    assert Grading.objects.get().late_penalty == Decimal("0.1")
+    table = edit(league, preview="expand:0")
+    refused = edit(league, table, part_0_at_1=1)
+    assert (refused.status_code, "enter 100" in refused.text) == (422, True)
+    assert edit(league, refused, as_typed="on").status_code == 302
+    assert edit(league, name="Renamed").status_code == 302
+
+
+def test_students_can_read_the_terms_before_they_apply(clock, staff, rivals, bob, client_of):
+    League(clock, staff, late_hours=48, length=24, **{"marks-late_penalty": 35})
+    student = client_of(bob)
+    for url in ("/my-team/", "/my-team/grades/", "/rules/"):
+        assert "35%" in student.get(url).text
+    assert "up to 60 marks" in student.get("/my-team/grades/").text
+    assert "Moves per match: 24" in student.get("/rules/").text
+
+
+def test_hidden_marks_stay_hidden_but_their_rate_is_announced(league, bob):
+    Grading.objects.update(is_shown_to_students=False)
+    before = len(notifications_of(bob))
+    edit(league, **FEWER_POINTS)
+    edit_settings(league, late_penalty=20)
+    (notice,) = notifications_of(bob)[before:]
+    assert "20%" in notice
+
+
+def test_a_change_of_the_game_is_announced_once(league, bob, ada, course):
+    before = len(notifications_of(bob))
+    change_game(course, ada, length=600)
+    change_game(course, ada, length=600)
+    edit_settings(league)
+    edit_settings(league, length=300, late_hours="")
+    of_course, of_league = notifications_of(bob)[before:]
+    assert ("600" in of_course, "300" in of_league, "window" in of_league) == (True,) * 3
+
+
+@pytest.mark.database
+def test_the_upgrade_keeps_exact_thresholds_for_runs_that_have_started(league, course):
+    parts = [{"measure": "matches", "against": "teams", "win": 1, "draw": 0, "steps": [[66.67, 8]]}]
+    migration = import_module("tournament.classroom.grades.migrations.0012_exact_thresholds")
+    with transaction.atomic():
+        lock(course)
+        course.gradings.create(name="Whole", series=league.series, parts=league.grading.parts)
+        Grading.objects.filter(pk=league.grading.pk).update(parts=parts)
+        migration.keep_exact_thresholds(apps, None)
+    column, unaffected = Grading.objects.all()
+    assert unaffected.earlier_terms is None
+    assert column.terms_of(column.earlier_terms[0]["runs"][0]).late == (10, 30)
+    league.play(DAYS[1])
+    Job.objects.filter(outcome="first").update(first_wins=2, second_wins=1)
+    Job.objects.filter(outcome="second").update(first_wins=1, second_wins=2)
+    assert marks(league, OWLS) == ["0", "8"]
+    edit(league, edit(league, regrade="on"))
+    assert marks(league, OWLS) == ["8", "8"]

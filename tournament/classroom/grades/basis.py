@@ -1,0 +1,63 @@
+"""The numbers behind a student's result, run by run. Two of them explain a change of the grade."""
+
+from __future__ import annotations
+
+import json
+from decimal import Decimal
+from typing import NamedTuple
+
+from tournament.classroom.marks.text import plain
+
+from .rules import ZERO, best_runs, rescaled
+
+
+class RunFacts(NamedTuple):
+    """One run of one student. `earned` and `penalty` are out of `most`, the run's own maximum.
+
+    `entry` is None if the student missed the run, and `day` is "" unless it belongs to a series.
+    `results` and `marks` are digests of the team's tally and of the run's marks. A grade of an
+    earlier release has neither.
+    """
+
+    earned: Decimal = ZERO
+    penalty: Decimal = ZERO
+    most: Decimal = ZERO
+    day: str = ""
+    entry: int | None = None
+    state: str = ""
+    version: int = 0
+    rank: int = 0
+    results: str = ""
+    marks: str = ""
+
+    def value(self, most: Decimal) -> Decimal:
+        """Return the run's marks out of the column's maximum. It keeps its percentage."""
+        return rescaled(self.earned - self.penalty, self.most, most)
+
+
+MISSED = RunFacts()
+
+
+class Basis(NamedTuple):
+    """`runs` is keyed by tournament ID, oldest first. The `best` ones are averaged."""
+
+    runs: dict[int, RunFacts]
+    best: int
+
+    def result(self, most: Decimal) -> Decimal:
+        values = {run: facts.value(most) for run, facts in self.runs.items()}
+        return best_runs(values, values, self.best)[0] if values else ZERO
+
+    def run_marks(self, most: Decimal) -> dict[str, str]:
+        """Return the value of `Grade.run_marks`."""
+        return {str(run): plain(one.value(most)) for run, one in self.runs.items() if one.entry}
+
+    def dumps(self) -> str:
+        rows = [(run, *facts) for run, facts in self.runs.items()]
+        return json.dumps([self.best, rows], default=str, separators=(",", ":"))
+
+    @classmethod
+    def loads(cls, text: str) -> Basis:
+        best, rows = json.loads(text)
+        runs = {row[0]: RunFacts._make((*map(Decimal, row[1:4]), *row[4:])) for row in rows}
+        return cls(runs, best)

@@ -1,0 +1,81 @@
+"""The terms of a run: the marks and the late penalty by which one tournament is graded.
+
+A column's fields hold its current terms. When they change, `Grading.earlier_terms` records the old
+ones for the runs that have started, so a run that is not listed there has the current terms.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import cached_property
+from typing import Any
+
+from tournament.classroom.marks.document import read_parts, write_parts
+from tournament.classroom.marks.doubts import penalty_doubts, scheme_doubts
+from tournament.classroom.marks.scheme import BY_BEATING, Scheme
+from tournament.classroom.marks.text import plain
+from tournament.core.digests import repr_digest
+from tournament.domain.tournaments.late_rate import LateRate
+
+from . import stored_parts
+
+FIELDS = (
+    *stored_parts.NO_MARKS,
+    *("parts", "maximum", "confidence", "late_penalty", "late_penalty_cap"),
+)
+Document = dict[str, Any]
+"""The `FIELDS` that are set, with decimals as text. A migration adds `is_exact` (see `Scheme`)."""
+
+
+@dataclass(frozen=True)
+class Terms:
+    scheme: Scheme
+    late: LateRate
+
+    @classmethod
+    def read(cls, document: Document) -> Terms:
+        maximum, daily, cap = (
+            Decimal(str(document[name])) if name in document else None
+            for name in ("maximum", "late_penalty", "late_penalty_cap")
+        )
+        parts = stored_parts.with_fields(read_parts(document.get("parts", []), int), document)
+        scheme = Scheme(parts, maximum, document.get("confidence"), "is_exact" in document)
+        return cls(scheme, LateRate(daily, cap) if daily else LateRate())
+
+    @property
+    def needs_ratings(self) -> bool:
+        return self.scheme.confidence is not None and any(map(self.scheme.part, BY_BEATING))
+
+    @property
+    def doubts(self) -> list[str]:
+        return scheme_doubts(self.scheme) + penalty_doubts(*self.late)
+
+    @cached_property
+    def marks_digest(self) -> str:
+        """Identifies the marks without the late penalty."""
+        scheme = self.scheme
+        values = plain(scheme.most), scheme.confidence, scheme.is_exact
+        return repr_digest((write_parts(scheme.parts, int), values))[:8]
+
+
+def document_of(fields: Mapping[str, Any]) -> Document:
+    values = ((name, fields[name]) for name in FIELDS if fields[name])
+    return {name: plain(one) if isinstance(one, Decimal) else one for name, one in values}
+
+
+def with_runs_kept(
+    earlier: list[Document] | None, old: Document, new: Document, started: Iterable[int]
+) -> list[Document] | None:
+    """Return `Grading.earlier_terms` after a change from `old` to `new`.
+
+    Terms that equal the new ones are left out, so a change that is undone leaves no trace.
+    """
+    remaining, found = set(started), []
+    for group in [*(earlier or []), {"terms": old, "runs": sorted(remaining)}]:
+        runs = [run for run in group["runs"] if run in remaining]
+        remaining.difference_update(runs)
+        if runs and group["terms"] != new:
+            found.append({"terms": group["terms"], "runs": runs})
+    return found or None

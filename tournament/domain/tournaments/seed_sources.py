@@ -1,0 +1,14 @@
+"""The values of `Tournament.seeded_from`: a slug, a season, or "" for the leaderboard."""
+
+from __future__ import annotations
+
+_SEASON = "season:"  # No slug has a colon.
+
+
+def season_key(series: int) -> str:
+    return f"{_SEASON}{series}"
+
+
+def season_in(key: str) -> int | None:
+    """Return the ID of the series that a value names, if it names one."""
+    return int(key.removeprefix(_SEASON)) if key.startswith(_SEASON) else None

@@ -1,0 +1,25 @@
+"""The order of teams over all runs of a series, for its season table and for a final's seeds."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from fractions import Fraction
+
+from tournament.results.standings.models import EntryTotals
+
+
+def average_ranks(series: int) -> dict[int, Fraction]:
+    """Return each ranked team's average over the finished, public runs, by the team's ID.
+
+    A run without a rank counts as last place among all teams of the season. No run has a worse
+    rank to give, so staying away never helps.
+    """
+    ranked = EntryTotals.objects.filter(entry__tournament__series=series, rank__gt=0).order_by()
+    by_team: defaultdict[int, dict[int, int]] = defaultdict(dict)
+    for team, run, rank in ranked.values_list("entry__team", "entry__tournament", "rank"):
+        by_team[team][run] = rank or 0
+    runs, last = {run for own in by_team.values() for run in own}, len(by_team)
+    return {
+        team: Fraction(sum(own.get(run, last) for run in runs), len(runs))
+        for team, own in by_team.items()
+    }
