@@ -209,7 +209,7 @@ class Term:
         play_to_completion()
 
 
-def main(port: int) -> None:
+def main(port: int, events: type[Term] = Term) -> None:
     from django.conf import settings
     from django.core.servers.basehttp import ThreadedWSGIServer, WSGIRequestHandler
     from django.core.wsgi import get_wsgi_application
@@ -225,7 +225,7 @@ def main(port: int) -> None:
     server = ThreadedWSGIServer(("127.0.0.1", port), WSGIRequestHandler)
     server.set_app(get_wsgi_application())
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    term = Term()
+    term = events()
     for line in sys.stdin:
         getattr(term, line.strip())()
         print("done", flush=True)
