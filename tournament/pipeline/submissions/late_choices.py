@@ -14,6 +14,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import entrant_with
 from tournament.domain.tournaments.late_rate import rate_sentence
+from tournament.domain.tournaments.lateness import first_upload
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.submissions import window_use
 from tournament.pipeline.submissions.uploads_during_start import submitting
@@ -62,6 +63,10 @@ def _withdraw(offer: late_window.Offer, user: User | None) -> None:
         raise Refusal(f"Your team has no earlier entry in {tournament} to keep.")
     if offer.choice is None:
         return
+    own, agent = tournament.extensions.filter(team=team).first(), team.agents.get(pk=kept.pk)
+    if late_window.is_in_window(tournament, own, first_upload(agent)):
+        # For example, a slow request began in time, but the choice has been carried out since.
+        raise Refusal(f"v{kept.version} has already entered {tournament}. Ask your instructor.")
     offer.choice.delete()
     window_use.update(tournament, team.pk)
     if offer.kept.has_entered:  # so the team's own extra time must not enter anything again

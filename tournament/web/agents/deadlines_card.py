@@ -65,11 +65,15 @@ class DeadlinesCard:
 
     @property
     def upcoming(self) -> list[tuple[TeamDeadline, str]]:
-        """The open deadlines, each with a note on the submission that will play."""
+        """The open deadlines, each with a note on the submission that will play.
+
+        A late window is left out if one of the `penalties` already describes it.
+        """
+        described = {one.tournament for _, own in self.penalties for one in own if one.has_choice}
         return [
             (one, one.entrant.status_text if self.newest and one.entrant else "")
             for one in self.deadlines
-            if one.is_open
+            if one.is_open and one.tournament not in described
         ]
 
     @property

@@ -40,6 +40,7 @@ class LateRateFields(forms.Form):
     asks_about_doubts = True
 
     late_penalty = _percent("Late penalty per day (%)", "Of the maximum marks.")
+    late_penalty.widget.attrs["placeholder"] = "0"  # The cap is hidden while this is shown.
     late_penalty_cap = _percent("Highest late penalty (%)", "Leave blank for no limit.")
     as_typed = forms.BooleanField(label="Use these percentages as typed", required=False)
 

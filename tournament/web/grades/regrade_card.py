@@ -42,8 +42,8 @@ class RegradeCard:
         down = sum(count for effect, count in effects if effect < 0)
         up = sum(count for effect, count in effects if effect > 0)
         text = (
-            f"The marks of {counted(sum(count for _, count in effects), 'student')} would change:"
-            f" {counted(down, 'grade')} would go down, and {up} up."
+            f"The marks of {counted(sum(count for _, count in effects), 'student')} would change."
+            f" Grades going down: {down}. Grades going up: {up}."
         )
         return text + f" The list has the first {MAX_ROWS} of {len(rows)} rows." * (
             len(rows) > MAX_ROWS

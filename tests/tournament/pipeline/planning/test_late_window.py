@@ -185,6 +185,16 @@ def test_an_upload_after_a_teams_own_extra_time_does_not_replace_that_code(cup, 
     assert (cup.entries.get(team=rivals[0]).agent, late_days(cup)) == (in_time, {})
 
 
+def test_a_slow_request_cannot_undo_the_penalty_of_code_that_has_entered(cup, rivals, at, clock):
+    at(1)
+    submit(rivals[0])
+    at(73)
+    clock.move_to(cup.late_until)  # the request's arrival
+    with pytest.raises(Refusal, match="already entered"):
+        late_choices.withdraw(team=rivals[0], slug=cup.slug, user=None)
+    assert late_days(cup) == {rivals[0]: 1}
+
+
 def restore(cup, team, version):
     late_entry.restore(entry=cup.entries.get(team=team), version=version, actor=None)
 

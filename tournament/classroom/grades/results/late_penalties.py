@@ -79,13 +79,15 @@ def upload_offers(team: Team) -> list[UploadOffer]:
     for offer in open_offers(team):
         run, playing = offer.tournament, offer.playing.expected
         days = offer.deadline.days_late(timezone.now(), run.course.zone)
-        price = f"New code is {_lateness(run, offer.deadline, days)}"
         if offer.takes_uploads or playing is None:
+            price = f"New code is {_lateness(run, offer.deadline, days)}"
             price += f" Your submission that is active on {_end(offer)} plays there."
             found.append(UploadOffer(run.slug, "", price))
         else:
             label = f"Also use this code for {run}, instead of v{playing.version}"
-            found.append(UploadOffer(run.slug, label, f"{price} {_RISK}"))
+            found.append(
+                UploadOffer(run.slug, label, f"It is {_lateness(run, None, days)} {_RISK}")
+            )
     return found
 
 
@@ -96,24 +98,27 @@ def _in_window(offer: Offer, agent: Agent) -> LatePenalty | None:
     if is_kept or alone is None or alone.pk != agent.pk:
         return None
     days = offer.deadline.days_late(first_upload(agent), run.course.zone)
-    late, version = _lateness(run, offer.deadline, days), kept.version if kept else None
+    version = kept.version if kept else None
     if playing and playing.pk == agent.pk:
         instead = f" instead of v{version}" if kept else ""
+        late = _lateness(run, offer.deadline, days)
         message = f"v{agent.version} is {late} It plays there{instead} after {_end(offer)}."
         return LatePenalty(run, days, message, kept_version=version)
-    stays = f"Your team keeps v{playing.version} for {run}." if playing else ""
+    keeps = f"keeps v{playing.version} for" if playing else "has no entry in"
     message = (
-        f"{stays} You can choose v{agent.version} instead until {_end(offer)}. It is {late} {_RISK}"
+        f"Your team {keeps} {run}. Until {_end(offer)}, you can choose v{agent.version} for it."
+        f" That is {_lateness(run, None, days)} {_RISK}"
     )
-    return LatePenalty(run, days, message.strip(), needs_choice=True, kept_version=version)
+    return LatePenalty(run, days, message, needs_choice=True, kept_version=version)
 
 
-def _lateness(run: Tournament, deadline: Deadline, days: int) -> str:
-    """Return the end of a sentence about code, with the price of its lateness."""
+def _lateness(run: Tournament, deadline: Deadline | None, days: int) -> str:
+    """Return the end of a sentence about code, with its price. A `deadline` adds the run's name."""
+    where = f" for {run}" if deadline else ""
     if not days:
-        return f"free of the late penalty in {run}."
-    late = f"{counted(days, 'day')} late for {run}"
-    if deadline.free_until:
+        return f"free of the late penalty{where}."
+    late = f"{counted(days, 'day')} late{where}"
+    if deadline and deadline.free_until:
         late += f" (due {deadlines.format_moment(deadline.free_until, run.course.zone)})"
     rates = Rates(run.course_id).of(run)
     costs = [

@@ -88,13 +88,14 @@ def _terms(grading: Grading, terms: Terms, names: Names) -> Iterator[str]:
 
 
 def _earlier_terms(grading: Grading, days: Mapping[int, Any], names: Names) -> Iterator[str]:
-    """Give only the lines that differ from the current terms."""
+    """Give the lines that differ from the current terms, and all parts if any part differs."""
     current = list(_terms(grading, grading.terms, names))
     for terms in grading.all_terms[:-1] if grading.series_id else ():
         own = [day for run, day in days.items() if grading.terms_of(run) is terms]
-        lines = list(_terms(grading, terms, names))
-        if terms.scheme.parts == grading.scheme.parts:
-            lines = [line for line in lines if line not in current]
+        scheme = terms.scheme
+        changed = () if scheme.parts == grading.scheme.parts else scheme.parts
+        parts = [describe_part(part, scheme, names) for part in changed]
+        lines = [one for one in _terms(grading, terms, names) if one in parts or one not in current]
         if grading.late_penalty and not terms.late.daily:
             lines.append(NO_PENALTY)
         if terms.scheme.most != grading.most:
