@@ -35,7 +35,7 @@ from .comparison import unreleased
 from .models import CalculatedGrade, Grade, Grading, Recalculation
 
 KIND = "grades"
-CALCULATION_VERSION = 3
+CALCULATION_VERSION = 2
 """Increase this when a release changes grades or explanations, so that they are recalculated."""
 RETRY_AFTER = timedelta(minutes=10)
 """Time after which a calculation that has failed is queued again."""
@@ -77,10 +77,15 @@ def for_release(grading: Grading) -> list[Grade]:
     These grades cannot be stored, because the stored ones must leave hidden runs out.
     """
     digest = _digest(grading)
-    if digest == grading.calculated_from:
+    if digest == grading.calculated_from and not lacks_basis(grading):
         return stored(grading)
     calculate = partial(calculate_grades, grading)
     return _for_release.get((grading.pk, digest), calculate, refresh_after=_KEEP_SECONDS)
+
+
+def lacks_basis(grading: Grading) -> bool:
+    """Return True if an earlier release stored the grades. They explain no change."""
+    return grading.calculated.filter(basis="").exists()
 
 
 def catch_up(grading: Grading) -> bool:
@@ -248,7 +253,8 @@ def _digest(grading: Grading) -> str:
         list(people.values_list("pk", "user", "role", "has_left")),
         list(Team.objects.filter(course=course).order_by("pk").values_list("pk", "name")),
         sorted(days_late(sources).items()) if grading.has_late_penalty else [],
-        is_provisional(grading),
-        bool(graded and graded.has_qualification),
+        # These two are left out unless they apply, so that release 0.9.0's digests still match.
+        *["provisional"] * is_provisional(grading),
+        *["qualification"] * bool(graded and graded.has_qualification),
     )
     return repr_digest(inputs)

@@ -102,7 +102,8 @@ def _scheme_links(source: release.Source, shown: Grading) -> list[dict[str, Any]
 def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, Any]:
     if obstacle := selectors.publication_blocker(grading):
         return {"grading": grading, "obstacle": obstacle}
-    grades = calculated.for_release(grading) if grading.released_runs else None
+    is_stored = not (grading.released_runs or calculated.lacks_basis(grading))
+    grades = None if is_stored else calculated.for_release(grading)
     preview = selectors.preview_of(grading, grades, with_users=False)
     if preview.is_pending and not is_browsing(posted):  # waiting would lose the selection
         return {"grading": grading, "preview": preview, "is_pending": True}

@@ -110,6 +110,16 @@ def test_rises_and_falls_name_the_new_run(league, staff, ada):
     assert all("2 Oct" in reason(one) for one in lines)
 
 
+def test_grades_that_an_earlier_release_stored_are_explained_too(league, staff, ada):
+    release(league, ada)
+    play(league.series, 2, upset=True)
+    calculated.refresh(league)
+    for rows in (league.grades, league.calculated):
+        rows.update(basis="")
+    lines = lines_of(staff.get(f"/gradings/{league.pk}/publish/")).values()
+    assert [reason(one) for one in lines] == ["2 Oct new, 40", "2 Oct new, 100"]
+
+
 def test_a_kept_grade_has_both_values_and_can_be_lowered_in_its_line(final, staff, rivals):
     job = Tournament.objects.get(name="Run 1").jobs.get(
         first__team__in=rivals, second__team__in=rivals
