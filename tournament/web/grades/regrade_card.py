@@ -12,13 +12,16 @@ from tournament.core.plurals import counted
 from tournament.web.release.reasons import shortened
 
 MAX_ROWS = 25  # keeps the page under 150 kB
+_EXACT = (
+    "This tournament started while shares were not yet rounded, so two thirds fall short of 66.67%."
+    " They will be rounded if you change the marks or regrade."
+)
 
 
 def earlier_runs_note(grading: Grading) -> str:
     """Return what saving does to the runs that have started, or "" if it needs no choice."""
     if not (grading.pk and grading.series):
-        is_exact = grading.earlier_terms is not None
-        return "Unless you change the marks, shares are compared without rounding." * is_exact
+        return _EXACT if grading.earlier_terms else ""
     days = [run.night for run in schemes.started_runs(grading) if run.night]
     if not days:
         return ""
@@ -45,9 +48,9 @@ class RegradeCard:
             f"The marks of {counted(sum(count for _, count in effects), 'student')} would change."
             f" Grades going down: {down}. Grades going up: {up}."
         )
-        return text + f" The list has the first {MAX_ROWS} of {len(rows)} rows." * (
-            len(rows) > MAX_ROWS
-        )
+        if len(rows) > MAX_ROWS:
+            text += f" The list has the first {MAX_ROWS} of {len(rows)} rows."
+        return text
 
     @property
     def rows(self) -> list[Row]:
