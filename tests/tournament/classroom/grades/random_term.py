@@ -114,7 +114,10 @@ class Term:
 
     def add_team(self, age):
         """Older teams win. A baseline's age is not a whole number."""
-        names = {"name": f"Team {age}", "slug": f"t{self.course.pk}-{round(10 * age)}"}
+        names = {
+            "name": f"Team {age} of {self.course}",
+            "slug": f"t{self.course.pk}-{round(10 * age)}",
+        }
         team = Team.objects.create(course=self.course, is_baseline=age not in TEAMS, **names)
         if team.is_baseline:
             code = store.put(builtin_team("baseline").to_zip())
