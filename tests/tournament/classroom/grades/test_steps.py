@@ -129,6 +129,44 @@ def test_a_grade_of_an_earlier_release_is_explained_as_far_as_its_numbers_go():
     ]
 
 
+def test_a_changed_run_that_does_not_count_has_no_effect():
+    old, new = grade(run(90), run(50), best=1), grade(run(90), run(60), best=1)
+    assert [step.shown for step in steps_between(old, new)] == ["no effect"]
+
+
+def test_a_small_rise_has_a_plus_sign_and_an_excuse_has_no_number():
+    assert shown(grade(run(50)), grade(run("50.5")))[0][1] == "+0.5"
+    assert shown(grade(run(50)), grade(run(50), override=(EXCUSE, 0))) == [("Excused", "")]
+
+
+def test_a_new_maximum_can_leave_a_rounding_step():
+    runs = run(1), run(0), run(0)
+    assert shown(grade(*runs), grade(*runs, most=200))[1:] == [("Rounding", "+0.01")]
+    old = grade(run(50))._replace(basis="")
+    assert shown(old, grade(run("50.01"))) == [(UNKNOWN, "+0.01")]
+
+
+@pytest.mark.parametrize(
+    ("is_series", "text"),
+    [(True, "1 Mar new, 50"), (False, "Result missed → 50 (now took part)")],
+)
+def test_a_grade_from_an_override_alone_gains_and_loses_a_result(is_series, text):
+    without = Mark(Decimal(70), Decimal(100), overrides=(Rule(SET, Decimal(70), Decimal(100)),))
+    played = grade(run(50), override=(SET, 70), is_series=is_series)
+    assert shown(without, played) == [(text, "+50"), ("Effect of an override", f"{MINUS}50")]
+    assert shown(played, without)[0] == ("No longer has a result", f"{MINUS}50")
+
+
+def test_an_earlier_release_knows_which_runs_were_missed():
+    old = grade(RunFacts(), is_series=False)._replace(basis="", entry=None)
+    assert shown(old, grade(run(50), is_series=False)) == [
+        ("Result missed → 50 (now took part)", "+50")
+    ]
+    old = grade(run(90), RunFacts())._replace(basis="", runs=[1, 2], run_marks={"1": "90"})
+    assert shown(old, grade(run(90), run(50))) == [("2 Mar missed → 50 (now took part)", "+25")]
+    assert shown(old, grade(run(90))) == [("An earlier run is no longer graded", "+45")]
+
+
 @pytest.mark.parametrize("seed", range(5))
 def test_the_steps_account_for_the_whole_difference(seed):
     rng = Random(seed)
