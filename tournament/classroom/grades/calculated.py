@@ -33,6 +33,7 @@ from tournament.domain.tournaments.states import LIVE_STATES
 from .calculation import calculate_grades, graded_tournaments, is_provisional
 from .comparison import unreleased
 from .models import CalculatedGrade, Grade, Grading, Recalculation
+from .terms import ROUNDED
 
 KIND = "grades"
 CALCULATION_VERSION = 2
@@ -242,9 +243,10 @@ def _digest(grading: Grading) -> str:
     participants = Participant.objects.filter(entry__tournament__in=sources).aggregate(
         rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
     )
+    has_started = any(one.started_at for one in sources)
     inputs = (
         CALCULATION_VERSION,
-        grading.digest_values,
+        [value for value in grading.digest_values if has_started or value != ROUNDED],
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
         events.exclude(action__in=(Action.GRADES, Action.PRUNED)).count(),

@@ -21,7 +21,7 @@ from tournament.domain.tournaments.models import Tournament
 
 from . import rules, stored_parts
 from .explanations import Explanation
-from .terms import FIELDS, Terms, document_of
+from .terms import FIELDS, Terms, document_of, history_for_digest
 
 MAX_COMMENT = 300
 RULES = (
@@ -181,9 +181,9 @@ class Grading(models.Model):
         Newer fields are left out unless they are set, so that earlier digests still match.
         """
         unset = "" if self.late_penalty_cap else "late_penalty_cap"
-        documents = (self.parts, self.earlier_terms)
-        parts, earlier = (one and json.dumps(one, sort_keys=True) for one in documents)
-        newer = (parts, self.maximum, earlier)
+        parts = self.parts and json.dumps(self.parts, sort_keys=True)
+        current = document_of({name: getattr(self, name) for name in FIELDS})
+        newer = (parts, self.maximum, history_for_digest(self.earlier_terms, current))
         older = (getattr(self, name) for name in (*RULES, *SOURCE) if name != unset)
         return [*older, *filter(None, newer)]
 

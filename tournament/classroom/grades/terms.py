@@ -6,6 +6,7 @@ ones for the runs that have started, so a run that is not listed there has the c
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from decimal import Decimal
@@ -25,6 +26,7 @@ FIELDS = (
     *stored_parts.NO_MARKS,
     *("parts", "maximum", "confidence", "late_penalty", "late_penalty_cap"),
 )
+ROUNDED = "rounded"
 Document = dict[str, Any]
 """The `FIELDS` that are set, with decimals as text. A migration adds `is_exact` (see `Scheme`)."""
 
@@ -79,3 +81,21 @@ def with_runs_kept(
         if runs and group["terms"] != new:
             found.append({"terms": group["terms"], "runs": runs})
     return found or None
+
+
+def history_for_digest(earlier: list[Document] | None, current: Document) -> str:
+    """Return text that changes whenever `Grading.earlier_terms` changes the terms of a run.
+
+    It is empty for the exact thresholds that the upgrade to 0.18 records, so that calculations
+    stored before it stay current. Regrading those runs must then change the text instead.
+    """
+    if not earlier:
+        return ROUNDED if any(map(_has_decimals, current.get("parts", []))) else ""
+    is_upgrade = [group["terms"] for group in earlier] == [current | {"is_exact": True}]
+    return "" if is_upgrade else json.dumps(earlier, sort_keys=True)
+
+
+def _has_decimals(part: Document) -> bool:
+    shares = [share for share, _ in part.get("steps") or part.get("lines") or ()]
+    shares += [one.get("win_rate") for one in (part, part.get("condition", {}))]
+    return any(isinstance(share, float) and share % 1 for share in shares)

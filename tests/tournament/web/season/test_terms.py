@@ -185,13 +185,17 @@ def test_the_upgrade_keeps_exact_thresholds_for_runs_that_have_started(league, c
         lock(course)
         course.gradings.create(name="Whole", series=league.series, parts=league.grading.parts)
         Grading.objects.filter(pk=league.grading.pk).update(parts=parts)
+        of_earlier_release = Grading.objects.first().digest_values[:-1]  # without `ROUNDED`
         migration.keep_exact_thresholds(apps, None)
     column, unaffected = Grading.objects.all()
+    assert column.digest_values == of_earlier_release, "The stored grades stay current."
     assert unaffected.earlier_terms is None
     assert column.terms_of(column.earlier_terms[0]["runs"][0]).late == (10, 30)
     league.play(DAYS[1])
     Job.objects.filter(outcome="first").update(first_wins=2, second_wins=1)
     Job.objects.filter(outcome="second").update(first_wins=1, second_wins=2)
     assert marks(league, OWLS) == ["0", "8"]
+    calculated.refresh(column)
     edit(league, edit(league, regrade="on"))
     assert marks(league, OWLS) == ["8", "8"]
+    assert Grading.objects.first().digest_values != of_earlier_release
