@@ -165,7 +165,7 @@ def _other_cause(old: Mark, new: Mark, rest: Decimal) -> str:
 
 
 def _override_cause(old: Mark, new: Mark) -> str:
-    """The same override can add more or less to another result, because it sets or limits it."""
+    """An unchanged override can have another effect when the result or the maximum changes."""
     if not new.overrides:
         return "Override removed"
     if (old.result, old.most) != (new.result, new.most):

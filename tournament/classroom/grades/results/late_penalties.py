@@ -1,4 +1,4 @@
-"""What it costs a team to be late, and what it can choose, for its pages and commands."""
+"""Late penalties and late-window choices of a team, for its pages and commands."""
 
 from __future__ import annotations
 
