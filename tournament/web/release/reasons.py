@@ -26,7 +26,8 @@ def shortened(steps: list[Step]) -> list[Step]:
     """Merge the steps with the smallest effects, so that the list still adds up."""
     if len(steps) <= MAX_STEPS:
         return steps
-    smallest = sorted(steps, key=lambda step: -abs(step.effect or ZERO))[MAX_STEPS - 1 :]
-    rest = sum((step.effect or ZERO for step in smallest), ZERO)
-    shown = [step for step in steps if step not in smallest]
+    effects = {number: step.effect or ZERO for number, step in enumerate(steps)}
+    smallest = sorted(effects, key=lambda number: -abs(effects[number]))[MAX_STEPS - 1 :]
+    rest = sum((effects[number] for number in smallest), ZERO)
+    shown = [step for number, step in enumerate(steps) if number not in smallest]
     return [*shown, Step(f"{len(smallest)} other changes", rest)]

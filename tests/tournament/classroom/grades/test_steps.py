@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from tournament.classroom.grades.basis import Basis, RunFacts
-from tournament.classroom.grades.comparison.steps import UNKNOWN, steps_between
+from tournament.classroom.grades.comparison.steps import UNKNOWN, Step, steps_between
 from tournament.classroom.grades.rules import ADJUST, EXCUSE, SET, Mark, Rule, with_overrides
 from tournament.web.release.reasons import MAX_STEPS, shortened
 
@@ -186,3 +186,9 @@ def test_the_steps_account_for_the_whole_difference(seed):
         assert len(shortened(steps)) == min(len(steps), MAX_STEPS)
         for found in (steps, shortened(steps)):
             assert sum(step.effect for step in found) == new.value - old.value
+
+
+def test_a_shortened_list_adds_up_although_its_steps_are_alike():
+    steps = [Step("An earlier run is no longer graded", Decimal(-1))] * (MAX_STEPS + 2)
+    found = shortened(steps)
+    assert (len(found), sum(step.effect for step in found)) == (MAX_STEPS, -len(steps))
