@@ -99,13 +99,10 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
         form.errors.clear()
     status = 422 if form.errors else 200
     is_saved = form.is_valid() and not is_preview
-    regrade, context["regrade"] = (
-        bool(is_saved and grading.pk and form.cleaned_data["regrade"]),
-        None,
-    )
-    if regrade and (effect := effect_of(grading, form.settings)).digest != request.POST.get(
-        "effect"
-    ):
+    regrade = bool(is_saved and grading.pk and form.cleaned_data["regrade"])
+    effect = effect_of(grading, form.settings) if regrade else None
+    context["regrade"] = None
+    if effect and effect.digest != request.POST.get("effect"):
         context["regrade"] = RegradeCard(effect)
     elif is_saved:
         seen, before = form.cleaned_data["seen"], grading.terms
