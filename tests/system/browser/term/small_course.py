@@ -6,7 +6,6 @@ import os
 import sys
 from datetime import time
 from decimal import Decimal
-from unittest import mock
 
 import django
 
@@ -93,5 +92,4 @@ class SmallCourse(site.Term):
 if __name__ == "__main__":
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     django.setup()
-    with mock.patch.object(site, "Term", SmallCourse):
-        site.main(int(sys.argv[1]))
+    site.main(int(sys.argv[1]), SmallCourse)
