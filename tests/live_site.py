@@ -7,6 +7,7 @@ state without sending requests to the processes under test.
 from __future__ import annotations
 
 import os
+import re
 import signal
 import socket
 import sqlite3
@@ -20,6 +21,12 @@ from tests.migrated_db import copy_migrated_db
 from tests.subprocesses import WAIT_TIMEOUT, Service, await_true, command_of
 
 ROOT = Path(__file__).resolve().parents[1]
+# gunicorn and Celery rename their processes if setproctitle is installed, as after `make mutants`.
+_COMMANDS = {
+    "web": re.compile("gunicorn"),
+    "worker": re.compile(r"manage\.py worker\b|celeryd"),
+    "master": re.compile(r"manage\.py master\b"),
+}
 
 
 def free_port() -> int:
@@ -140,11 +147,10 @@ class Site(Service):
 
     def process(self, name: str) -> int:
         """Wait for the site's "web", "worker" or "master" process to start, and return its PID."""
-        marker = {"web": "gunicorn", "worker": " worker ", "master": " master "}[name]
 
         def find_pid() -> int | None:
             children = direct_children(self.pid)
-            return next((pid for pid in children if marker in f"{command_of(pid)} "), None)
+            return next((pid for pid in children if _COMMANDS[name].search(command_of(pid))), None)
 
         return int(self.wait_for(find_pid, f"{name} runs"))
 
