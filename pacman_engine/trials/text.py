@@ -69,7 +69,7 @@ def idle_warnings(replay: Replay, side: Side) -> Iterator[str]:
         one.agent: one
         for one in stalls
         if Side.of(one.agent) is side and one.turns >= limit
-        if has_lost or (not one.is_at_post and one.opponent is None)
+        if has_lost or not (one.is_at_post or one.is_near_enemy)
     }
     if long:
         who = "Both agents" if len(long) > 1 else f"Agent {min(long)}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -18,6 +19,7 @@ class Pattern(StrEnum):
     SMALL_LOADS = "small-loads"
     NO_ATTACK = "no-attack"
     NO_DEFENDER = "no-defender"
+    FOLLOWING = "following"
     WEAK_DEFENCE = "weak-defence"
     CAPSULES = "capsules"
 
@@ -36,6 +38,7 @@ _LABELS = {
     Pattern.SMALL_LOADS: "Carrying little food per trip",
     Pattern.NO_ATTACK: "Not attacking",
     Pattern.NO_DEFENDER: "Leaving your half undefended",
+    Pattern.FOLLOWING: "Following invaders without catching them",
     Pattern.WEAK_DEFENCE: "Letting invaders escape",
     Pattern.CAPSULES: "The opponent's capsules",
 }
@@ -46,9 +49,16 @@ class Finding(NamedTuple):
 
     `sentence` states only facts of the replay. `cost` is an estimate in points, which serves only
     to compare findings and is never shown. `move` is the frame that shows the pattern best.
+    `tip` says what to try, under the match's rules.
     """
 
     pattern: Pattern
     sentence: str
     move: int
     cost: float
+    tip: str = ""
+
+
+def main_pattern(costs: Mapping[Pattern, float]) -> Pattern:
+    """Return the costliest pattern. Weak defence comes last, because it only restates the score."""
+    return max(costs, key=lambda pattern: (pattern is not Pattern.WEAK_DEFENCE, costs[pattern]))

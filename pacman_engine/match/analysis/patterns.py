@@ -8,12 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from pacman_engine.match.analysis.chases import failed_chases
 from pacman_engine.match.analysis.events import Death
-from pacman_engine.match.analysis.findings import Finding, Pattern
+from pacman_engine.match.analysis.findings import Finding, Pattern, main_pattern
 from pacman_engine.match.analysis.history import History, agents_of, total
 from pacman_engine.match.analysis.stalls import MIN_TURNS, Stall, conceded_during, is_stand_off
 from pacman_engine.match.analysis.table import percentage
 from pacman_engine.match.analysis.terrain import dead_ends, steps_to_border
+from pacman_engine.match.analysis.tips import tip
 from pacman_engine.match.text import format_count
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.faults import Side
@@ -40,11 +42,16 @@ def costliest(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -
         *_undelivered(history, side),
         *_small_loads(history, side),
         *_capsules(history, side),
+        *_following(history, side),
         *_defence(history, side),
     ]
     needed = max(_MIN_COST, -history.lead(side) * _MIN_SHARE_OF_MARGIN)
-    supported = (one for one in findings if one.cost >= needed)
-    return max(supported, key=lambda one: one.cost, default=None)
+    by_cost = sorted(findings, key=lambda one: one.cost)
+    supported = {one.pattern: one for one in by_cost if one.cost >= needed}
+    if not supported:
+        return None
+    pattern = main_pattern({pattern: one.cost for pattern, one in supported.items()})
+    return supported[pattern]._replace(tip=tip(pattern, history.rules))
 
 
 def _food_missed(history: History, side: Side) -> float:
@@ -79,7 +86,7 @@ def _stuck(history: History, side: Side, own: Sequence[Sequence[Stall]]) -> Iter
     pattern, behaviour = Pattern.STUCK, longest.behaviour
     if is_stand_off(history, longest):
         pattern = Pattern.STAND_OFF
-        behaviour = f"was in a stand-off with agent {longest.opponent} at the border"
+        behaviour = f"was in a stand-off with agent {longest.blocker} at the border"
     turns = history.turns(longest.agent)
     since = "the start" if longest.first == turns[0] else f"move {longest.first}"
     until = "the end" if longest.last > turns[-1] else f"move {longest.last}"
@@ -138,13 +145,14 @@ def _eaten(history: History, side: Side) -> Iterator[Finding]:
     closed = dead_ends(history.layout)
     trapped = [one for one in deaths if one.cell in closed]
     cost = _deaths_cost(history, side, deaths)
-    if 2 * worst.lost > lost and worst.lost > _LARGE_LOAD:
+    is_one_load = 2 * worst.lost > lost and worst.lost > _LARGE_LOAD
+    if is_one_load and lost - worst.lost <= _LARGE_LOAD:
         place = " in a dead end" if worst in trapped else ""
         sentence = (
             f"Agent {worst.agent} was eaten{place} at move {worst.move} and lost {worst.lost} food."
         )
         yield Finding(Pattern.EATEN_WITH_FOOD, sentence, worst.move, cost)
-    elif lost >= _LARGE_LOAD * len(deaths) and len(deaths) > 1:
+    elif is_one_load or (lost >= _LARGE_LOAD * len(deaths) and len(deaths) > 1):
         sentence = f"{eaten}{loss}, including {worst.lost} at move {worst.move}."
         yield Finding(Pattern.EATEN_WITH_FOOD, sentence, worst.move, cost)
     elif len(trapped) >= _MIN_DEATHS and 2 * len(trapped) > len(deaths):
@@ -193,11 +201,26 @@ def _capsules(history: History, side: Side) -> Iterator[Finding]:
         return
     gains = [f"ate {len(taken)} food"] if taken else []
     gains += [f"made {format_count(len(deaths), 'kill')}"] if deaths else []
-    sentence = f"While its capsules were active, the opponent {' and '.join(gains)}."
+    sentence = f"The opponent {' and '.join(gains)} after it had eaten a capsule."
     conceded = min(len(taken), total(history.scored_by(side.other)))
     cost = _CAPSULE_SHARE * conceded + _deaths_cost(history, side, deaths)
     move = deaths[0].move if deaths else taken[0].move
     yield Finding(Pattern.CAPSULES, sentence, move, cost)
+
+
+def _following(history: History, side: Side) -> Iterator[Finding]:
+    chases = list(failed_chases(history, side))
+    # Both ghosts can follow one invader, and one trip can have several chases.
+    conceded = total([*frozenset().union(*(one.scored for one in chases))])
+    if conceded <= _LARGE_LOAD:
+        return
+    worst = max(chases, key=lambda one: (total([*one.scored]), one.last - one.first))
+    gain = "brought {} food home" if history.rules.carries_food else "ate {} food meanwhile"
+    sentence = (
+        f"Agent {worst.ghost} followed agent {worst.invader} between moves {worst.first} and "
+        f"{worst.last} without catching it, and that invader {gain.format(total([*worst.scored]))}."
+    )
+    yield Finding(Pattern.FOLLOWING, sentence, worst.first, _PREVENTABLE_SHARE * conceded)
 
 
 def _defence(history: History, side: Side) -> Iterator[Finding]:

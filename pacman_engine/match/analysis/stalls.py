@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pacman_engine.distances import maze_distances
 from pacman_engine.layout import Cell
-from pacman_engine.match.analysis.history import History, teammate, total
+from pacman_engine.match.analysis.history import History, agents_of, teammate, total
 from pacman_engine.match.analysis.terrain import columns_from_border
 from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.faults import Side
@@ -33,8 +33,9 @@ class Stall(NamedTuple):
     """A period without progress, from frame `first` to frame `last`.
 
     `path` has the agent's cell before each of its turns in the period, and after the last one.
-    `is_at_post` is True if a defender might have chosen the place on purpose. `opponent` is
-    the enemy that was close by for most of the period, if any.
+    `is_at_post` is True if a defender might have chosen the place on purpose. `is_near_enemy`
+    is True if an enemy was close by for most of the period, and `blocker` is the nearest such
+    enemy that could eat the agent if it advanced.
     """
 
     agent: int
@@ -42,7 +43,8 @@ class Stall(NamedTuple):
     last: int
     path: Sequence[Cell]
     is_at_post: bool
-    opponent: int | None
+    is_near_enemy: bool
+    blocker: int | None
 
     @property
     def turns(self) -> int:
@@ -80,7 +82,7 @@ def conceded_during(history: History, stall: Stall) -> int:
 
 def is_stand_off(history: History, stall: Stall) -> bool:
     columns = (columns_from_border(history.layout, cell) for cell in set(stall.path))
-    return stall.opponent is not None and max(columns) < _NEAR
+    return stall.blocker is not None and max(columns) < _NEAR
 
 
 def _confined_periods(history: History, agent: int) -> Iterator[Stall]:
@@ -92,17 +94,29 @@ def _confined_periods(history: History, agent: int) -> Iterator[Stall]:
             is_at_post = _is_at_home(history, agent, first, last) and _is_post(
                 states[first], agent, path[stop - 1]
             )
-            opponent = _close_opponent(states[first:last:AGENTS], agent)
-            yield Stall(agent, first, last, path[start:stop], is_at_post, opponent)
+            period = states[first:last:AGENTS]
+            near = _close_enemies(period, agent)
+            blocker = next((one for one in near if _can_eat(period, one, agent)), None)
+            yield Stall(agent, first, last, path[start:stop], is_at_post, bool(near), blocker)
 
 
-def _close_opponent(states: Sequence[State], agent: int) -> int | None:
+def _close_enemies(states: Sequence[State], agent: int) -> list[int]:
+    """Return the enemies that were close to the agent in most of the states, nearest first."""
     distances = maze_distances(states[0].layout)
-    for enemy in range(1 - agent % 2, AGENTS, 2):
-        steps = (distances[one.agents[agent].cell][one.agents[enemy].cell] for one in states)
-        if sum(one <= _CLOSE for one in steps) >= _CLOSE_SHARE * len(states):
-            return enemy
-    return None
+    steps = {
+        enemy: [distances[one.agents[agent].cell][one.agents[enemy].cell] for one in states]
+        for enemy in agents_of(Side.of(agent).other)
+    }
+    needed = _CLOSE_SHARE * len(states)
+    close = (enemy for enemy in steps if sum(one <= _CLOSE for one in steps[enemy]) >= needed)
+    return sorted(close, key=lambda enemy: sum(steps[enemy]))
+
+
+def _can_eat(states: Sequence[State], enemy: int, agent: int) -> bool:
+    """Return True if the enemy was mostly a ghost that was not scared, or scared the agent."""
+    pairs = ((one.agents[enemy], one.agents[agent]) for one in states)
+    threats = sum(bool(own.scared) if other.is_pacman else not other.scared for other, own in pairs)
+    return 2 * threats >= len(states)
 
 
 def _uneventful_runs(history: History, agent: int) -> Iterator[range]:

@@ -38,7 +38,12 @@ class Analysis(NamedTuple):
                 for row in self.rows
             ],
             "findings": {
-                str(side): {"code": str(one.pattern), "text": one.sentence, "move": one.move}
+                str(side): {
+                    "code": str(one.pattern),
+                    "text": one.sentence,
+                    "tip": one.tip,
+                    "move": one.move,
+                }
                 for side, one in self.findings.items()
             },
         }
@@ -65,8 +70,7 @@ def analyse(replay: Mapping[str, Any], states: Sequence[State] = ()) -> Analysis
     )
 
 
-def loss_sentence(replay: Mapping[str, Any], side: Side) -> str | None:
-    """Return the sentence about the pattern that cost `side` the most, if there is one."""
+def finding_of(replay: Mapping[str, Any], side: Side) -> Finding | None:
+    """Return the pattern that cost `side` the most, if there is a clear one."""
     analysis = analyse(replay)
-    finding = analysis.findings.get(side) if analysis else None
-    return finding.sentence if finding else None
+    return analysis.findings.get(side) if analysis else None

@@ -73,7 +73,8 @@ class LiveViewer {
   }
 
   withAnalysis(result) {
-    const text = [this.player.playback.finding(this.side)?.text, result.text].filter(Boolean).join(" ");
+    const finding = this.player.playback.finding(this.side);
+    const text = [finding?.text, finding?.tip, result.text].filter(Boolean).join(" ");
     return { ...result, text, table: this.player.summary.table };
   }
 

@@ -39,9 +39,10 @@ export function analysisTable(player) {
 }
 
 export function findingParagraph(player, side) {
-  const { text, move } = player.playback.finding(side);
+  const { text, tip, move } = player.playback.finding(side);
   const watch = element("button", { type: "button", className: "link" }, "Watch");
   watch.addEventListener("click", () => player.watch(move));
   const team = element("strong", {}, `${player.playback.team(side)}: `);
-  return element("p", { className: `viewer-finding viewer-${side}` }, team, text, " ", watch);
+  const advice = tip ? element("span", { className: "viewer-tip" }, tip) : "";
+  return element("p", { className: `viewer-finding viewer-${side}` }, team, text, " ", watch, advice);
 }

@@ -41,7 +41,7 @@ export async function start(container) {
     const first = [player.playback.forfeitingSide, open].find((side) => logLoaders[side]);
     if (first) await player.panel.open(first);
     const isUntouched = window.scrollY === 0 && !container.closest("[data-compare]");
-    if (player.clock.frame && isUntouched) player.revealBoard();
+    if (isUntouched && (player.clock.frame || player.isBoardCovered())) player.revealBoard();
     return player;
   } catch (error) {
     container.append(errorElement(error));

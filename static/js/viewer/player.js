@@ -24,6 +24,7 @@ import { Timeline } from "./timeline.js";
 const LEAD_IN_MOVES = 16;
 const TEXT_INTERVAL_MS = 300;
 const SMALL_SCREEN = 600; // Pixels. On smaller screens, the board and its controls fill the whole screen.
+const ONE_COLUMN = "(max-width: 760px)"; // As in viewer.css.
 const MIN_BOARD_HEIGHT = 200; // Pixels.
 
 export class Player {
@@ -53,7 +54,9 @@ export class Player {
     container.replaceChildren(frame);
     if (isPane) this.controls.keys.before(this.panel.element);
     else {
-      this.summary.line.after(this.summary.fault ?? "");
+      // On a phone, the summary begins below the first screen.
+      const ownFinding = matchMedia(ONE_COLUMN).matches && own.map((side) => this.summary.findings[side]).find(Boolean);
+      this.summary.line.after(this.summary.fault ?? (ownFinding || ""));
       this.main.append(this.status);
       const parts = [this.summary.element, this.panel.element];
       // After a forfeit, the error in the panel matters more than the figures.
@@ -137,6 +140,12 @@ export class Player {
   onClockChange() {
     this.controls.update();
     if (this.clock.playing) this.revealBoard(this.clock.reducedMotion ? "auto" : "smooth");
+  }
+
+  // Return true if the controls, which stay in view on a phone, hide the end of the board.
+  isBoardCovered() {
+    const board = this.board.element.getBoundingClientRect(), { top } = this.deck.getBoundingClientRect();
+    return board.top < top && top < board.bottom - 1;
   }
 
   // Scroll the page so that the board and its controls are visible.

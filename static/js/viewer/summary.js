@@ -21,7 +21,9 @@ export class Summary {
     this.line = teamLine(playback, this.lead);
     const decided = playback.decided && this.decided((move) => player.jump(move));
     const ended = element("p", {}, element("strong", {}, `${formatSentence(playback, headline)}.`));
-    const findings = ["red", "blue"].filter((side) => playback.finding(side)).map((side) => findingParagraph(player, side));
+    const sides = ["red", "blue"].filter((side) => playback.finding(side));
+    this.findings = Object.fromEntries(sides.map((side) => [side, findingParagraph(player, side)]));
+    const findings = Object.values(this.findings);
     this.element = element("section", { className: "viewer-summary", "aria-label": "Result" }, ended, ...findings);
     if (playback.fault) this.faultLine(decided);
     else if (reason[1]) ended.append(` ${formatSentence(playback, reason)}.`);

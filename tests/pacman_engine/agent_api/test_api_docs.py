@@ -15,6 +15,8 @@ import pytest
 
 from pacman_engine.agent_api import importing
 from pacman_engine.agent_api.spelling import is_camel
+from pacman_engine.layout import load_layout
+from pacman_engine.match.analysis.terrain import dead_ends
 from tests.pacman_engine.agent_api.test_students_guide import BLOCKS, DOCS, TEAMS, play
 
 API = (DOCS / "api.md").read_text(encoding="utf-8")
@@ -102,6 +104,10 @@ def test_the_recipes_work_in_an_agent(names: dict[str, Any]) -> None:
     assert results["step_home"] in state.getLegalActions(agent.index)
     assert results["nearest_food"] in names["food"].asList()
     assert all(results["guesses"].values())
+    entrances, layout = results["find_entrances"], load_layout("nightgarden")
+    assert set(entrances) >= dead_ends(layout) != set()
+    assert not set(entrances) & set(entrances.values())
+    assert results["safe_food"] == names["food"].asList(), "no ghost is in sight yet"
     seen = results["with_all_opponents"]
     assert all(seen.getLegalActions(enemy) for enemy in agent.getOpponents(state))
 

@@ -28,6 +28,15 @@ def test_two_clicks_lead_from_a_lost_pairing_to_the_deciding_move(open_page: Ope
     expect(page.locator("#debug")).to_contain_text("Late Risers")
 
 
+def test_on_a_phone_the_controls_do_not_cover_the_board(open_page: OpenPage):
+    page = open_page(width=360)
+    page.set_viewport_size({"width": 360, "height": 640})
+    page.goto("/matches/1/")
+    expect(page.locator(".viewer-board")).to_be_in_viewport(ratio=1)
+    board, deck = (page.locator(f".viewer-{part}").bounding_box() for part in ("board", "deck"))
+    assert board["y"] + board["height"] <= deck["y"] + 1
+
+
 def test_a_visitor_sees_the_board_but_no_debug_panel(open_page: OpenPage):
     page = open_page(width=360)
     page.goto("/matches/1/#move=40")

@@ -137,11 +137,20 @@ def test_a_loss_opens_at_its_finding_and_figures_lead_to_their_moves(open_viewer
         page_of(playback, [build_debug_log(replay, Side.BLUE, TeamLog().document())])
     )
     expect(page.locator(".viewer-finding")).to_contain_text(f"<b>Bob's</b>: {finding['text']}")
+    expect(page.locator(".viewer-finding")).to_contain_text(finding["tip"])
     expect_move(page, max(0, finding["move"] - 16), 484)
     first, second = playback["analysis"]["rows"][0]["cells"][0]["moves"]
     for move in (first, second, first):
         page.get_by_role("row", name="Agent 0").get_by_role("button").first.click()
         expect_move(page, move, 484)
+
+
+def test_on_a_phone_the_sentence_about_a_loss_is_on_the_first_screen(open_viewer: Open) -> None:
+    replay = match({0: RAID + "-" * 120})
+    log = build_debug_log(replay, Side.BLUE, TeamLog().document())
+    page = open_viewer(page_of(build_playback(replay), [log]), width=360)
+    for part in (".viewer-stage .viewer-tip", ".viewer-board", ".viewer-controls"):
+        expect(page.locator(part)).to_be_in_viewport(ratio=1)
 
 
 def test_a_document_without_an_analysis_still_shows_its_result(open_viewer: Open) -> None:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
 
 from pacman_engine.match.analysis import Finding, analyse
+from pacman_engine.match.analysis.series import FindingTally
 from pacman_engine.match.analysis.table import Column, Totals
 from pacman_engine.match.replay import ReplayError, parse_replay
 from pacman_engine.match.text import format_count
@@ -44,6 +44,7 @@ class MainPattern:
     label: str
     frequency: str
     example: str
+    tip: str
     url: str
 
 
@@ -69,21 +70,20 @@ def losses_card(recent: RecentLosses | None) -> LossesCard | None:
     return LossesCard(
         f"Totals for {losses} with v{recent.submission.version}{note}",
         [FigureRow(column, [one.text(column) for one in totals]) for column in columns],
-        _main_pattern([(loss, one.finding) for loss, one in found if one.finding], len(found)),
+        _main_pattern(found),
     )
 
 
-def _main_pattern(findings: Sequence[tuple[Loss, Finding]], losses: int) -> MainPattern | None:
-    if not findings:
+def _main_pattern(found: Sequence[tuple[Loss, _SideAnalysis]]) -> MainPattern | None:
+    tally: FindingTally[Loss] = FindingTally()
+    for loss, analysis in found:
+        tally.add(analysis.finding, loss)
+    main = tally.main()
+    if main is None:
         return None
-    counts = Counter(finding.pattern for _, finding in findings)
-    pattern = max(counts, key=lambda code: sum(f.cost for _, f in findings if f.pattern is code))
-    examples = (pair for pair in findings if pair[1].pattern is pattern)
-    loss, finding = max(examples, key=lambda pair: pair[1].cost)
-    frequency = f"in {counts[pattern]} of {losses} losses" if losses > 1 else ""
-    return MainPattern(
-        pattern.label, frequency, finding.sentence, f"{loss.url}#move={finding.move}"
-    )
+    finding, url = main.example, f"{main.match.url}#move={main.example.move}"
+    frequency = f"in {main.matches} of {len(found)} losses" if len(found) > 1 else ""
+    return MainPattern(finding.pattern.label, frequency, finding.sentence, finding.tip, url)
 
 
 def _analysis_of(loss: Loss) -> _SideAnalysis | None:

@@ -109,7 +109,9 @@ class FactCheck:
             for one in period
         ]
         is_close = sorted(steps)[len(steps) // 2] <= 6
-        return is_close and all(abs(x + 0.5 - layout.width // 2) < 4 for x, _ in cells)
+        pairs = [(one.agents[agent], one.agents[digits[0]]) for one in period]
+        can_eat = any(own.scared or not enemy.is_pacman for own, enemy in pairs)
+        return can_eat and is_close and all(abs(x + 0.5 - layout.width // 2) < 4 for x, _ in cells)
 
     def _stuck_share(self, agent, share):
         """At least this share of the agent's turns is part of 20 turns on at most 12 cells."""
@@ -158,6 +160,18 @@ class FactCheck:
         taken = sum(scared[move - 1] for move in self.their_meals)
         return (taken, len(self.deaths) - len(self.caught)) == (_number(food), _number(kills))
 
+    def _following(self, *numbers):
+        ghost, invader, first, last, brought, eaten = map(_number, numbers)
+        distances = maze_distances(self.states[0].layout)
+        pairs = [(one.agents[ghost], one.agents[invader]) for one in self.states[first:last:4]]
+        is_close = all(b.is_pacman and distances[a.cell][b.cell] <= 3 for a, b in pairs)
+        is_caught = any(one.agent == invader and first < one.move <= last for one in self.catches)
+        trip = [one.agents[invader] for one in self.states[first:]]
+        end = next((one for one in trip if not one.is_pacman), trip[-1])
+        meals = [n for n in self.their_meals if self.states[n].agent_moved == invader]
+        gain = end.returned - trip[0].returned if brought else sum(first < n <= last for n in meals)
+        return ghost in self.own and is_close and not is_caught and gain == (brought or eaten)
+
     def _undefended(self, food):
         away = [all(state.agents[one].is_pacman for one in self.own) for state in self.states]
         return sum(away[move] for move in self.their_meals) == int(food)
@@ -177,8 +191,10 @@ class FactCheck:
         rf"{_WHO} ate (?:only )?(\w+) food in this match": _ate_little,
         rf"{_WHO} w\w+ still carrying (\d+) food when the match ended": _carrying,
         rf"{_WHO} needed (\d+) trips to bring (\d+) food home": _trips,
-        r"While its capsules were active, the opponent (?:ate (\d+) food)?(?: and )?"
-        r"(?:made (\d+) kills?)?": _capsules,
+        r"The opponent (?:ate (\d+) food)?(?: and )?(?:made (\d+) kills?)? after it had eaten a "
+        r"capsule": _capsules,
+        r"Agent (\d) followed agent (\d) between moves (\d+) and (\d+) without catching it, and "
+        r"that invader (?:brought (\d+) food home|ate (\d+) food meanwhile)": _following,
         r"The opponent ate (\d+) food while neither agent was at home to defend": _undefended,
         r"The opponent (?:brought (\d+) food home|ate (\d+) food), and its invaders were "
         rf"(?:never caught|caught only {_TIMES})": _defence,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.cli.local.report import print_summary
-from pacman_engine.match.analysis import Pattern, analyse, loss_sentence
+from pacman_engine.match.analysis import Pattern, analyse, finding_of
 from pacman_engine.match.playback import build_playback
 from pacman_engine.teams.faults import Fault, FaultKind, Side
 from pacman_engine.trials.text import idle_warnings
@@ -47,12 +47,12 @@ def test_a_defender_that_guards_one_spot_is_not_stuck():
 def test_a_team_that_protects_its_lead_is_not_accused():
     replay = match({0: RAID + "-" * 120, 2: "EEEEN"})
     assert (stuck_turns(replay, 0), stuck_turns(replay, 2)) == (0, 0)
-    assert loss_sentence(replay, Side.RED) is None
+    assert finding_of(replay, Side.RED) is None
     assert list(idle_warnings(replay, Side.RED)) == []
 
 
 def test_a_narrow_loss_without_a_pattern_has_no_sentence():
-    assert loss_sentence(match({0: RAID, 3: "WWW"}), Side.BLUE) is None
+    assert finding_of(match({0: RAID, 3: "WWW"}), Side.BLUE) is None
 
 
 def test_a_forfeit_has_figures_but_no_sentence():
@@ -74,6 +74,8 @@ def test_the_terminal_prints_the_same_table_and_sentence(capsys):
         " ".join(capsys.readouterr().out.split()),
         build_playback(replay)["analysis"],
     )
-    assert document["findings"]["blue"]["text"] in printed
+    finding = document["findings"]["blue"]
+    assert finding["tip"]
+    assert f"{finding['text']} {finding['tip']}" in printed
     for row in document["rows"]:
         assert " ".join(cell["text"] for cell in row["cells"]) in printed

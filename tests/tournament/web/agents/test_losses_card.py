@@ -81,7 +81,10 @@ def test_the_card_names_the_main_pattern_and_links_to_its_move(
     assert "3 of 3" in pattern.frequency
     assert card().rows[-1].texts == ["100%", "100%"]
     assert pattern.url.startswith("/matches/")
-    assert f'href="{pattern.url}"' in client_of(bob).get("/my-team/").text
+    page = client_of(bob).get("/my-team/").text
+    assert f'href="{pattern.url}"' in page
+    assert pattern.tip
+    assert pattern.tip in page
 
 
 def test_pruned_missing_and_overruled_matches_are_skipped(lost_tournament, card):
