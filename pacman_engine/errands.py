@@ -1,13 +1,15 @@
 """Tasks that the site runs on machines with no access to its database or files.
 
 Arguments and results are plain JSON. Anyone who can reach the task queue's message broker can
-submit these tasks. The tasks therefore run agents only in the sandbox, and read only the files sent
-with the task. Task names in broker queues contain this module's path.
+submit those that lab machines offer, which therefore run agents only in the sandbox, and read only
+the files sent with the task. Task names in broker queues contain this module's path.
 """
 
 from __future__ import annotations
 
 import base64
+import os
+import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -17,8 +19,12 @@ from pacman_engine.runtime.versions import METERED_BACKEND
 
 if TYPE_CHECKING:
     from pacman_engine.match.game import Game
+    from pacman_engine.runtime import Image
+    from pacman_engine.teams.upload.archive import TeamArchive
 
-__all__ = ["check", "draw", "play", "practise", "report_at"]
+__all__ = ["check", "draw", "play", "practise", "report_at", "trial", "trial_on_server"]
+
+_PAUSE_POLL_SECONDS = 0.1
 
 
 def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str, Any]:
@@ -37,22 +43,74 @@ def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[st
     `files` names the archives of the team and its opponent. They are in the current directory, as
     is the game's library, which is named `<sha256>.zip`.
     """
-    from pacman_engine.match.rerun import with_evidence
-    from pacman_engine.match.timeout_search import TeamTimeouts
     from pacman_engine.runtime import find_image
-    from pacman_engine.teams.faults import Side
-    from pacman_engine.teams.upload.archive import read_archive
-    from pacman_engine.trials.practice import play_without_updates
+    from pacman_engine.trials.practice import plain_match
 
-    team, opponent = (read_archive(Path(Path(file).name)) for file in files)
-    found, game = find_image(image), _game(match)
-    record = play_without_updates(match, team, opponent, found, game)
-    by_side = (team, opponent) if match["side"] == "red" else (opponent, team)
-    replay = with_evidence(record, by_side, found, game.limits)
-    for side, archive in zip(Side, by_side, strict=True):
-        TeamTimeouts(archive, found, library=game.library).update_log(record, side)
+    team, opponent = map(_archive, files)
+    plain = plain_match(match, team, opponent, find_image(image), _game(match))
+    record = plain.play()
+    plain.locate_timeouts(record)
     logs = {str(side): log for side, log in record.logs.items()}
-    return {"replay": replay, "logs": logs, "seconds": record.seconds}
+    return {"replay": plain.replay(record), "logs": logs, "seconds": record.seconds}
+
+
+def trial(
+    match: dict[str, Any],
+    image: str,
+    files: Sequence[str],
+    game: dict[str, Any],
+    *,
+    progress: Callable[[float], None],
+) -> dict[str, Any]:
+    """Play a trial match, and return it with its `replay`, the team's `logs` and `cpu_seconds`.
+
+    `files` and `game` are as for `practise`, but a built-in opponent needs no file.
+    """
+    return trial_on_server(match, image, files, game, METERED_BACKEND, 0, "", progress=progress)
+
+
+def trial_on_server(
+    match: dict[str, Any],
+    image: str,
+    files: Sequence[str],
+    game: dict[str, Any],
+    backend: str,
+    nice: int,
+    pause_file: str,
+    *,
+    progress: Callable[[float], None],
+) -> dict[str, Any]:
+    """Like `trial`, with any backend, so lab machines must never offer it.
+
+    The match stands still while `pause_file` exists.
+    """
+    from pacman_engine.teams.backends import safety_timer
+    from pacman_engine.trials.matches import play
+
+    paused = 0.0
+
+    def watch(share: float) -> None:
+        nonlocal paused
+        progress(share)
+        before = timer()
+        while os.path.exists(pause_file):
+            time.sleep(_PAUSE_POLL_SECONDS)
+        paused += timer() - before
+
+    team, *opponent = map(_archive, files)
+    found, timer = _sent_image(image) if image else None, safety_timer(backend)
+    played = play(
+        match,
+        team,
+        backend=backend,
+        opponent=next(iter(opponent), None),
+        image=found,
+        game=_game(game),
+        nice=nice,
+        watch=watch,
+        keep=lambda replay, logs: {"replay": replay, "logs": {str(k): logs[k] for k in logs}},
+    )
+    return {**played, "cpu_seconds": timer() - paused}
 
 
 def check(
@@ -71,25 +129,35 @@ def check(
     """
     from pacman_engine.check import check_agent
     from pacman_engine.layout import Layout
-    from pacman_engine.runtime import ImageError, store
-    from pacman_engine.teams.upload.archive import read_archive
 
     def on_step(report: Report) -> None:
         progress(sum(step["state"] == "passed" for step in report["steps"]) / len(STEPS))
 
-    found = store().get(image)
-    if found is None:
-        raise ImageError("The runtime image was not sent with the task.")
-    archive = read_archive(Path(Path(file).name))
+    found = _sent_image(image)
     layouts = [Layout.stored(text, name) for name, text in boards]
     return check_agent(
-        archive,
+        _archive(file),
         backend=METERED_BACKEND,
         image=found,
         layouts=layouts,
         on_step=on_step,
         **_game(game or {}).arguments(),
     )
+
+
+def _archive(file: str) -> TeamArchive:
+    from pacman_engine.teams.upload.archive import read_archive
+
+    return read_archive(Path(Path(file).name))
+
+
+def _sent_image(sha256: str) -> Image:
+    from pacman_engine.runtime import ImageError, store
+
+    found = store().get(sha256)
+    if found is None:
+        raise ImageError("The runtime image was not sent with the task.")
+    return found
 
 
 def _game(document: dict[str, Any]) -> Game:

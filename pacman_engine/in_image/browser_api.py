@@ -34,7 +34,7 @@ from pacman_engine.teams.library import Library, sha256_of
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_upload
 from pacman_engine.teams.upload.canonical_zip import parse_archive
 from pacman_engine.trials.comparison import Comparison, Plan, Result
-from pacman_engine.trials.practice import play_without_updates, practise, practise_against_recording
+from pacman_engine.trials.practice import plain_match, practise, practise_against_recording
 
 Document = dict[str, Any]
 _PAIRS_PER_REQUEST = 10  # the page requests the next batch with fresh memory
@@ -172,7 +172,7 @@ def _compare(request: Document, slot: RequestIO) -> Document:
         board, layout = request["layouts"][setup.board]
         match = {"board": board, "layout": layout, "side": setup.side, "seed": setup.seed}
         opponent = parse_archive(slot.read(f"opponent-{setup.opponent}"))
-        old, new = (play_without_updates(match, team, opponent, image, game) for team in teams)
+        old, new = (plain_match(match, team, opponent, image, game).play() for team in teams)
         old_name, new_name = request["names"]
         _reject_syntax_error(new.logs[setup.side]["fault"], new_name)
         _reject_syntax_error(old.logs[setup.side]["fault"], old_name, is_open=False)

@@ -119,7 +119,8 @@ def play_match(
     The callbacks are optional:
 
     - `cut` is called before every move except the first, with the number of moves played. If it
-      returns True, the match ends and that number becomes the replay's length.
+      returns True, the match ends and that number becomes the replay's length. Unlike the others,
+      it may be called in another thread, because changing threads costs a tenth of a cheap move.
     - `progress` receives the completed fraction of the match.
     - `watch` receives the full game state before the first move and after every move. Its run time
       is not charged to the teams.
@@ -130,9 +131,7 @@ def play_match(
     """
     match = _Match(spec, {Side.RED: red, Side.BLUE: blue}, limits or TimeLimits())
     match.watch, match.follow = _in_caller_thread(watch), _in_caller_thread(follow)
-    _run_in_required_thread(
-        match, lambda: match.play_and_close(_in_caller_thread(cut), _in_caller_thread(progress))
-    )
+    _run_in_required_thread(match, lambda: match.play_and_close(cut, _in_caller_thread(progress)))
     return match.record()
 
 

@@ -16,8 +16,8 @@ from pacman_engine.match.game import require_library
 from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.match.replay import Replay
 from pacman_engine.rules import RULES_VERSION, Rules
-from pacman_engine.runtime.pinned import runtime_of, with_own_fuel_table
-from pacman_engine.runtime.versions import METERED_BACKEND, is_supported
+from pacman_engine.runtime.pinned import with_own_fuel_table
+from pacman_engine.runtime.versions import is_supported
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.library import Library
@@ -96,23 +96,6 @@ def _attach_evidence(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay
         library=record.library,
     )
     return {**record.replay, "evidence": evidence}
-
-
-def with_evidence(
-    record: MatchRecord, teams: Sequence[TeamArchive], image: Image, limits: TimeLimits
-) -> Replay:
-    """Return a match's replay with the `evidence` that is needed to re-run the match.
-
-    The match must have been played in the sandbox, with no extra options passed to either team's
-    `createTeam`. `teams` lists red first, then blue.
-    """
-    how = {
-        "runtime": {"backend": METERED_BACKEND, **runtime_of(METERED_BACKEND, image.sha256)},
-        "archives": [team.sha256 for team in teams],
-        "options": [{}, {}],
-        "limits": limits.document(),
-    }
-    return _attach_evidence(record, how)
 
 
 def fuel_note(recorded: Mapping[str, str]) -> str:

@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "e0368de444e9cb832f33586461b53dce9afb790148b93df731ffa6ca5d74bf75"
+IMAGE = "f522ca93357d0490e814e70180154b1b7971f4c9dde5c3cbe212658259d4f194"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "0363ce0b355be62f0651353dad7511f1ccb1ef4c590aa427cd3e739d86477ee9"
+DEMO_FINGERPRINT = "ad7d59d12dfa89ed5e0b160084c3efa4af3e759cf0718d3748df0c0c732aa63a"
 """The fingerprint that `make demo` prints."""

@@ -13,23 +13,21 @@ from typing import TYPE_CHECKING, Any
 
 from pacman_engine.check.background_call import BackgroundCall
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
-from pacman_engine.layout import Layout, load_layout
 from pacman_engine.match.fault_text import describe_fault, own_move_number
 from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.match.log import LogDoc
-from pacman_engine.match.referee import Contestant, MatchRecord, play_match
+from pacman_engine.match.referee import MatchRecord
 from pacman_engine.match.replay import Replay
-from pacman_engine.match.rerun import with_evidence
-from pacman_engine.match.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
-from pacman_engine.teams.backends import opener, resolve_image, safety_timer
+from pacman_engine.match.timeout_search import MAX_CPU_SECONDS
+from pacman_engine.teams.backends import opener, safety_timer
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
-from pacman_engine.teams.diagnosis.timeout_location import with_location
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import RecordingOpener, TimeUsage
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 from pacman_engine.trials.plan import Document
-from pacman_engine.trials.standalone_match import spec_of
+from pacman_engine.trials.standalone_match import OWN_NAME, Player, StandaloneMatch
 from pacman_engine.trials.text import GIVEN_UP, idle_warnings, opponent_label
+from pymw_bridge.interpreter.timers import wall_timer
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -70,8 +68,8 @@ def play(
 
     `keep` receives the replay and the team's own logs, and the dict that it returns is merged into
     the result. `watch` is called in the caller's thread about twice a second with the completed
-    fraction. An exception from `watch` aborts the match. `nice` lowers the match's CPU priority on
-    systems that support it.
+    fraction. The match pauses between two moves until `watch` returns, and an exception from it
+    aborts the match. `nice` lowers the match's CPU priority on systems that support it.
 
     Raises `BackendUnavailable` or `HostFault` if this machine cannot play the match.
     """
@@ -81,7 +79,7 @@ def play(
     record = run.play(nice, watch or (lambda share: None))
     if record is None:
         return {**match, "state": "played", "end": GIVEN_UP}
-    kept = keep(run.replay(record), run.own_logs(record)) if keep else {}
+    kept = keep(run.match.replay(record), run.own_logs(record)) if keep else {}
     return {**match, "state": "played", **run.outcome(record), **kept}
 
 
@@ -98,69 +96,50 @@ class _TrialMatch:
         game: Game,
     ) -> None:
         self._limits, self._length = game.limits, game.length
-        self._image = image
-        self._backend = backend
-        self._spec = spec_of({**match, "layout": _layout(match).text}, image, game)
-        side = Side(match["side"])
-        team = opener(backend, archive, image)
-        self._search = TeamTimeouts(archive, resolve_image(backend, image), library=game.library)
-        self._own = {side: RecordingOpener(team)}
-        other = RecordingOpener(opener(backend, opponent, image))
-        self._archives = [archive if one is side else opponent for one in Side]
-        if match["opponent"] == "self":
-            self._own[side.other] = other
-            self._contestants = {
-                one: Contestant(str(one), seat, {}) for one, seat in self._own.items()
-            }
-        else:
-            self._contestants = {
-                side: Contestant("Your team", self._own[side], {}),
-                side.other: Contestant(opponent_label(match), other, {}),
-            }
+        side, is_mirror = Side(match["side"]), match["opponent"] == "self"
+        self._own = {
+            one: RecordingOpener(opener(backend, archive, image))
+            for one in ((side, side.other) if is_mirror else (side,))
+        }
+        names = (str(side), str(side.other)) if is_mirror else (OWN_NAME, opponent_label(match))
+        team = Player(names[0], archive, open=self._own[side])
+        other = Player(names[1], opponent, open=self._own.get(side.other))
+        self.match = StandaloneMatch.new(match, team, other, game, image, backend)
         self._moves = 0
         self._abandoned = threading.Event()
+        self._pause = threading.Lock()
+        self._paused_seconds = 0.0
 
     def play(self, nice: int, watch: ProgressCallback) -> MatchRecord | None:
         """Play the match and return its record, or None if it exceeds the safety limit."""
-
-        def show_progress() -> None:
-            watch(self._moves / self._length)
-
-        match = BackgroundCall(self._run, nice)
+        show_progress, timer = partial(self._call_paused, watch), safety_timer(self.match.backend)
+        call = BackgroundCall(partial(self.match.play, cut=self._should_stop), nice)
         seconds = SAFETY_FACTOR * len(Side) * self._limits.team
         try:
-            record = match.result(seconds, show_progress, safety_timer(self._backend))
+            record = call.result(seconds, show_progress, lambda: timer() - self._paused_seconds)
         finally:
             self._abandoned.set()
         if record is None:
-            if self._backend == "none":  # the team's modules would disturb the next match
-                match.join()
-            return None
-        for side, log in self.own_logs(record).items():
-            if is_timeout(log):
-                search = BackgroundCall(
-                    partial(self._search.locate, record.replay, side, log), nice
-                )
-                location = search.result(MAX_CPU_SECONDS, show_progress)
-                log["fault"] = with_location(log["fault"], location)
+            if self.match.backend == "none":  # the team's modules would disturb the next match
+                call.join()
+        elif sides := self.match.timed_out(record, self._own):
+            search = BackgroundCall(partial(self.match.locate_timeouts, record, sides), nice)
+            search.result(MAX_CPU_SECONDS, show_progress)
         return record
 
-    def _run(self) -> MatchRecord:
-        red, blue = self._contestants[Side.RED], self._contestants[Side.BLUE]
-        return play_match(self._spec, red, blue, limits=self._limits, cut=self._should_stop)
+    def _call_paused(self, watch: ProgressCallback) -> None:
+        with self._pause:
+            waited = wall_timer()
+            watch(self._moves / self._length)
+            self._paused_seconds += waited()
 
     def _should_stop(self, moves: int) -> bool:
         self._moves = moves
-        return self._abandoned.is_set()
+        with self._pause:
+            return self._abandoned.is_set()
 
     def _seconds_used(self) -> float:
         return sum(sum(team.account.calls.values()) for team in self._own.values())
-
-    def replay(self, record: MatchRecord) -> Replay:
-        """Return the match's replay. In the sandbox, it has the data to run the agents again."""
-        if self._image is None or record.fuel is None:
-            return record.replay
-        return with_evidence(record, self._archives, self._image, self._limits)
 
     def own_logs(self, record: MatchRecord) -> dict[Side, LogDoc]:
         """Return the team's logs by side. There are two if the team played against itself."""
@@ -199,11 +178,6 @@ class _TrialMatch:
         if slow:
             yield slow_moves_warning(slow, "practice", self._limits)
         yield from idle_warnings(replay, next(iter(logs)))
-
-
-def _layout(match: Mapping[str, Any]) -> Layout:
-    text = match.get("layout")
-    return Layout.stored(text, match["board"]) if text else load_layout(match["board"])
 
 
 def _total_seconds(account: TimeUsage) -> float:

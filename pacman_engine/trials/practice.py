@@ -14,33 +14,24 @@ from typing import TYPE_CHECKING, Any
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.match.playback import build_debug_log, build_playback
-from pacman_engine.match.recorded_opponent import (
-    RecordedMatch,
-    describe_repetition,
-    error_status,
-    find_divergence,
-)
-from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
+from pacman_engine.match.recorded_opponent import describe_repetition, error_status, find_divergence
+from pacman_engine.match.referee import MatchRecord
 from pacman_engine.match.replay import Replay
-from pacman_engine.match.rerun import with_evidence
-from pacman_engine.match.timeout_search import TeamTimeouts
-from pacman_engine.runtime.versions import METERED_BACKEND, version_of
+from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.diagnosis.missing_modules import unused_imports_note
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import RecordingOpener
 from pacman_engine.teams.library import Library
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.written_files import warn_about_written_files
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pacman_engine.trials.standalone_match import spec_of
+from pacman_engine.trials.standalone_match import OWN_NAME, Player, StandaloneMatch
 from pacman_engine.trials.text import idle_warnings
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-OWN_NAME = "Your team"
 _MIN_UPDATE_INTERVAL = 0.3  # minimum seconds between two live updates
 _MAX_UPDATE_FRACTION = 0.05  # maximum fraction of the time spent on live updates
 _IN_PROGRESS = {
@@ -69,10 +60,9 @@ def practise(
     (the error by which the team forfeited, if any) and `warnings`.
     """
     side = Side(match["side"])
-    run = _LiveMatch(team, opponent, side, image, show)
-    other = Contestant(match["opponent"], opener(METERED_BACKEND, opponent or team, image), {})
-    red, blue = (Contestant(OWN_NAME, run.open_team, {}) if one is side else other for one in Side)
-    return run.play(spec_of(match, image, game), red, blue, game.limits)
+    run = _LiveMatch(team, side, [side] if opponent else list(Side), image, show)
+    other = Player(match["opponent"], opponent or team)
+    return run.play(StandaloneMatch.new(match, run.player, other, game, image))
 
 
 def practise_against_recording(
@@ -94,10 +84,10 @@ def practise_against_recording(
     def compared(update: Document) -> Document:
         return {**update, "divergence": find_divergence(replay, update["replay"], side)}
 
-    run = _LiveMatch(team, substitute, side, image, lambda update: show(compared(update)))
-    open_substitute = opener(METERED_BACKEND, substitute, image)
-    match = RecordedMatch(replay, side, run.open_team, open_substitute, version_of(image), library)
-    played = compared(run.play(match.spec, match.red, match.blue, match.limits))
+    run = _LiveMatch(team, side, [side], image, lambda update: show(compared(update)))
+    other = Player("", substitute)
+    match = StandaloneMatch.against_recording(replay, side, run.player, other, image, library)
+    played = compared(run.play(match))
     return {
         **played,
         "repetition": describe_repetition(replay, played["replay"], side),
@@ -108,62 +98,53 @@ def practise_against_recording(
 class _LiveMatch:
     """A practice match that sends updates to `show` and collects warnings about the student's team.
 
-    The student's team must be started with `open_team`. Without an `opponent`, the team plays both
-    sides.
+    The student's team must take part as `player`. `own_sides` are those that run its code.
     """
 
     def __init__(
         self,
         team: TeamArchive,
-        opponent: TeamArchive | None,
         side: Side,
+        own_sides: list[Side],
         image: Image,
         show: Callable[[Document], None],
     ) -> None:
-        self._side, self._image, self._show = side, image, show
-        self._own_sides = [side] if opponent else list(Side)
-        self._archives = [team if one is side else opponent or team for one in Side]
-        self._team = team
+        self._side, self._own_sides, self._show = side, own_sides, show
         self._messages = list(team.notes)
         self._next_update = 0.0
-        self.open_team = RecordingOpener(
+        self._open_team = RecordingOpener(
             warn_about_written_files(opener(METERED_BACKEND, team, image), self._messages.append)
         )
+        self.player = Player(OWN_NAME, team, open=self._open_team)
 
-    def play(
-        self, spec: MatchSpec, red: Contestant, blue: Contestant, limits: TimeLimits
-    ) -> Document:
-        record = play_match(spec, red, blue, limits=limits, follow=partial(self._update, limits))
-        for side, contestant in zip(Side, (red, blue), strict=True):
-            if side in self._own_sides:
-                TeamTimeouts(self._team, self._image, contestant.options, spec.library).update_log(
-                    record, side
-                )
-        account = self.open_team.account
+    def play(self, match: StandaloneMatch) -> Document:
+        record = match.play(follow=partial(self._update, match))
+        match.locate_timeouts(record, self._own_sides)
+        account, limits = self._open_team.account, match.limits
         slow = [move["move"] for move in record.logs[self._side]["warnings"]]
         messages = [
             *self._messages,
             unused_imports_note(account.tolerated),
-            *time_limit_warnings(summarise_times(account, limits, spec.length), limits),
+            *time_limit_warnings(summarise_times(account, limits, match.spec.length), limits),
             slow_moves_warning(slow, "practice", limits) if slow else "",
             *idle_warnings(record.replay, self._side),
         ]
         faults = (record.logs[one]["fault"] for one in self._own_sides)
         return {
-            **self._snapshot(record, limits),
+            **self._snapshot(match, record),
             "fault": readable_fault(next(filter(None, faults), None)),
             "warnings": list(filter(None, messages)),
         }
 
-    def _update(self, limits: TimeLimits, so_far: Callable[[], MatchRecord]) -> None:
+    def _update(self, match: StandaloneMatch, so_far: Callable[[], MatchRecord]) -> None:
         if (began := monotonic()) >= self._next_update:
-            part = self._snapshot(so_far(), limits)
+            part = self._snapshot(match, so_far())
             self._show({**part, "film": {**part["film"], **_IN_PROGRESS}})
             pause = (monotonic() - began) / _MAX_UPDATE_FRACTION
             self._next_update = began + max(_MIN_UPDATE_INTERVAL, pause)
 
-    def _snapshot(self, record: MatchRecord, limits: TimeLimits) -> Document:
-        replay = with_evidence(record, self._archives, self._image, limits)
+    def _snapshot(self, match: StandaloneMatch, record: MatchRecord) -> Document:
+        replay = match.replay(record)
         notes = {
             str(one): build_debug_log(replay, one, record.logs[one], shorten=False)
             for one in self._own_sides
@@ -171,20 +152,17 @@ class _LiveMatch:
         return {"film": build_playback(replay), "notes": notes, "replay": replay}
 
 
-def play_without_updates(
+def plain_match(
     match: Mapping[str, Any],
     team: TeamArchive,
     opponent: TeamArchive,
     image: Image,
     game: Game = DEFAULT_GAME,
-) -> MatchRecord:
-    """Play a practice match without live updates and return its record.
+) -> StandaloneMatch:
+    """Return a practice match that has no live updates and no warnings.
 
     `match` has the same keys as for `practise`, and optionally the team's `name`.
     """
-    own = Contestant(match.get("name", OWN_NAME), opener(METERED_BACKEND, team, image), {})
-    other = Contestant(
-        match.get("opponent", "Opponent"), opener(METERED_BACKEND, opponent, image), {}
-    )
-    red, blue = (own, other) if match["side"] == Side.RED else (other, own)
-    return play_match(spec_of(match, image, game), red, blue, limits=game.limits)
+    own = Player(match.get("name", OWN_NAME), team)
+    other = Player(match.get("opponent", "Opponent"), opponent)
+    return StandaloneMatch.new(match, own, other, game, image)

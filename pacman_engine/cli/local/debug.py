@@ -30,20 +30,19 @@ from pacman_engine.client.errors import ClientError
 from pacman_engine.match.log import log_for_display
 from pacman_engine.match.recorded_opponent import (
     ErrorStatus,
-    RecordedMatch,
     describe_repetition,
     error_status,
     find_divergence,
 )
-from pacman_engine.match.referee import MatchRecord, play_match
+from pacman_engine.match.referee import MatchRecord
 from pacman_engine.match.replay import faults_of, resimulate
 from pacman_engine.match.text import escape_controls
-from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime.pinned import RuntimeMissing, image_for, is_sha256, with_own_fuel_table
-from pacman_engine.runtime.versions import METERED_BACKEND, is_supported, version_of
+from pacman_engine.runtime.versions import METERED_BACKEND, is_supported
 from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
+from pacman_engine.trials.standalone_match import Player, StandaloneMatch
 
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings
@@ -75,11 +74,14 @@ def run(options: argparse.Namespace) -> int:
     image = _image(options, recorded, team, library)
     with debug_session(options.sandbox) as session:
         start = partial(debuggable_opener, session, options.sandbox, image)
-        own, substitute = start(team, local.sources), start(builtin_team(BASELINE), {})
-        match = RecordedMatch(replay, side, own, substitute, version_of(image), library)
-        record = play_match(match.spec, match.red, match.blue, limits=match.limits)
-    contestant = match.red if side is Side.RED else match.blue
-    TeamTimeouts(team, image, contestant.options, library).update_log(record, side)
+        baseline = builtin_team(BASELINE)
+        own = Player("", team, open=start(team, local.sources))
+        substitute = Player("", baseline, open=start(baseline, {}))
+        match = StandaloneMatch.against_recording(
+            replay, side, own, substitute, image, library, options.sandbox
+        )
+        record = match.play()
+    match.locate_timeouts(record, [side])
     verdict = _verdict(recorded, record, side, is_timed=not session.active)
     if options.json:
         write_json("-", _document(recorded, record, side, image, verdict))

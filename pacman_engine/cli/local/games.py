@@ -21,6 +21,7 @@ from pacman_engine.cli.local.play import check_seed, check_team_options
 from pacman_engine.cli.local.report import print_fault
 from pacman_engine.cli.local.series_arguments import MAX_SEED_LENGTH
 from pacman_engine.cli.progress import STARTING, Progress
+from pacman_engine.match.analysis.series import FindingTally
 from pacman_engine.match.text import escape_controls, format_count
 from pacman_engine.teams.backends import Opener
 from pacman_engine.teams.runners.written_files import format_file_list
@@ -150,11 +151,13 @@ class _Report:
         # The number and the fault of the first forfeit, for the team (0) and its opponents (1).
         self._forfeits: dict[int, tuple[int, Mapping[str, Any]]] = {}
         self._worst: tuple[int, int] | None = None  # the score and the number
+        self._findings: FindingTally[int] = FindingTally()
         self._seen: set[tuple[object, ...]] = set()
 
     def add(self, number: int, played: Played) -> None:
         setup, result = self._series.plan[number], played.result
         self.tally.add(setup, played)
+        self._findings.add(played.finding, number)
         for whose, fault in enumerate(played.faults):
             if fault:
                 self._forfeits.setdefault(whose, (number, fault))
@@ -181,6 +184,17 @@ class _Report:
             "first_forfeit": forfeits.get(0),
             "first_opponent_forfeit": forfeits.get(1),
             "worst_loss": self._worst and {**self._match(self._worst[1]), "score": self._worst[0]},
+            "main_pattern": self._main_pattern(),
+        }
+
+    def _main_pattern(self) -> dict[str, Any] | None:
+        main = self._findings.main()
+        return main and {
+            **self._match(main.match),
+            "code": str(main.example.pattern),
+            "matches": main.matches,
+            "text": main.example.sentence,
+            "tip": main.example.tip,
         }
 
     def _match(self, number: int) -> dict[str, Any]:
@@ -209,6 +223,16 @@ class _Report:
             )
         if self.tally.trend:
             notes.append(_TRENDS[self.tally.trend])
+        if main := self._findings.main():
+            example, others = (
+                main.example,
+                format_count(total.games - total.wins, "match", "matches"),
+            )
+            notes += [
+                f"{example.pattern.label}, in {main.matches} of {others} without a win.",
+                f"  Match {main.match + 1}: {example.sentence}",
+                f"  {example.tip}",
+            ]
         if self._worst:
             score, number = self._worst
             notes.append(f"Watch the worst loss ({score}): {self._series.command(number)} --view")

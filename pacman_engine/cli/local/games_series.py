@@ -67,7 +67,9 @@ class GamesSeries:
         require_backend(options.sandbox)
         archives = [team.archive for team in self.teams]
         image = image_for_teams(options.sandbox, options.image, course, archives, game.library)
-        self.player = MatchPlayer(list(self._entrants()), image, game, options.sandbox)
+        self.player = MatchPlayer(
+            list(self._entrants()), image, game, options.sandbox, explains_losses=True
+        )
         self.written: dict[Path, dict[str, bytes]] = defaultdict(dict)
 
     def _require_enough_games(self) -> None:

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pacman_engine.match.analysis import Finding, finding_of
 from pacman_engine.match.game import Game
-from pacman_engine.match.referee import Contestant, play_match
 from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.teams.backends import Opener, opener
 from pacman_engine.teams.faults import Side
@@ -16,7 +16,7 @@ from pacman_engine.teams.runners.rpc_client import RpcTeam
 from pacman_engine.teams.runners.written_files import BeforeClose, names_written
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.trials.comparison import Result
-from pacman_engine.trials.standalone_match import spec_of
+from pacman_engine.trials.standalone_match import Player, StandaloneMatch
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -43,7 +43,7 @@ class Entrant:
 class MatchRequest(NamedTuple):
     """A match to play. Pairs of values are in the order team, opponent.
 
-    - `match` has the keys that `spec_of` needs, and the team's `side`.
+    - `match` is as for `StandaloneMatch.new`.
     - `team` and `opponent` are indices into `MatchPlayer.entrants`.
     - `files` are added to the two archives.
     """
@@ -60,6 +60,7 @@ class Played(NamedTuple):
     result: Result
     faults: Sequence[Mapping[str, Any] | None]
     written: Sequence[Files]
+    finding: Finding | None = None
 
 
 @dataclass(frozen=True)
@@ -70,24 +71,28 @@ class MatchPlayer:
     image: Image | None
     game: Game
     backend: str = METERED_BACKEND
+    explains_losses: bool = False
 
     def play(self, request: MatchRequest, make_opener: MakeOpener | None = None) -> Played:
-        contestant = partial(self._contestant, make_opener or self._opener)
+        player = partial(self._player, make_opener or self._opener)
         side = Side(request.match["side"])
         written: tuple[dict[str, bytes], ...] = ({}, {})
-        own, other = map(contestant, (request.team, request.opponent), request.files, written)
-        red, blue = (own, other) if side is Side.RED else (other, own)
-        spec = spec_of(request.match, self.image, self.game)
-        record = play_match(spec, red, blue, limits=self.game.limits)
+        own, other = map(player, (request.team, request.opponent), request.files, written)
+        match = StandaloneMatch.new(request.match, own, other, self.game, self.image, self.backend)
+        record = match.play()
+        result = Result.of(record.replay, side)
         faults = [record.logs[one]["fault"] for one in (side, side.other)]
-        return Played(Result.of(record.replay, side), faults, written)
+        explains = self.explains_losses and result.score <= 0
+        return Played(
+            result, faults, written, finding_of(record.replay, side) if explains else None
+        )
 
     def _opener(self, index: int, archive: TeamArchive) -> Opener:
         return opener(self.backend, archive, self.image)
 
-    def _contestant(
+    def _player(
         self, make_opener: MakeOpener, index: int, files: Files, written: dict[str, bytes]
-    ) -> Contestant:
+    ) -> Player:
         entrant = self.entrants[index]
         archive, collect = entrant.archive, entrant.collect
         if files:
@@ -95,4 +100,4 @@ class MatchPlayer:
         open_team = make_opener(index, archive)
         if collect is not None:
             open_team = BeforeClose(open_team, lambda team: written.update(collect(team)))
-        return Contestant("Team", open_team, entrant.options)
+        return Player("Team", archive, entrant.options, open_team)

@@ -9,6 +9,7 @@ import argparse
 import os
 import secrets
 import sys
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 from time import monotonic
@@ -41,16 +42,12 @@ from pacman_engine.match.evidence import (
     MAX_OPTIONS_LENGTH,
     Evidence,
     are_valid_options,
-    build_evidence,
 )
-from pacman_engine.match.fuel import FuelDoc
 from pacman_engine.match.game import Game
-from pacman_engine.match.referee import Contestant, MatchRecord, play_match
+from pacman_engine.match.referee import MatchRecord, Opener
 from pacman_engine.match.replay import MAX_NAME_LENGTH, Replay, Winner, actions_md5
-from pacman_engine.runtime.pinned import runtime_of
 from pacman_engine.teams.faults import Side
-from pacman_engine.teams.library import sha256_of
-from pacman_engine.trials.standalone_match import spec_of
+from pacman_engine.trials.standalone_match import Player, StandaloneMatch
 
 if TYPE_CHECKING:
     from pacman_engine.client.course_settings import CourseSettings
@@ -102,7 +99,7 @@ def _play_shared(
     if options.json != "-":
         print_summary(replay)
         print_forfeits(replay)
-    result = _result(options, replay, _evidence(options, teams, game, replay, None, None))
+    result = _result(options, replay, _match(options, teams, layout, game).evidence(replay, None))
     _write(options, replay, {**result, **extra, "logs": {}})
     _view(options, replay, {})
 
@@ -111,14 +108,16 @@ def _play_refereed(
     options: argparse.Namespace, teams: LocalTeams, layout: Layout, game: Game, image: Image | None
 ) -> None:
     with debug_session(options.sandbox) as session:
-        record = _play(options, teams, layout, game, image, session)
+        start = partial(debuggable_opener, session, options.sandbox, image)
+        openers = [team.wrap_opener(start(team.archive, team.sources)) for team in teams]
+        match = _match(options, teams, layout, game, image, openers)
+        record = _play(options, match, session)
     if options.json != "-":
         print_summary(record.replay)
         _print_logs(record, everything=options.logs)
-    evidence = _evidence(options, teams, game, record.replay, image, record.fuel)
     extra = {"seconds": round(record.seconds, 3), "logs": record.logs}
-    replay = {**record.replay, "evidence": evidence}
-    _write(options, replay, {**_result(options, replay, evidence), **extra})
+    replay = match.replay(record)
+    _write(options, replay, {**_result(options, replay, replay["evidence"]), **extra})
     _view(options, replay, record.logs)
 
 
@@ -204,21 +203,26 @@ def _built_in_layout(name: str, course: CourseSettings | None) -> Layout:
         ) from None
 
 
-def _play(
+def _match(
     options: argparse.Namespace,
     teams: LocalTeams,
     layout: Layout,
     game: Game,
-    image: Image | None,
-    session: DebugSession,
-) -> MatchRecord:
-    names = display_names(options)
+    image: Image | None = None,
+    openers: Sequence[Opener | None] = (None, None),
+) -> StandaloneMatch:
     passed = (parse_team_options(options.red_opts), parse_team_options(options.blue_opts))
-    start = partial(debuggable_opener, session, options.sandbox, image)
-    openers = (team.wrap_opener(start(team.archive, team.sources)) for team in teams)
-    red, blue = map(Contestant, names, openers, passed)
-    match = {"board": layout.name, "layout": layout.text, "seed": options.seed}
-    screen = Screen(layout, names, game.length, options.fps) if options.watch else None
+    archives = (team.archive for team in teams)
+    red, blue = map(Player, display_names(options), archives, passed, openers)
+    match = {"board": layout.name, "layout": layout.text, "seed": options.seed, "side": Side.RED}
+    return StandaloneMatch.new(match, red, blue, game, image, options.sandbox)
+
+
+def _play(
+    options: argparse.Namespace, match: StandaloneMatch, session: DebugSession
+) -> MatchRecord:
+    spec, names = match.spec, display_names(options)
+    screen = Screen(spec.layout, names, spec.length, options.fps) if options.watch else None
     progress = Progress("Playing", delay=0.0)
 
     def show_progress(share: float, note: str = "") -> None:
@@ -227,44 +231,13 @@ def _play(
 
     show_progress(0.0, STARTING)
     try:
-        record = play_match(
-            spec_of(match, image, game),
-            red,
-            blue,
-            limits=game.limits,
-            progress=None if screen else show_progress,
-            watch=screen.show if screen else None,
-        )
-        if image and any(log["fault"] for log in record.logs.values()):
-            from pacman_engine.match.timeout_search import TeamTimeouts, is_timeout
-
-            for side, team, given in zip(Side, teams, passed, strict=True):
-                if is_timeout(record.logs[side]):
-                    progress(1.0, _SEARCHING)
-                    TeamTimeouts(team.archive, image, given, game.library).update_log(record, side)
+        record = match.play(watch=screen.show) if screen else match.play(progress=show_progress)
+        if match.timed_out(record):
+            progress(1.0, _SEARCHING)
+            match.locate_timeouts(record)
         return record
     finally:
         progress.done()
-
-
-def _evidence(
-    options: argparse.Namespace,
-    teams: LocalTeams,
-    game: Game,
-    replay: Replay,
-    image: Image | None,
-    fuel: FuelDoc | None,
-) -> Evidence:
-    return build_evidence(
-        replay,
-        backend=options.sandbox,
-        pinned=runtime_of(options.sandbox, image.sha256 if image else ""),
-        archives=[team.archive.sha256 for team in teams],
-        options=[parse_team_options(options.red_opts), parse_team_options(options.blue_opts)],
-        limits=game.limits,
-        fuel=fuel,
-        library=sha256_of(game.library),
-    )
 
 
 def _result(options: argparse.Namespace, replay: Replay, evidence: Evidence) -> dict[str, Any]:

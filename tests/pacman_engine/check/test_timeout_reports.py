@@ -10,15 +10,13 @@ import pytest
 from pacman_engine import errands
 from pacman_engine.check import STEPS, check_agent, upload_check
 from pacman_engine.layout import load_layout
-from pacman_engine.match.rerun import with_evidence
 from pacman_engine.match.timeout_search import TeamTimeouts
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.faults import Side
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.archive import find_team
 from pacman_engine.trials import matches as trial_matches
 from pacman_engine.trials.plan import new_trial
-from pacman_engine.trials.practice import play_without_updates, practise, practise_against_recording
+from pacman_engine.trials.practice import plain_match, practise, practise_against_recording
 from tests.pacman_engine.cli.cli_runner import run
 from tests.pacman_engine.match.timeout_teams import assert_names_line, marked_line, team
 from tests.pacman_engine.trials.trial_results import released_trial
@@ -40,8 +38,9 @@ def without_search(function):
 def test_the_editor_names_the_line_in_normal_and_debug_runs():
     image = current_image()
     played = practise(MATCH, TEAM, BASELINE, image, lambda update: None)
-    plain = play_without_updates(MATCH, TEAM, BASELINE, image)
-    assert played["replay"] == with_evidence(plain, [BASELINE, TEAM], image, TimeLimits())
+    match = plain_match(MATCH, TEAM, BASELINE, image)
+    plain = match.play()
+    assert played["replay"] == match.replay(plain)
     assert played["fault"]["hint"] == plain.logs[Side.BLUE]["fault"]["hint"]
     again = practise_against_recording(
         played["replay"], Side.BLUE, TEAM, BASELINE, image, lambda update: None

@@ -103,6 +103,16 @@ def test_a_trend_is_reported_only_beyond_the_margins(scores, trend):
 
 
 @pytest.mark.usefixtures("no_pool")
+def test_the_costliest_pattern_is_printed_with_its_tip(capsys):
+    teams = ("--red", "sentinels", "--blue", "marauder", "--sandbox", "none", "--layout", "meadow")
+    pattern = result_of(*teams, "--games", "2", "--seed", "1")["main_pattern"]
+    assert pattern["text"] in (output := capsys.readouterr().out)
+    assert pattern["tip"] in output
+    repeat(pattern)
+    assert f"{pattern['text']}\n{pattern['tip']}" in capsys.readouterr().out
+
+
+@pytest.mark.usefixtures("no_pool")
 def test_the_matches_are_spread_and_the_printed_commands_repeat_them(capsys):
     make_team("assert self.red or not OPTIONS['fussy']")
     found = result_of(
