@@ -1,4 +1,5 @@
 """Matches outside tournaments: trial matches, practice and the comparison of two submissions.
 
-Start with `plan`, which chooses a submission's next trial match, and `matches`, which plays it.
+`standalone_match` plays all of them. For a level, `plan` chooses the trial matches, `matches`
+plays one, and `strength` weighs the results.
 """

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pacman_engine.rules import Rules
+
 STRATEGIES = {
     "wanderer": "Walks at random.",
     "sentinels": "Two defenders. You have to get past them.",
@@ -18,6 +20,12 @@ STRATEGIES = {
     "navigator": "Two raiders that share out the food and plan short routes.",
 }
 """Descriptions of the built-in teams that do not forfeit on purpose, weakest first."""
+_STRATEGIES_WITHOUT_CARRYING = {
+    "courier": "One raider that ignores capsules, and a defender that patrols.",
+    "forager": "Plays like Courier under these rules.",
+    "gatekeeper": "Holds the border while its raider eats.",
+}
+"""The descriptions that differ where food scores as soon as it is eaten."""
 
 LADDER = {
     "wanderer": "Eat some food and carry it home.",
@@ -33,6 +41,15 @@ LADDER = {
 
 `benchmarks/ladder.py` measures the order. Teams that would tie with another one are left out.
 """
+_TIPS_WITHOUT_CARRYING = {
+    "wanderer": "Cross the border and eat some food.",
+    "baseline": "Catch its attacker, which ignores ghosts, and avoid its defender.",
+    "courier": "Plan paths around its defender, and keep moving.",
+    "forager": "It ignores capsules. Use them, and leave stand-offs.",
+    "tactician": "Attack with both agents, and eat until a ghost is near.",
+    "navigator": "It is hard to outrun. Block its way in, or trap a raider in a dead end.",
+}
+"""The tips that differ where food scores as soon as it is eaten."""
 
 
 def label(name: str) -> str:
@@ -40,6 +57,10 @@ def label(name: str) -> str:
     return name.replace("_", " ").capitalize()
 
 
-def tip(opponent: str) -> str:
+def descriptions(rules: Rules) -> dict[str, str]:
+    return STRATEGIES if rules.carries_food else STRATEGIES | _STRATEGIES_WITHOUT_CARRYING
+
+
+def tip(opponent: str, rules: Rules) -> str:
     """Return a way to beat an opponent, or "" if it is not on the built-in ladder."""
-    return LADDER.get(opponent, "")
+    return (LADDER if rules.carries_food else LADDER | _TIPS_WITHOUT_CARRYING).get(opponent, "")

@@ -1,9 +1,9 @@
-"""The order of a team's trial matches, and the level that follows from their results.
+"""The choice of a team's trial matches, and the document that holds them and the level.
 
-Each result decides which match is next, so a trial's JSON document has at most one waiting match.
-A match's layout, side and seed depend only on the opponent and on how many matches the team has
-played against it, and each opponent's record alone decides when it is complete. The final level
-therefore depends on the team's moves, but neither on its speed nor on where the trial started.
+Matches are planned in rounds. Those of one round can be played in any order or at once, and the
+next round is planned only from complete ones. The final level therefore depends on the team's
+moves, but neither on its speed nor on the computers that played. A match keeps its place in the
+list, because its number is part of its URL.
 
 Documents of releases before 0.5.0 have no `ladder`. They list all their matches and have no level.
 """
@@ -18,14 +18,22 @@ from typing import Any
 
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from pacman_engine.match.game import DEFAULT_GAME
-from pacman_engine.teams.faults import Side
-from pacman_engine.trials.ladder import LADDER, label
+from pacman_engine.rules import Rules
+from pacman_engine.trials.ladder import LADDER, label, tip
 from pacman_engine.trials.records import Record, Verdict, records_of
+from pacman_engine.trials.schedule import planned_match
+from pacman_engine.trials.strength import beaten_opponents, expected_values
 
 FORMAT = "pacman-trial/1"
 FIRST_LAYOUTS = ("citadel", "glowworm")
-"""The largest and the smallest built-in layout come first, because they reveal the most errors."""
+"""The largest and the smallest built-in layout come early, because they reveal the most errors."""
 MAX_LAYOUTS = 12
+MIN_MATCHES, MAX_MATCHES = 16, 28
+"""A trial ends between these once every opponent is clear. A longer ladder gets one match each."""
+ROUND_MATCHES = 4
+_CLEAR_VALUE = 0.5
+_COST_OF_REPEATING = 0.08
+"""How much closer than another an opponent must be, to deserve one more match than that one."""
 CONDITIONS = ("ladder", "layouts", "game")
 """The keys of a trial's document that say what its level measures."""
 Document = dict[str, Any]
@@ -40,7 +48,7 @@ class Change(StrEnum):
 class Level:
     """The number of opponents that a team beats. The field names are stored keys.
 
-    Two even records count as one. `next_opponent` is the weakest one that it has not beaten.
+    `next_opponent` is the weakest one that it does not beat, and None until the level is final.
     `is_minimum` is true if the trial ended before the answer was clear.
     """
 
@@ -66,14 +74,14 @@ def new_trial(
     expected_level: int = 0,
     seed: str = "",
 ) -> Document:
-    """Return a trial's document, with its first match planned.
+    """Return a trial's document, with its first round planned.
 
     Each item of `ladder` has a unique `opponent` and a `label`, and is copied into its matches.
     The default is the built-in ladder. `game` is a `Game`'s document, kept for all matches.
     `seed` precedes the seeds of all matches.
 
-    The trial starts two opponents below the next one to beat at `expected_level`, because its
-    first level needs a win.
+    The first matches are against the strongest opponents that a team of `expected_level` beats.
+    That changes only the order.
     """
     fields = [_layout_fields(layout) for layout in layouts[:MAX_LAYOUTS]]
     builtin = dict.fromkeys((*FIRST_LAYOUTS, *layout_names()))
@@ -81,13 +89,14 @@ def new_trial(
         "format": FORMAT,
         "ladder": list(ladder) or builtin_ladder(),
         "layouts": fields or [{"board": name} for name in builtin],
-        "start": max(0, expected_level - 2),
+        "start": max(0, expected_level - 1),
         "seed": seed,
         "level": None,
+        "beaten": [],
         "matches": [],
         **({"game": game} if game and game != DEFAULT_GAME.document() else {}),
     }
-    return {**trial, "matches": _upcoming(trial, records_of(trial))}
+    return {**trial, "matches": _next_round(trial)}
 
 
 def builtin_ladder() -> list[Document]:
@@ -99,27 +108,47 @@ def game_document(trial: Mapping[str, Any]) -> Document:
     return trial.get("game") or DEFAULT_GAME.document()
 
 
+def waiting_matches(trial: Mapping[str, Any]) -> list[Document]:
+    return [match for match in trial.get("matches", []) if match["state"] == "waiting"]
+
+
 def next_match(trial: Mapping[str, Any]) -> Document | None:
-    return next((match for match in trial["matches"] if match["state"] == "waiting"), None)
+    return next(iter(waiting_matches(trial)), None)
+
+
+def most_matches_left(trial: Mapping[str, Any]) -> int:
+    waiting = len(waiting_matches(trial))
+    return waiting + (max(0, MAX_MATCHES - len(trial["matches"])) if "ladder" in trial else 0)
 
 
 def with_result(trial: Mapping[str, Any], played: Document) -> Document:
-    """Return the trial with `played` in place of its `next_match`, and any further match."""
-    waiting = next_match(trial)
-    matches = [played if match is waiting else match for match in trial["matches"]]
+    """Return the trial with `played` in place of the waiting match with its seed.
+
+    The trial has a new level, and a new round if that was the last match of one.
+    """
+    matches = [played if one["seed"] == played["seed"] else one for one in trial["matches"]]
     updated = {**trial, "matches": matches}
     if "ladder" not in trial:
         return updated
-    records = records_of(updated)
-    upcoming = _upcoming(updated, records)
-    level = _level(records, is_final=not upcoming)
-    return {**updated, "matches": matches + upcoming, "level": asdict(level)}
+    updated["beaten"] = beaten_opponents(records_of(updated))
+    if not waiting_matches(updated):
+        updated["matches"] = matches + _next_round(updated)
+    level = _level(records_of(updated), is_final=not waiting_matches(updated))
+    return {**updated, "level": asdict(level)}
 
 
 def most_warned_match(trial: Mapping[str, Any]) -> Document | None:
     """Return the match whose warnings represent the trial, because most matches repeat them."""
     warned = [one for one in trial.get("matches", []) if one["warnings"] and not one["fault"]]
     return max(warned, key=lambda one: (len(one["warnings"]), one["seconds"]), default=None)
+
+
+def next_tip(trial: Mapping[str, Any], record: Record) -> str:
+    """Return a way to beat an opponent, or "" if errors cost most of the matches against it."""
+    forfeits = sum(bool(match["fault"]) for match in record.matches)
+    if forfeits and 2 * forfeits >= len(record.matches):
+        return ""
+    return tip(record.opponent, Rules.named(game_document(trial)["rules"]))
 
 
 def changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[Change]:
@@ -139,38 +168,56 @@ def changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[Change]
 
 
 def _level(records: Sequence[Record], is_final: bool) -> Level:
-    """Count the beaten opponents. Until its turn, an opponent is beaten if a stronger one is."""
-    unbeaten: list[Record] = []
-    beats_stronger = False
-    for record in reversed(records):
-        if record.is_beaten if record.matches else beats_stronger:
-            beats_stronger = True
-        else:
-            unbeaten.insert(0, record)
-    even = sum(record.verdict == Verdict.EVEN for record in unbeaten)
-    beats = len(records) - len(unbeaten) + even // 2
+    unbeaten = [record for record in records if not record.is_beaten]
     is_minimum = is_final and any(record.was_cut_short for record in unbeaten)
-    next_opponent = unbeaten[0].label if unbeaten else None
-    return Level(beats, len(records), next_opponent, is_final, is_minimum)
+    # An opponent against which the team holds its own is next only if no other one is left.
+    nearest = min(unbeaten, key=lambda record: record.verdict == Verdict.EVEN, default=None)
+    next_opponent = nearest.label if nearest and is_final else None
+    return Level(len(records) - len(unbeaten), len(records), next_opponent, is_final, is_minimum)
 
 
-def _upcoming(trial: Mapping[str, Any], records: Sequence[Record]) -> list[Document]:
-    """Return a list with the next match, or [] if all records are complete.
+def _next_round(trial: Mapping[str, Any]) -> list[Document]:
+    """Return the matches of the next round, or [] if the trial is over."""
+    records = records_of(trial)
+    counts = [len(record.matches) for record in records]
+    # A match that was given up would take as long again.
+    steps = [step for step, one in enumerate(records) if len(one.finished) == len(one.matches)]
+    chosen = _first_round(counts, steps, trial.get("start", 0)) or _later_round(records, steps)
+    matches = []
+    for step in chosen:
+        matches.append(planned_match(trial, step, counts[step]))
+        counts[step] += 1
+    return matches
 
-    Every opponent first gets one match, so that the level is roughly right early. That pass goes
-    down from the `start` until an opponent is beaten, and then up. After it, the closest record is
-    always next.
-    """
-    start = trial.get("start", 0)
-    down, up = range(start, -1, -1), range(start + 1, len(records))
-    has_win = any(record.is_beaten for record in records)
-    order = (*up, *down) if has_win else (*down, *up)
-    step = min(
-        (step for step in order if not records[step].is_complete),
-        key=lambda step: abs(records[step].lead) if records[step].matches else -1,
-        default=None,
-    )
-    return [] if step is None else [_planned(trial, step, len(records[step].matches))]
+
+def _first_round(counts: Sequence[int], steps: Sequence[int], start: int) -> list[int]:
+    """Meet every opponent with both colours, going down from `start` and then up."""
+    order = sorted(steps, key=lambda step: start - step if step <= start else step)
+    passes = 2 if 2 * len(counts) <= MAX_MATCHES else 1
+    return [step for index in range(passes) for step in order if counts[step] <= index]
+
+
+def _later_round(records: Sequence[Record], steps: Sequence[int]) -> list[int]:
+    """Choose the opponents whose records contradict the estimate, and then the closest ones."""
+    values, counts = expected_values(records), [len(record.matches) for record in records]
+    surprising = {
+        step
+        for step in steps
+        if (not records[step].may_be_beaten if values[step] > 0 else records[step].must_be_beaten)
+    }
+    is_clear = not surprising and all(abs(values[step]) >= _CLEAR_VALUE for step in steps)
+    left = (MIN_MATCHES if is_clear else MAX_MATCHES) - sum(counts) if steps else 0
+    chosen: list[int] = []
+    for _ in range(min(ROUND_MATCHES, left)):
+        step = min(
+            steps,
+            key=lambda step: (
+                step not in surprising or step in chosen,
+                abs(values[step]) + _COST_OF_REPEATING * (counts[step] + chosen.count(step)),
+            ),
+        )
+        chosen.append(step)
+    return chosen
 
 
 def _layout_fields(layout: Layout) -> Document:
@@ -179,25 +226,3 @@ def _layout_fields(layout: Layout) -> Document:
         if load_layout(layout.name) == layout:
             return {"board": layout.name}
     return {"board": layout.name, "layout": layout.text}
-
-
-def _planned(trial: Mapping[str, Any], step: int, index: int) -> Document:
-    """Plan a match. Each opponent starts on another layout, so that none decides the level.
-
-    The sides alternate, and swap after each pass through the layouts.
-    """
-    layouts = trial["layouts"]
-    swaps = 0 if len(layouts) % 2 else index // len(layouts)
-    return {
-        **layouts[(step + index) % len(layouts)],
-        **trial["ladder"][step],
-        "side": str(Side.BLUE if (index + swaps) % 2 else Side.RED),
-        "seed": f"{trial.get('seed', '')}{100 * step + index + 1}",
-        "state": "waiting",
-        "end": "",
-        "moves": 0,
-        "score": None,
-        "seconds": 0.0,
-        "fault": None,
-        "warnings": [],
-    }

@@ -1,4 +1,4 @@
-"""A team's record against each opponent of its trial, and the rule for when that is clear."""
+"""A team's record against each opponent of its trial, as the grid shows it."""
 
 from __future__ import annotations
 
@@ -9,22 +9,14 @@ from typing import Any
 
 from pacman_engine.trials.text import GIVEN_UP, STOPPED
 
-CLEAR_LEAD = 5
-"""The difference between wins and losses that ends the matches against an opponent.
-
-This is a sequential probability ratio test: it spends few matches on a one-sided record and many
-on a close one. `benchmarks/ladder.py` measures the effect of these constants.
-"""
-MAX_MATCHES = 24
-EVEN_LEAD = 2
-"""The largest difference between wins and losses that is too close to call after `MAX_MATCHES`.
-
-Such a record counts as half. Otherwise, chance would decide a whole level for each of them.
-"""
+_CLEAR_LEAD = 3
+_EARLIER_EVEN_LEAD, _EARLIER_MIN_EVEN_MATCHES = 2, 6
 Match = Mapping[str, Any]
 
 
 class Verdict(StrEnum):
+    """`EVEN` is an opponent that the level does not count, although the team holds its own."""
+
     NOT_PLAYED = "not played"
     NOT_BEATEN = "not beaten"
     EVEN = "even"
@@ -44,11 +36,16 @@ def letter_of(match: Match) -> str:
 
 @dataclass(frozen=True)
 class Record:
-    """The matches that a team has played against one opponent."""
+    """The matches that a team has played against one opponent.
+
+    `is_counted` says whether the level counts the opponent. It is None in trials of releases up to
+    0.18.0, in which each record had its own verdict.
+    """
 
     opponent: str
     label: str
     matches: Sequence[Match]
+    is_counted: bool | None
 
     def __str__(self) -> str:
         """Return the wins, draws and losses, such as "5-0-1" with en dashes."""
@@ -62,11 +59,31 @@ class Record:
         return sum(map(result_of, self.matches))
 
     @property
+    def finished(self) -> list[Match]:
+        """The matches that say something about the team."""
+        return [match for match in self.matches if match["end"] != GIVEN_UP]
+
+    @property
+    def may_be_beaten(self) -> bool:
+        return self.count(1) > 0 and self.lead >= 0
+
+    @property
+    def must_be_beaten(self) -> bool:
+        return self.lead >= _CLEAR_LEAD or 0 < self.count(1) == len(self.matches)
+
+    @property
     def verdict(self) -> Verdict:
-        """The verdict on the matches so far. A team that has won none of them is not even."""
         if not self.matches:
             return Verdict.NOT_PLAYED
-        if len(self.matches) > CLEAR_LEAD and abs(self.lead) <= EVEN_LEAD and self.count(1):
+        if self.is_counted is None:
+            return self._earlier_verdict()
+        if self.is_counted:
+            return Verdict.BEATEN
+        return Verdict.EVEN if self.may_be_beaten else Verdict.NOT_BEATEN
+
+    def _earlier_verdict(self) -> Verdict:
+        is_long = len(self.matches) >= _EARLIER_MIN_EVEN_MATCHES
+        if is_long and abs(self.lead) <= _EARLIER_EVEN_LEAD and self.count(1):
             return Verdict.EVEN
         return Verdict.BEATEN if self.lead > 0 else Verdict.NOT_BEATEN
 
@@ -79,13 +96,6 @@ class Record:
         """True if a match did not finish. Only earlier releases `STOPPED` matches to save time."""
         return any(match["end"] in (GIVEN_UP, STOPPED) for match in self.matches)
 
-    @property
-    def is_complete(self) -> bool:
-        """True if the lead is clear, if the verdict is certain, or if a match did not finish."""
-        left, lead = MAX_MATCHES - len(self.matches), abs(self.lead)
-        is_decided = lead >= CLEAR_LEAD or lead - left > EVEN_LEAD or lead + left <= EVEN_LEAD
-        return is_decided or any(match["end"] == GIVEN_UP for match in self.matches)
-
 
 def records_of(trial: Mapping[str, Any]) -> list[Record]:
     """Return a record for each opponent, weakest first. A trial without a ladder has none."""
@@ -95,6 +105,7 @@ def records_of(trial: Mapping[str, Any]) -> list[Record]:
             one["opponent"],
             one["label"],
             [match for match in played if match["opponent"] == one["opponent"]],
+            one["opponent"] in trial["beaten"] if "beaten" in trial else None,
         )
         for one in trial.get("ladder", [])
     ]

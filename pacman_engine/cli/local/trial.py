@@ -18,9 +18,15 @@ from pacman_engine.match.game import Game
 from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trials.ladder import tip
 from pacman_engine.trials.matches import distinct_forfeits, play
-from pacman_engine.trials.plan import Level, most_warned_match, new_trial, next_match, with_result
+from pacman_engine.trials.plan import (
+    Level,
+    most_warned_match,
+    new_trial,
+    next_match,
+    next_tip,
+    with_result,
+)
 from pacman_engine.trials.records import letter_of, records_of, result_of
 from pacman_engine.trials.text import match_title, rerun_arguments
 
@@ -41,7 +47,7 @@ def play_trial(
 
     A slow team can need hours, so errors are printed at once, and Ctrl-C prints the level so far.
     """
-    trial = new_trial(layouts)
+    trial = new_trial(layouts, game=game.document())
     if verbose:
         print("\nPlaying trial matches (use --quick to skip them).", flush=True)
     progress = Progress("Playing", delay=0.0)
@@ -81,7 +87,8 @@ def _print_level(trial: dict[str, Any], options: argparse.Namespace) -> None:
     record = next((one for one in records if one.label == level.next_opponent), None)
     if record and record.matches:
         worst = min(record.matches, key=result_of)
-        print(tip(record.opponent))
+        if tip := next_tip(trial, record):
+            print(tip)
         if not worst["fault"]:
             print(f"To see what went wrong, run: {_command(worst, options)}")
     if warned := most_warned_match(trial):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import threading
 import zipfile
+from functools import partial
 
 import pytest
 
@@ -120,6 +121,29 @@ def test_the_progress_callback_can_cancel_a_match(monkeypatch):
     for thread in threading.enumerate():
         if thread.name == background_call.THREAD_NAME:
             thread.join()
+
+
+def test_a_match_stands_still_during_the_callback_and_that_time_does_not_count(
+    runtime_image, monkeypatch
+):
+    monkeypatch.setattr(background_call, "POLL_INTERVAL", 0.001)
+    clock, shares = [0.0], []
+    for timer in ("safety_timer", "wall_timer"):
+        monkeypatch.setattr(trial_matches, timer, lambda *_: partial(_since, clock, clock[0]))
+
+    def watch(share):
+        shares.append(share)
+        if len(shares) == 1:
+            play(match(), find_team("wanderer"), backend="wasm")  # takes as long as this match
+            clock[0] += 1e9
+
+    found = play(match(), find_team("wanderer"), backend="wasm", watch=watch)
+    assert shares[1] < 0.5
+    assert found["end"] != "given up"
+
+
+def _since(clock, began):
+    return clock[0] - began
 
 
 def test_a_team_that_stands_still_gets_a_warning():

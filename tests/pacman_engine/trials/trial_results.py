@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import cycle
 
 from pacman_engine.trials.plan import new_trial, next_match, with_result
+from pacman_engine.trials.schedule import planned_match
 
 RESULTS = {
     "W": {"score": 5},
@@ -37,6 +38,24 @@ def finished_trial(scripts, trial=None):
     while match := next_match(trial):
         trial = with_result(trial, ended(match, next(letters.get(match["opponent"], iter("L")))))
     return trial
+
+
+def earlier_trial(scripts, *, is_over=True):
+    """Return a trial of release 0.18.0, with one word of `scripts` for each opponent's matches."""
+    trial = {key: value for key, value in new_trial().items() if key != "beaten"}
+    words = scripts.split()
+    matches = [
+        ended(planned_match(trial, step, index), letter)
+        for step, word in enumerate(words)
+        for index, letter in enumerate(word)
+    ]
+    beats = sum(word.count("W") > word.count("L") for word in words)
+    level = {"beats": beats, "opponents": 8, "next_opponent": trial["ladder"][beats]["label"]}
+    return {
+        **trial,
+        "matches": matches + ([] if is_over else [planned_match(trial, len(words), 0)]),
+        "level": {**level, "is_final": is_over, "is_minimum": False},
+    }
 
 
 def released_trial():

@@ -6,8 +6,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from pacman_engine.trials.ladder import tip
-from pacman_engine.trials.plan import Change, Document, Level, most_warned_match, next_match
+from pacman_engine.trials.plan import (
+    Change,
+    Document,
+    Level,
+    most_warned_match,
+    next_match,
+    next_tip,
+)
 from pacman_engine.trials.records import Record, Verdict, letter_of, records_of, result_of
 from pacman_engine.trials.text import describe_outcome, match_title
 from tournament.core.background.work import WorkState
@@ -63,10 +69,6 @@ class LadderStep:
     is_being_played: bool
     rows: list[TrialRow]
 
-    @property
-    def tip(self) -> str:
-        return tip(self.record.opponent)
-
 
 @dataclass(frozen=True)
 class TrialProgress:
@@ -92,8 +94,13 @@ class TrialProgress:
         return [self._step(record) for record in records_of(self.trial.report)]
 
     @property
-    def has_even_record(self) -> bool:
-        return any(step.record.verdict == Verdict.EVEN for step in self.ladder)
+    def even_note(self) -> str:
+        """An explanation of the grid's sign for an even record, or "" if it has none."""
+        even = [step.record for step in self.ladder if step.record.verdict == Verdict.EVEN]
+        if not even:
+            return ""
+        counts = " Two of them count as one opponent beaten." if even[0].is_counted is None else ""
+        return f"A half-filled circle is too close to call.{counts}"
 
     @property
     def has_failed(self) -> bool:
@@ -111,15 +118,22 @@ class TrialProgress:
         return [f"{row.title}: {warning}" for warning in row.warnings] if row else []
 
     @property
-    def next_step(self) -> LadderStep | None:
-        return next((step for step in self.ladder if step.is_next), None)
+    def tip(self) -> str:
+        """A way to beat the next opponent, or "" if the team's errors are its real problem."""
+        step = next((step for step in self.ladder if step.is_next), None)
+        return next_tip(self.trial.report, step.record) if step else ""
+
+    @cached_property
+    def _next_match(self) -> Document | None:
+        return next_match(self.trial.report)
 
     def _step(self, record: Record) -> LadderStep:
         own = [row for row in self.rows if row.match["opponent"] == record.opponent]
         played = [row for row in own if row.is_played]
         level = self.level
         is_next = bool(level and level.is_final and record.label == level.next_opponent)
-        return LadderStep(record, is_next, self.live and len(own) > len(played), played)
+        is_being_played = self.live and any(row.match is self._next_match for row in own)
+        return LadderStep(record, is_next, is_being_played, played)
 
 
 def describe_changes(found: Sequence[Change]) -> str:

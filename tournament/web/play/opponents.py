@@ -6,8 +6,9 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Any
 
+from pacman_engine.rules import Rules
 from pacman_engine.trials.comparison import OPPONENTS, TYPICAL_MATCHES
-from pacman_engine.trials.ladder import LADDER, STRATEGIES, label
+from pacman_engine.trials.ladder import LADDER, descriptions, label
 from pacman_engine.trials.plan import Document
 from pacman_engine.trials.records import records_of
 from tournament.domain.agents import public_sources
@@ -36,13 +37,15 @@ class Opponent:
     is_beaten: bool = False
 
 
-def page_context(course: AnyCourse, layouts: Collection[str], team: Team | None) -> dict[str, Any]:
+def page_context(
+    course: AnyCourse, rules: Rules, layouts: Collection[str], team: Team | None
+) -> dict[str, Any]:
     """Return the context for the match settings and the comparison dialog.
 
     The ladder and its progress are those of the team's level, so `team` must be the visitor's to
     see. Matches in the browser do not change them.
     """
-    built_in, published = _built_in(), _published(course)
+    built_in, published = _built_in(rules), _published(course)
     steps = {one["opponent"]: one for one in (course_ladder(team) if team else [])}
     rungs = _course_rungs(steps, built_in, published) or {name: built_in[name] for name in LADDER}
     measured = _measured_submission(team)
@@ -86,11 +89,11 @@ def _course_rungs(
     return rungs
 
 
-def _built_in() -> dict[str, Opponent]:
+def _built_in(rules: Rules) -> dict[str, Opponent]:
     teams = public_sources.baselines()
     return {
         name: Opponent(name, label(name), text, public_sources.download_url(teams[name].sha256))
-        for name, text in STRATEGIES.items()
+        for name, text in descriptions(rules).items()
     }
 
 

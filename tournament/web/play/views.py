@@ -15,6 +15,7 @@ from pacman_engine.agents import BASELINE
 from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.match.replay import ReplayError
+from pacman_engine.rules import Rules
 from pacman_engine.teams.faults import Side
 from tournament.core.files import store
 from tournament.core.http.csp import with_editor
@@ -115,7 +116,10 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
     context = {
         "debug_side": debug_side,
         **opponents.page_context(
-            course_of(request), boards, Team.objects.get(pk=team) if team else None
+            course_of(request),
+            Rules.named(game.rules),
+            boards,
+            Team.objects.get(pk=team) if team else None,
         ),
         "game": GameDescription(game),
         "upload": UploadForm(),

@@ -77,8 +77,9 @@ def test_the_headline_without_an_opponent_to_beat(found, live, headline):
 
 @pytest.mark.parametrize(("is_deferred", "pulses"), [(False, True), (True, False)])
 def test_the_next_opponent_pulses_while_the_trial_runs(is_deferred, pulses):
-    trial = Stub(is_over=False, report={"ladder": [{"opponent": "hunter", "label": "Hunter"}]})
-    row = Stub(match={"opponent": "hunter"}, is_played=False)
+    match = {"opponent": "hunter", "state": "waiting"}
+    report = {"ladder": [{"opponent": "hunter", "label": "Hunter"}], "matches": [match]}
+    trial, row = Stub(is_over=False, report=report), Stub(match=match, is_played=False)
     [step] = TrialProgress(trial, None, [row], is_deferred).ladder
     assert (step.record.verdict, step.is_being_played) == ("not played", pulses)
 

@@ -7,9 +7,11 @@ import re
 import pytest
 
 from pacman_engine.match.game import Game
+from pacman_engine.trials.ladder import LADDER
 from pacman_engine.trials.plan import builtin_ladder, new_trial, next_match
 from pacman_engine.trials.records import records_of
-from tests.pacman_engine.trials.trial_results import finished_trial, trial_after
+from tests.pacman_engine.trials.trial_results import earlier_trial, finished_trial, trial_after
+from tests.tournament.pipeline.submissions.test_trials import CRASH
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent, store_trial
 from tests.tournament.web.agents.html_checker import HtmlChecker
 from tournament.domain.agents.models import Agent, Trial
@@ -51,16 +53,28 @@ def test_a_server_error_leaves_a_minimum_instead_of_a_level_in_progress(bobs_tea
     assert (level.beats, level.is_final, level.is_minimum) == (1, True, True)
 
 
-def test_the_grid_has_each_record_and_links_to_its_matches(bobs_team, bob, client_of):
-    report = finished_trial("W WL LW")
+def earlier_with_even_records():
+    report = earlier_trial("WWWWW WLWLWL LWLWLW")
+    return {**report, "level": {**report["level"], "beats": 2}}
+
+
+@pytest.mark.parametrize(
+    ("report", "ticks", "even"),
+    [(finished_trial("WL LW WL WL"), 3, 1), (earlier_with_even_records(), 1, 2)],
+    ids=["new", "earlier"],
+)
+def test_the_grid_has_each_record_and_links_to_its_matches(
+    report, ticks, even, bobs_team, bob, client_of
+):
     for match in report["matches"]:
         match["replay"] = "0" * 64
     agent = store_trial(ready_agent(bobs_team, bob), report)
     page = client_of(bob).get(agent.get_absolute_url()).text
-    assert "v1 beats 2 of 8" in page
-    assert (page.count("is-beaten"), page.count("is-even")) == (1, 2)
+    assert f"v1 beats {ticks + even // 2} of 8" in page
+    assert (page.count("is-beaten"), page.count("is-even")) == (ticks, even)
+    assert ("count as one" in page) == ("beaten" not in report)
     assert page.count(f'href="/agents/{agent.pk}/matches/') == len(report["matches"])
-    assert all(str(record) in page for record in records_of(report))
+    assert all(str(record) in page for record in records_of(report) if record.matches)
 
 
 @pytest.mark.database
@@ -79,7 +93,7 @@ def test_a_change_of_ladder_or_game_is_marked_and_keeps_stored_levels(bobs_team,
     assert marks[5] in client_of(bob).get("/my-team/").text
 
 
-@pytest.mark.parametrize(("steps", "first"), [(8, "forager"), (7, "wanderer")])
+@pytest.mark.parametrize(("steps", "first"), [(8, "tactician"), (7, "wanderer")])
 def test_a_trial_starts_near_the_latest_comparable_level(steps, first, bobs_team, bob):
     trial = finished_trial("W " * 5, new_trial(ladder=builtin_ladder()[:steps]))
     store_trial(ready_agent(bobs_team, bob), trial)
@@ -93,3 +107,11 @@ def test_an_active_submission_has_one_badge(agent, client_of, bob):
         page = client_of(bob).get(path).text
         assert "data-active" in page
         assert not re.search(r">\s*Ready\b", page), path
+
+
+@pytest.mark.parametrize("fault", [None, CRASH])
+def test_a_team_that_crashes_gets_no_tip_about_strategy(fault, bobs_team, bob, client_of):
+    report = finished_trial("")
+    report["matches"] = [{**one, "fault": fault} for one in report["matches"]]
+    store_trial(ready_agent(bobs_team, bob), report)
+    assert (LADDER["wanderer"] in client_of(bob).get("/my-team/").text) == (not fault)

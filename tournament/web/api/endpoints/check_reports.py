@@ -103,7 +103,7 @@ class TrialRecord(Schema):
 
     opponent: str
     verdict: str = Field(
-        description="`beaten`, `even`, `not beaten` or `not played`. Two even ones count as beaten."
+        description="`beaten`, `even` (too close to call), `not beaten` or `not played`."
     )
     won: int
     drawn: int
@@ -116,7 +116,7 @@ class TrialMatches(Schema):
     is_finished: bool
     level: SubmissionLevel | None
     records: list[TrialRecord] = Field(description="One for each opponent, weakest first.")
-    matches: list[TrialMatch] = Field(description="Each result decides whether another follows.")
+    matches: list[TrialMatch] = Field(description="The results decide whether more follow.")
     errors: list[TrialError]
     warnings: list[CheckWarning]
 

@@ -41,7 +41,7 @@ class SubmissionLevel(Schema):
 
     beats: int
     opponents: int
-    next_opponent: str | None = Field(description="The weakest opponent that it has not beaten.")
+    next_opponent: str | None = Field(description="The next one to beat, once the level is final.")
     is_final: bool
     is_minimum: bool = Field(description="Whether the matches ended before the answer was clear.")
     text: str = Field(description="The level for display, such as `beats 5 of 8`.")

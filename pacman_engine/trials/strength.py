@@ -1,0 +1,77 @@
+"""One estimate of a team's strength from all its trial matches, and the level that follows from it.
+
+Each match has a *value* from -1 to 1. The estimate is a straight line through the mean values
+against the opponents, which stand at equal distances from the weakest to the strongest. Its height
+is the team's strength. Its slope is fitted too, so a ladder in the wrong order costs only
+precision. The level is the number of opponents that the team can be expected to beat.
+
+The constants were chosen on recorded matches of the ladder's teams and of mixtures of their agents.
+`benchmarks/level_accuracy.py` measures them with other teams, and must be run after any change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from statistics import NormalDist, fmean
+
+from pacman_engine.trials.records import Match, Record, result_of
+from pacman_engine.trials.schedule import layout_of
+
+_FULL_MARGIN = 0.8
+"""The share of one side's food from which a larger margin adds nothing."""
+_USUAL_SLOPE, _USUAL_SLOPE_WEIGHT = 0.77, 0.25
+"""The fall in value from the middle of the built-in ladder to its top, and the weight of that."""
+_EQUAL_WEIGHT_MATCHES = 10
+"""The number of matches against one opponent that says as much about it as the line does."""
+_DOUBT = NormalDist(0.0, 0.45)
+"""Turns an expected value into a probability of beating the opponent."""
+
+
+def value_of(match: Match) -> float:
+    """Return half for the result and half for the margin. A forfeit has no margin, so it is full.
+
+    The margin alone is too noisy, because a race that is lost by one move is lost by all its food.
+    """
+    result = result_of(match)
+    if match["fault"] or match["end"] == "fault":
+        return result
+    share = abs(match["score"]) / (_FULL_MARGIN * max(1.0, layout_of(match).total_food / 2))
+    return float(result * (1 + min(1.0, share)) / 2)
+
+
+def expected_values(records: Sequence[Record]) -> list[float]:
+    """Return the value that the team can expect against each opponent, weakest first."""
+    last = len(records) - 1
+    places = [2 * step / last - 1 if last else 0.0 for step in range(len(records))]
+    means = [fmean(map(value_of, one.finished)) if one.finished else 0.0 for one in records]
+    weights = [len(one.finished) / (len(one.finished) + _EQUAL_WEIGHT_MATCHES) for one in records]
+    if not any(weights):
+        return means
+    centre, strength = fmean(places, weights), fmean(means, weights)
+    points = [
+        (place - centre, mean, weight)
+        for place, mean, weight in zip(places, means, weights, strict=True)
+    ]
+    fall = sum(weight * place * (strength - mean) for place, mean, weight in points)
+    spread = sum(weight * place**2 for place, _, weight in points)
+    slope = (fall + _USUAL_SLOPE_WEIGHT * _USUAL_SLOPE) / (spread + _USUAL_SLOPE_WEIGHT)
+    return [
+        weight * mean + (1 - weight) * (strength - slope * place) for place, mean, weight in points
+    ]
+
+
+def beaten_opponents(records: Sequence[Record]) -> list[str]:
+    """Return as many opponents as the level says, weakest first. Only those played can count.
+
+    The records limit the estimate from both sides, so that the level never contradicts them.
+    """
+    pairs = zip(records, expected_values(records), strict=True)
+    played = [(record, value) for record, value in pairs if record.finished]
+    estimate = round(sum(_DOUBT.cdf(value) for _, value in played))
+    possible = [pair for pair in played if pair[0].may_be_beaten]
+    possible.sort(
+        key=lambda pair: (pair[0].must_be_beaten, pair[0].lead > 0, pair[1]), reverse=True
+    )
+    level = max(estimate, sum(record.must_be_beaten for record, _ in possible))
+    beaten = {record.opponent for record, _ in possible[:level]}
+    return [record.opponent for record in records if record.opponent in beaten]
