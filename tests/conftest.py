@@ -213,9 +213,9 @@ def _broker_in_memory() -> Iterator[None]:
 
 @pytest.fixture
 def short_trials(monkeypatch):
-    """Play two to five trial matches against each opponent, for tests that need no exact level."""
-    monkeypatch.setattr("pacman_engine.trials.records.CLEAR_LEAD", 2)
-    monkeypatch.setattr("pacman_engine.trials.records.MAX_MATCHES", 5)
+    """Play eight trial matches, for tests that need no exact level."""
+    monkeypatch.setattr("pacman_engine.trials.plan.MIN_MATCHES", 8)
+    monkeypatch.setattr("pacman_engine.trials.plan.MAX_MATCHES", 8)
 
 
 @pytest.fixture(scope="session")
@@ -247,7 +247,7 @@ def finish_work() -> Callable[[], int]:
 
     def finish() -> int:
         done = 0
-        for kind in work.kinds():
+        for kind in work.worker_kinds():
             waiting = kind.model._default_manager.filter(state=work.WorkState.QUEUED)
             for pk in list(waiting.order_by("pk").values_list("pk", flat=True)):
                 work.run(kind.name, pk)

@@ -1,6 +1,6 @@
 """The teams of `levels` and `spectators`. This script runs in the environment of a live site.
 
-python -m benchmarks.load.submitters TEAMS SECONDS
+python -m benchmarks.load.submitters TEAMS SECONDS MASTER_PID
 """
 
 from __future__ import annotations
@@ -10,13 +10,16 @@ import os
 import random
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import django
 
+from benchmarks.load.process_usage import cpu_seconds
 from pacman_engine.layout import layout_names
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from tests.live_site import direct_children
 
 if TYPE_CHECKING:
     from tournament.domain.agents.models import Agent, Team
@@ -41,8 +44,9 @@ def createTeam(firstIndex, secondIndex, isRed):
     return agents
 """
 _POLL_SECONDS = 1.0
-_GRACE_SECONDS = 180.0
+_GRACE_SECONDS = 300.0
 _MAX_TRIAL_SECONDS = 1800.0
+_REFERENCE_SECONDS = 30.0
 
 
 def _archive(number: int) -> TeamArchive:
@@ -129,7 +133,23 @@ def start_round_robin() -> Tournament:
     return start_tournament(tournament=tournament, actor=staff)
 
 
-def _measure(count: int, seconds: float) -> dict[str, Any]:
+def _tournament_cores(master: int, work: Callable[[], object]) -> float:
+    """Return the mean number of cores that the tournament's processes use during `work`."""
+    from tournament.processes.master import NICE
+
+    def used() -> float:
+        nice = os.getpriority(os.PRIO_PROCESS, master) + NICE
+        children = direct_children(master)
+        return sum(
+            cpu_seconds(pid) for pid in children if os.getpriority(os.PRIO_PROCESS, pid) == nice
+        )
+
+    began, before = time.monotonic(), used()
+    work()
+    return (used() - before) / (time.monotonic() - began)
+
+
+def _measure(count: int, seconds: float, master: int) -> dict[str, Any]:
     from django.conf import settings
 
     from tournament.domain.agents.models import Trial
@@ -141,11 +161,14 @@ def _measure(count: int, seconds: float) -> dict[str, Any]:
     before, idle = stored(), _waits(teams[:1], 0, _MAX_TRIAL_SECONDS)
     size = stored() - before
     tournament = start_round_robin()
-    busy = _waits(teams, seconds, _GRACE_SECONDS)
+    time.sleep(_REFERENCE_SECONDS / 3)
+    alone, busy = _tournament_cores(master, lambda: time.sleep(_REFERENCE_SECONDS)), {}
+    shared = _tournament_cores(master, lambda: busy.update(_waits(teams, seconds, _GRACE_SECONDS)))
     matches = [len(trial.report["matches"]) for trial in Trial.objects.filter(state="done")]
     return {
         "idle": idle,
         "busy": busy,
+        "cores": {"alone": alone, "shared": shared},
         "bytes": size,
         "matches": sum(matches) / len(matches),
         "played": tournament.jobs.filter(state="done").count(),
@@ -156,4 +179,4 @@ def _measure(count: int, seconds: float) -> dict[str, Any]:
 if __name__ == "__main__":
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     django.setup()
-    print(json.dumps(_measure(int(sys.argv[1]), float(sys.argv[2]))))
+    print(json.dumps(_measure(int(sys.argv[1]), float(sys.argv[2]), int(sys.argv[3]))))

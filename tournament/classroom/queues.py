@@ -19,11 +19,14 @@ from tournament.core.background.backlog import Backlog, unfinished
 from tournament.core.background.mail import Mail
 from tournament.core.background.work import WorkState
 from tournament.core.times import latest
+from tournament.domain.agents.models import Check, Trial
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Job, QueueSweep
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState, TournamentState
 from tournament.domain.tournaments.time_estimates import longest_match
+from tournament.pipeline.submissions.trials import KIND as TRIALS
+from tournament.pipeline.submissions.trials import startable_trials
 from tournament.volunteers.models import Result, Workunit
 from tournament.volunteers.states import Outcome, ServerState, ValidateState
 
@@ -88,6 +91,21 @@ class BackgroundQueue(Queue):
         progress = "started_at" if issubclass(self.kind.model, Mail) else "finished_at"
         rows = self.kind.model._default_manager
         return latest(self.since, rows.aggregate(last=Max(progress))["last"])
+
+
+def trials_idle_since(course: Course) -> datetime | None:
+    """Return since when a course's trials could have been played but none was, or None.
+
+    All courses share the master's cores, and running checks can take all of them.
+    """
+    unfinished = Trial.objects.filter(state__in=(WorkState.QUEUED, WorkState.RUNNING))
+    own = startable_trials(unfinished).filter(agent__team__course=course)
+    oldest = own.aggregate(oldest=Min("created_at"))["oldest"]
+    if oldest is None or work.is_backing_off(Trial):
+        return None
+    kinds = (kind for kind in work.kinds() if kind.model in (Trial, Check))
+    empty_at = QueueSweep.objects.filter(kind=TRIALS).values_list("empty_at", flat=True).first()
+    return latest(oldest, empty_at, *map(_last_activity, kinds))
 
 
 class PracticeQueue(Queue):
@@ -174,7 +192,7 @@ def background_queues(backlogs: list[Backlog]) -> list[BackgroundQueue]:
 
 def last_worker_activity() -> datetime | None:
     """Return the time at which a worker last started or finished any background task."""
-    return max(filter(None, map(_last_activity, work.kinds())), default=None)
+    return max(filter(None, map(_last_activity, work.worker_kinds())), default=None)
 
 
 def _last_activity(kind: work.Kind) -> datetime | None:
@@ -186,7 +204,7 @@ def _last_activity(kind: work.Kind) -> datetime | None:
     """
     rows = kind.model._default_manager
     running = rows.filter(state=WorkState.RUNNING).only("state", "owner", "lease_until")
-    if not kind.is_long_running:
+    if kind.runner and not kind.is_long_running:
         running = running.filter(started_at__gt=timezone.now() - work.LEASE)
     if not all(map(work.is_abandoned, running)):
         return timezone.now()

@@ -29,7 +29,8 @@ PROGRAM_ID = f"pacman-{ENGINE_VERSION}.{RULES_VERSION}"
 PLAY = "pacman_engine.job:play_job"
 CHECK = "pacman_engine.errands:check"
 DRAW = "pacman_engine.errands:draw"
-ENTRY_POINTS = {PLAY: "pacman_engine.errands:play", CHECK: CHECK, DRAW: DRAW}
+TRIAL = "pacman_engine.errands:trial"
+ENTRY_POINTS = {PLAY: "pacman_engine.errands:play", CHECK: CHECK, DRAW: DRAW, TRIAL: TRIAL}
 """Maps each task name that lab machines accept to the function that they call for it."""
 
 log = logging.getLogger(__name__)
@@ -126,6 +127,6 @@ def _image_of(task: Task) -> Image | None:
                 WorkunitFailed,
             )
         return image_for(spec["backend"], spec["engine_version"], spec["runtime"])
-    if task.executable == CHECK:
+    if task.executable in (CHECK, TRIAL):
         return ImageStore(settings.IMAGES).get(task.input_data[1])
     return None

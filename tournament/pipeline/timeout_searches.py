@@ -41,8 +41,9 @@ from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Trial
 from tournament.domain.games.libraries import load_library
 from tournament.domain.tournaments.models import Entry, Fault, TimeoutSearch, Tournament
+from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import public_jobs
-from tournament.pipeline.submissions.trials import NICE, Preempted, is_tournament_running
+from tournament.pipeline.submissions.trials import NICE
 from tournament.results.fault_groups import cause_of_row, group_by_cause, source_location
 from tournament.results.notices.result_notifications import notify_ranks
 from tournament.results.standings.aggregates import OWN_FAULTS
@@ -91,11 +92,11 @@ def run_search(search: TimeoutSearch) -> None:
 
     def give_way() -> None:
         if waited() > MAX_BLOCKING_SECONDS and _has_other_work():
-            raise Preempted
+            raise work.Preempted
 
     try:
         _search_next(search, work.postpone, give_way)
-    except Preempted:
+    except work.Preempted:
         work.postpone(search)
     work.wake_next(KIND)
 
@@ -108,7 +109,7 @@ def run_whole_search(search: TimeoutSearch) -> None:
 
 def _has_other_work() -> bool:
     return (
-        is_tournament_running()
+        Tournament.objects.filter(state=TournamentState.RUNNING).exists()
         or Trial.objects.filter(state__in=_UNFINISHED).exists()
         or any(work.has_due_rows(kind) for kind in work.kinds() if kind.name != KIND)
     )

@@ -25,6 +25,7 @@ from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.labels import PROJECT_INTERFACE
 from tournament.pipeline.dispatch.dispatcher import Dispatcher, LoopTask, MasterStopped
 from tournament.pipeline.dispatch.validation import Validator
+from tournament.pipeline.trial_matches.runner import TrialRunner
 from tournament.processes.backup.schedule import NightlyBackups
 from tournament.processes.lab_machines import lab_interface
 from tournament.processes.periodic_tasks import PeriodicTasks
@@ -60,23 +61,32 @@ def run_master(
     `LeaseHeld` if another master is running. Raises `MasterStopped` if this master cannot continue,
     after requeuing the jobs that it had claimed.
 
-    `loop_tasks` replaces the site's other work: scheduled actions, disputes, practice matches,
-    pruning and backups. `retry` and `task_name` are passed to the `Dispatcher`.
+    `loop_tasks` replaces the site's other work: scheduled actions, disputes, practice and trial
+    matches, pruning and backups. `retry` and `task_name` are passed to the `Dispatcher`.
     """
     workers = workers or settings.MATCH_WORKERS or core_count()
     owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)
     practice_runner = PracticeRunner(workers, wake=lambda: dispatcher.wake())
+    trial_runner = TrialRunner(workers, lambda: dispatcher.wake(), practice_runner.is_playing)
     try:
         with (
             _validator(workers) as checker,
             _pymw_master(workers, checker) as pymw,
             closing(practice_runner),
+            closing(trial_runner),
             closing(PeriodicPruning()) as pruning,
             closing(NightlyBackups()) as backups,
         ):
             if loop_tasks is None:
                 disputes = DisputeRunner(pymw)
-                loop_tasks = (PeriodicTasks(), disputes, practice_runner, pruning, backups)
+                loop_tasks = (
+                    PeriodicTasks(),
+                    disputes,
+                    practice_runner,
+                    trial_runner,
+                    pruning,
+                    backups,
+                )
             dispatcher = Dispatcher(
                 pymw=pymw,
                 checker=checker,

@@ -68,14 +68,7 @@ def register_work() -> None:
         due=rechecks.startable_rechecks,
         is_long_running=True,
     )
-    work.register(
-        trials.KIND,
-        Trial,
-        trials.run_trial,
-        label="trial matches",
-        due=trials.startable_trials,
-        is_long_running=True,
-    )
+    work.register(trials.KIND, Trial, None, label="trial matches", due=trials.startable_trials)
     mail.register(
         team_invitations.KIND,
         TeamInvitationMail,

@@ -17,7 +17,6 @@ QUEUE_TRIAL = """
 from tournament.domain.agents.models import Agent
 from tournament.pipeline.submissions import trials
 trials.queue(agent=Agent.objects.filter(team__name="Climbers").latest("version"))
-trials.wake_next()
 """
 
 
@@ -65,7 +64,6 @@ def test_a_crash_needs_no_scrolling_and_the_fix_gets_a_level(open_page, site, tm
     submit_and_wait(page, site, archive(tmp_path, "good.zip", find_team("baseline").files))
     beaten = page.locator(".ladder .is-beaten").count()
     assert beaten > 0
-    beaten += page.locator(".ladder .is-even").count() // 2
     for url in (page.url, "/my-team/", "/my-team/submissions/"):
         page.goto(url)
         expect(page.get_by_text(f"v2 beats {beaten} of 8")).to_be_in_viewport()

@@ -4,7 +4,11 @@ broker.
 
 from __future__ import annotations
 
+import json
+import os
+import signal
 import sys
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -36,6 +40,37 @@ def test_a_lab_machine_plays_a_tournament_through_the_broker_alone(tmp_path: Pat
             assert "to the second interface" not in site.log()
         for work in ("errands:check", "job:play_job"):
             lab.await_line(f"pacman_engine.{work} computed in")
+
+
+def test_a_trial_survives_a_killed_lab_machine_and_a_killed_master(tmp_path: Path):
+    broker = Redis(tmp_path / "broker")
+    settings = {"CELERY_BROKER_URL": broker.url}
+    own = {"VAR_DIR": str(tmp_path / "lab"), "IMAGES_DIR": str(ROOT / "var/images")}
+    with running(broker), Program(PLAY, {**settings, **own}) as lab:
+        lab.await_line("pymw-1-pacman-.*processes: 1, broker: redis://")
+        settings |= {"PYMW_INTERFACE": "celery", "WHOLE_MATCHES": "1", "MATCH_WORKERS": "1"}
+        with Site(tmp_path, **settings) as site:
+            site.run("-m", "tests.seed_site", "people")
+            site.run("-m", "tests.seed_site", "teams", "bob", "Night Owls", "tactician")
+
+            def matches():
+                report = json.loads(site.value("SELECT report FROM agents_trial") or "{}")
+                return [one for one in report.get("matches", []) if one["state"] == "played"]
+
+            for _ in range(2):
+                lab.await_line("pacman_engine.errands:trial computed in")
+            site.wait_for(lambda: len(matches()) > 3, "some matches are stored")
+            lab.process.kill()
+            os.kill(site.process("master"), signal.SIGKILL)
+            early = matches()
+            is_done = partial(site.value, "SELECT COUNT(*) FROM agents_trial WHERE state = 'done'")
+            while not is_done():
+                count = len(matches())
+                site.wait_for(lambda n=count: len(matches()) > n or is_done(), "the next match")
+            assert all(one in matches() for one in early)
+            level = json.loads(site.value("SELECT level FROM agents_trial"))
+            assert (level["is_final"], level["is_minimum"]) == (True, False)
+            assert "failed on a lab machine" not in site.log()
 
 
 def test_a_lab_machine_rejects_the_file_broker(tmp_path: Path):

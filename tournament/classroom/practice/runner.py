@@ -72,6 +72,9 @@ class PracticeRunner:
             free -= self._submit_matches(practice, free)
         return True
 
+    def is_playing(self) -> bool:
+        return any(self._pending.values())
+
     def close(self) -> None:
         if self._pymw is not None:
             self._pymw.leave()

@@ -1,4 +1,4 @@
-"""Queries for the runs, jobs and practice requests whose replays have expired.
+"""Queries for the runs, jobs, practice requests and trials whose replays have expired.
 
 `cutoff` is the start of the retention period: the current time minus `RETENTION_DAYS`.
 """
@@ -8,17 +8,22 @@ from __future__ import annotations
 from collections.abc import Collection
 from datetime import datetime
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.practice.models import Practice, PracticeState
+from tournament.core.background.work import WorkState
+from tournament.domain.agents.active_version import by_priority
+from tournament.domain.agents.models import Agent, Trial
+from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import SETTLED
+from tournament.pipeline.submissions.trials import newer_submissions
 
 
 def prunable_jobs() -> QuerySet[Job]:
@@ -90,3 +95,18 @@ def expired_practices(cutoff: datetime) -> QuerySet[Practice]:
         pruned_after_days=None,
         matches__number=1,
     ).exclude(state=PracticeState.WAITING)
+
+
+def expired_trials(cutoff: datetime) -> QuerySet[Trial]:
+    """Return the ended trials of submissions that a newer one replaced before `cutoff`.
+
+    A submission that its team has made active again keeps its files.
+    """
+    newer = newer_submissions(OuterRef("agent__team"), OuterRef("agent__version"))
+    ready = Agent.objects.filter(team=OuterRef("agent__team"), state=AgentState.READY)
+    return Trial.objects.filter(
+        Exists(newer.filter(uploaded_at__lt=cutoff)),
+        state=WorkState.DONE,
+        finished_at__lt=cutoff,
+        pruned_after_days=None,
+    ).exclude(agent=Subquery(by_priority(ready).values("pk")[:1]))

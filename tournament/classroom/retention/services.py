@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import partial
 from itertools import chain
+from typing import Any
 
 from django.conf import settings
 from django.db.models import F
@@ -15,13 +16,14 @@ from tournament.classroom.practice.models import Practice, PracticeMatch
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.plurals import counted
-from tournament.domain.files.references import release
+from tournament.domain.agents.models import Trial
+from tournament.domain.files.references import files_of, release
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.results.replays.models import Gif
 
-from .selectors import expired_practices, expired_runs, prunable_jobs
+from .selectors import expired_practices, expired_runs, expired_trials, prunable_jobs
 
 JOBS_PER_BATCH = 200
 PRACTICES_PER_BATCH = 20
@@ -38,15 +40,17 @@ class Expired:
     runs: int = 0
     matches: int = 0
     practice_matches: int = 0
+    trial_matches: int = 0
     references: Counter[str] = field(default_factory=Counter)
 
     def __bool__(self) -> bool:
-        return bool(self.matches or self.practice_matches)
+        return bool(self.matches or self.practice_matches or self.trial_matches)
 
     def __str__(self) -> str:
         return (
             f"{counted(self.matches, 'match', 'matches')} in {counted(self.runs, 'scheduled run')}"
-            f" and {counted(self.practice_matches, 'practice match', 'practice matches')}"
+            f", {counted(self.practice_matches, 'practice match', 'practice matches')}"
+            f" and {counted(self.trial_matches, 'trial match', 'trial matches')}"
         )
 
 
@@ -68,13 +72,16 @@ def expired(now: datetime) -> Expired:
     for files in practice.values_list("replay_sha256", "logs", "partner_logs").iterator():
         found.practice_matches += 1
         found.references.update(filter(None, files))
+    trials = expired_trials(cutoff)
+    found.trial_matches = sum(map(_recorded, trials.values_list("report", flat=True).iterator()))
+    found.references.update(digest for digest, _ in files_of(trials))
     return found
 
 
 def apply(now: datetime) -> Expired:
     """Clear the references to all expired files, and return what was pruned.
 
-    Each job and each practice request is pruned completely or not at all, so the process may be
+    Each job, practice request and trial is pruned completely or not at all, so the process may be
     killed at any time. Several processes may call this function at once.
     """
     done, days = Expired(), settings.RETENTION_DAYS
@@ -90,6 +97,8 @@ def apply(now: datetime) -> Expired:
     for at in range(0, len(keys), PRACTICES_PER_BATCH):
         batch = keys[at : at + PRACTICES_PER_BATCH]
         done.practice_matches += atomically(partial(_prune_practices, batch, days))
+    for pk in list(expired_trials(cutoff).order_by("pk").values_list("pk", flat=True)):
+        done.trial_matches += atomically(partial(_prune_trial, pk, days))
     return done
 
 
@@ -123,3 +132,22 @@ def _prune_practices(keys: list[int], days: int) -> int:
     matches = PracticeMatch.objects.filter(practice__in=keys).exclude(replay_sha256="")
     release(matches)
     return matches.update(replay_sha256="", logs="", partner_logs="")
+
+
+def _prune_trial(pk: int, days: int) -> int:
+    """Remove a trial's replays and logs. Its results and its level stay."""
+    same = Trial.objects.filter(pk=pk, pruned_after_days=None)
+    trial = same.select_for_update().first()
+    if trial is None:
+        return 0
+    release(same)
+    matches = [
+        {key: value for key, value in match.items() if key not in ("replay", "logs")}
+        for match in trial.report.get("matches", [])
+    ]
+    same.update(report={**trial.report, "matches": matches}, pruned_after_days=days)
+    return _recorded(trial.report)
+
+
+def _recorded(report: dict[str, Any]) -> int:
+    return sum("replay" in match for match in report.get("matches", []))

@@ -79,6 +79,10 @@ class LeaseLost(Exception):
     """
 
 
+class Preempted(Exception):
+    """Low-priority work was interrupted by other work and will be restarted later."""
+
+
 class Work(models.Model):
     """Abstract model for a background task. Only this module's functions may change its fields."""
 
@@ -288,7 +292,8 @@ class Kind:
     """A registered kind of background work.
 
     - `name` is also the name of the Celery queue.
-    - `model` stores the tasks, and `runner` runs one claimed row.
+    - `model` stores the tasks, and `runner` runs one claimed row. Without a `runner`, the master
+      process claims the rows, and background workers ignore them.
     - `label` is a plural noun for display, such as "submission checks".
     - `due` filters the queued rows down to those that should start automatically.
     - `is_long_running` is for work that limits its own fuel and CPU time, and may take any time
@@ -297,7 +302,7 @@ class Kind:
 
     name: str
     model: type[Work]
-    runner: Callable[..., None]
+    runner: Callable[..., None] | None
     label: str = ""
     due: Callable[[models.QuerySet[Any]], models.QuerySet[Any]] = lambda waiting: waiting
     is_long_running: bool = False
@@ -307,7 +312,7 @@ _kinds: dict[str, Kind] = {}
 
 
 def register(
-    name: str, model: type[W], runner: Callable[[W], None], label: str = "", **more: Any
+    name: str, model: type[W], runner: Callable[[W], None] | None, label: str = "", **more: Any
 ) -> None:
     """Register a kind of work under `name`, which is also its queue. Call from `ready()`."""
     _kinds[name] = Kind(name, model, runner, label or name, **more)
@@ -317,6 +322,11 @@ def register(
 
 def kinds() -> list[Kind]:
     return [_kinds[name] for name in sorted(_kinds)]
+
+
+def worker_kinds() -> list[Kind]:
+    """Return the kinds of work that background workers run."""
+    return [kind for kind in kinds() if kind.runner]
 
 
 def has_due_rows(kind: Kind) -> bool:
@@ -348,8 +358,9 @@ def wake_next(kind: str) -> None:
 def run(kind: str, pk: int, **options: Any) -> None:
     """Claim a row and call its runner with `options`. Errors are stored in the row, not raised."""
     entry = _kinds[kind]
-    row = None if is_backing_off(entry.model) else claim(entry.model, pk)
-    if row is not None:
+    if entry.runner is None or is_backing_off(entry.model):
+        return
+    if row := claim(entry.model, pk):
         with _renewing_lease(row) if entry.is_long_running else nullcontext():
             _run_claimed(kind, row, entry.runner, **options)
 
@@ -408,10 +419,11 @@ def _run_claimed(kind: str, row: Work, runner: Callable[..., None], **options: A
     except LeaseLost:
         log.warning("Task %s %s was taken over by another worker", kind, pk)
     except Exception as error:
-        _record_error(row, error)
+        record_error(row, error)
 
 
-def _record_error(row: Work, error: Exception) -> None:
+def record_error(row: Work, error: Exception) -> None:
+    """Release a claimed row after an error, which counts as a failure unless it is transient."""
     cause = transient_cause(error)
     try:
         if cause:
@@ -453,7 +465,7 @@ def _rows_to_wake(kind: Kind, limit: int | None) -> list[int]:
                 error=f"Gave up after {row.attempt} attempts because the background worker kept "
                 "stopping.",
             )
-    if is_backing_off(model):
+    if kind.runner is None or is_backing_off(model):
         return []
     waiting = kind.due(model._default_manager.filter(state=WorkState.QUEUED)).order_by("pk")
     return [row.pk for row in abandoned if row.state == WorkState.RUNNING] + list(

@@ -278,8 +278,10 @@ class Trial(Work):
     report = models.JSONField(default=dict)  # in the format of `pacman_engine.trials.plan`
     # A copy of the report's `level`, so that lists of submissions need not load the reports.
     level = models.JSONField(null=True, default=None)
-    # The wall-clock time that workers have spent on the trial, which decides whose turn it is.
+    # The CPU time that the trial has used, which decides whose turn it is.
     worker_seconds = models.FloatField(default=0.0, db_default=0.0)
+    # The retention period after which the replays and logs were removed.
+    pruned_after_days = models.PositiveIntegerField(null=True, default=None)
 
     def __str__(self) -> str:
         return f"trial matches of {self.agent}"

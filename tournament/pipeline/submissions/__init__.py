@@ -1,5 +1,5 @@
 """Storing, checking and activating the agent code that teams submit.
 
 Start reading at `uploads`, which stores a submission. Background workers then run `checks` to
-accept or reject the submission, and `trials` to play full-length matches with it.
+accept or reject the submission, and `trials` queues its full-length matches.
 """

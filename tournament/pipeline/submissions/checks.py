@@ -103,7 +103,6 @@ def conclude(agent: Agent, result: Report) -> None:
     )
     if agent.state == AgentState.READY and settings.WHOLE_MATCHES:
         trials.queue(agent=agent)
-    transaction.on_commit(trials.wake_next, robust=True)
 
 
 @dataclass(frozen=True)

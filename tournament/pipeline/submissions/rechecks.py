@@ -17,6 +17,7 @@ from typing import Any
 
 from django.db import transaction
 from django.db.models import Exists, OuterRef, QuerySet
+from django.utils import timezone
 
 from pacman_engine.check.report import Report
 from pacman_engine.teams.faults import FaultKind
@@ -31,9 +32,11 @@ from tournament.domain.files.references import release
 from tournament.domain.games.models import Recheck
 from tournament.results.notices.services import Notification, notify_teams
 
-from . import checks, trials
+from . import checks
 
 KIND = "rechecks"
+MAX_CHECK_WAIT = timedelta(seconds=2)
+"""The time after which a queued check has clearly found no free worker, and interrupts this."""
 
 
 def discard(course: AnyCourse) -> None:
@@ -58,7 +61,7 @@ def queue(course: AnyCourse) -> int:
 def startable_rechecks(waiting: QuerySet[Recheck]) -> QuerySet[Recheck]:
     """Return the next one of the `waiting` re-checks, if it may start now."""
     keys = list(waiting.order_by("-was_rejected", "pk").values_list("pk", flat=True)[:1])
-    if not keys or _running() or trials.is_check_waiting(timedelta(0)):
+    if not keys or _running() or _is_check_waiting(timedelta(0)):
         return waiting.none()
     return waiting.filter(pk__in=keys)
 
@@ -74,7 +77,7 @@ def run_recheck(recheck: Recheck) -> None:
         return
     try:
         result = inputs.run(_yield_to_checks)
-    except trials.Preempted:
+    except work.Preempted:
         work.postpone(recheck)
         return
     _store(recheck, inputs, result)
@@ -86,9 +89,17 @@ def _running() -> list[Recheck]:
     return [one for one in running if not work.is_abandoned(one)]
 
 
+def _is_check_waiting(at_least: timedelta) -> bool:
+    """Return True if a check needs a worker. One that waits for numpy has been started before."""
+    waiting = Check.objects.filter(
+        state=WorkState.QUEUED, started_at=None, created_at__lte=timezone.now() - at_least
+    )
+    return waiting.exists() and not work.is_backing_off(Check)
+
+
 def _yield_to_checks(report: Report) -> None:
-    if report["verdict"] is None and trials.is_check_waiting(trials.MAX_CHECK_WAIT):
-        raise trials.Preempted
+    if report["verdict"] is None and _is_check_waiting(MAX_CHECK_WAIT):
+        raise work.Preempted
 
 
 def _store(recheck: Recheck, inputs: checks.CheckInputs, result: Report) -> None:

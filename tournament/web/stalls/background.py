@@ -60,7 +60,8 @@ def stalls(backlogs: list[Backlog] | None = None) -> list[Stall]:
     if not backlogs:
         return []
     blocked = {backlog.kind: _blocked(backlog) for backlog in backlogs if backlog.reason}
-    waits = {queue: queue.since for queue in background_queues(backlogs) if queue.since}
+    queues = (queue for queue in background_queues(backlogs) if queue.kind.runner)
+    waits = {queue: queue.since for queue in queues if queue.since}
     overdue = {queue: since for queue, since in waits.items() if age(since) > PICKUP_TIMEOUT}
     if not overdue:
         return [*blocked.values()]

@@ -1,7 +1,7 @@
 """A list of the work other than tournaments that the master process should be doing.
 
-The master process schedules matches. Besides tournaments, it handles practice matches, re-runs of
-disputed matches and scheduled actions.
+The master process schedules matches. Besides tournaments, it handles trial and practice matches,
+re-runs of disputed matches and scheduled actions.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from datetime import datetime, timedelta
 
 from django.utils import timezone
 
-from tournament.classroom.queues import DisputeQueue, PracticeQueue
+from tournament.classroom.queues import DisputeQueue, PracticeQueue, trials_idle_since
 from tournament.core.plurals import counted
 from tournament.core.times import latest
 from tournament.domain.courses.models import Course
@@ -44,6 +44,8 @@ def _queued(course: Course) -> Iterator[MasterTask]:
     if since := practice.idle_since():
         timeout = PROGRESS_TIMEOUT + practice.longest_item()
         yield MasterTask(counted(practice.waiting, "practice request"), since, timeout)
+    if since := trials_idle_since(course):
+        yield MasterTask("trial matches", since, PROGRESS_TIMEOUT)
     if since := disputes.idle_since():
         timeout = PROGRESS_TIMEOUT + SLOW_FACTOR * disputes.longest_item()
         yield MasterTask(counted(disputes.waiting + disputes.running, "dispute"), since, timeout)

@@ -65,7 +65,7 @@ def test_pruning_deletes_the_expired_files_but_not_those_that_a_newer_run_shares
 def test_nothing_expires_early_or_without_the_setting(
     run, practice, settings, django_assert_num_queries
 ):
-    for days, queries in ((None, 0), (33, 2)):
+    for days, queries in ((None, 0), (33, 3)):
         settings.RETENTION_DAYS = days
         with django_assert_num_queries(queries):
             assert not prune()

@@ -13,7 +13,6 @@ from PIL import Image
 
 import pacman_engine.check
 from pacman_engine.trials.text import rerun_arguments
-from tests.pacman_engine.trials.trial_results import trial_after
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
@@ -167,9 +166,9 @@ def test_checks_use_the_layouts_of_the_game_and_not_of_tournaments(
     patch_check(monkeypatch, check_agent)
     work.run(KIND, agent.check_row.pk)
     assert given == ["Course board", "harbour"]
-    matches = trial_after("WLW", Agent.objects.get().trial.report)["matches"]
-    assert [match["board"] for match in matches] == given * 2
-    assert rerun_arguments(matches[0], "mine")[5:7] == ["--layout", "Course board.lay"]
+    matches = {one["board"]: one for one in Agent.objects.get().trial.report["matches"]}
+    assert sorted(matches) == given
+    assert rerun_arguments(matches["Course board"], "mine")[5:7] == ["--layout", "Course board.lay"]
 
 
 def test_a_worker_that_lost_its_lease_changes_nothing(

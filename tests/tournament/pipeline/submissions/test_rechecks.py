@@ -22,6 +22,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     store_trial,
     upload_agent,
 )
+from tests.tournament.pipeline.trial_matches.real_trials import play_trials
 from tournament.classroom.practice import opponents
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.classroom.practice.services import practise
@@ -32,7 +33,7 @@ from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.selectors import playing_agent
 from tournament.domain.games.models import Recheck
 from tournament.pipeline.games import change_game
-from tournament.pipeline.submissions import checks, rechecks, trials
+from tournament.pipeline.submissions import checks, rechecks
 from tournament.pipeline.submissions.uploads import upload_once
 from tournament.results.agent_status import failing_ids
 from tournament.results.notices.models import Notice
@@ -189,7 +190,7 @@ def test_a_team_that_needs_the_library_is_accepted_and_its_trial_keeps_the_game(
     assert Agent.objects.get().state == "ready"
 
     change_game(course, ada, rules="modern", library=None)
-    work.run(trials.KIND, Trial.objects.get().pk)
+    play_trials(lambda: Trial.objects.get().level)
     report = Trial.objects.get().report
     match = report["matches"][0]
     assert (match["fault"], match["moves"], match["board"]) == (None, 40, "glowworm")

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.teams.upload.archive import TeamArchive
-from pacman_engine.trials.records import CLEAR_LEAD
 from tests.pacman_engine.trials.trial_results import finished_trial
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
@@ -14,11 +13,12 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     ready_agent,
     store_trial,
 )
+from tests.tournament.pipeline.trial_matches.real_trials import play_trials
 from tournament.classroom.teams import baselines
-from tournament.core.background import work
 from tournament.domain.agents.models import Agent
 from tournament.pipeline.submissions import trials
 from tournament.pipeline.submissions.trial_ladder import course_ladder
+from tournament.pipeline.trial_matches import open_trial
 
 pytestmark = pytest.mark.django_db
 
@@ -63,8 +63,7 @@ def test_a_baselines_code_plays_and_stays_private(bobs_team, bob, add, client_of
     add("Staff", SOURCE.replace(b"return random", b"print('secret'); return secret"))
     agent = ready_agent(bobs_team, bob)
     trials.queue(agent=agent)
-    for _ in range(CLEAR_LEAD):
-        work.run(trials.KIND, agent.trial.pk)
+    play_trials()
     client, url = client_of(bob), f"/agents/{agent.pk}/matches/1/"
     assert "v1 beats 1 of 1" in client.get("/my-team/").text
     assert client.get(f"{url}proof.json").json()["archives"] == []
@@ -74,10 +73,10 @@ def test_a_baselines_code_plays_and_stays_private(bobs_team, bob, add, client_of
 
 
 def test_a_baseline_does_not_forfeit_while_numpy_is_being_rebuilt(bobs_team, bob, add, monkeypatch):
-    monkeypatch.setattr(trials, "request_numpy", lambda: "building")
+    monkeypatch.setattr(open_trial, "request_numpy", lambda: "building")
     add("Staff", b"import numpy\nnumpy.zeros(1)\n" + SOURCE)
     agent = ready_agent(bobs_team, bob)
     trials.queue(agent=agent)
-    work.run(trials.KIND, agent.trial.pk)
+    play_trials()
     trial = Agent.objects.get(pk=agent.pk).trial
     assert (trial.state, trial.attempt, trial.report) == ("queued", 0, agent.trial.report)

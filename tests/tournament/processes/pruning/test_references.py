@@ -17,6 +17,7 @@ from pacman_engine.teams.upload.archive import find_team
 from tests.course_teams import SMALL_LIBRARY
 from tests.tournament.classroom.submission_import.import_helpers import Review, folders
 from tests.tournament.pipeline.real_tournament import run_master, started_tournament
+from tests.tournament.pipeline.trial_matches.real_trials import play_trials
 from tests.tournament.queries import referenced_files
 from tests.tournament.volunteers.boinc_client import publish_app, submit_workunits
 from tests.tournament.web.library.games import set_game
@@ -111,8 +112,8 @@ def used_site(
     teams = [request.getfixturevalue(name) for name in ("bobs_team", "eves_team")]
     for team, user, name in zip(teams, (bob, eve), ("wanderer", "greedy"), strict=True):
         add_version(team=team, user=user, filename="team.zip", archive=find_team(name))
-    while finish_work():
-        pass
+    finish_work()
+    play_trials()
     tournament = started_tournament(teams, length=12)
     client_of(eve).post("/my-team/practice/allow/", {"allowed": "1"})
     form = {"agent": teams[0].agents.get().pk, "opponent": teams[1].agents.get().pk}

@@ -24,7 +24,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     upload_agent,
 )
 from tournament.domain.agents.models import Agent, Trial
-from tournament.pipeline.submissions.trials import _store_match_files
+from tournament.pipeline.trial_matches.tasks import store_match_files
 
 pytestmark = pytest.mark.django_db
 
@@ -37,7 +37,7 @@ def with_first_match(agent: Agent, walk: str, **log: Any) -> Agent:
     `agent`.
     """
     report = new_trial()
-    kept = _store_match_files(
+    kept = store_match_files(
         scripted_replays.match({0: walk}), {Side.RED: {**TeamLog().document(), **log}}
     )
     report["matches"][0] |= {"state": "played", "end": "length", "moves": 12, "score": 0, **kept}
@@ -108,10 +108,10 @@ def test_a_match_can_be_shown_next_to_that_of_another_submission(
 
 
 def test_the_same_match_is_found_under_another_number(versions: list[Agent], member: Client):
-    for agent, (level, results) in zip(versions, ((0, "WWWWL"), (4, "WWL")), strict=True):
+    for agent, (level, results) in zip(versions, ((0, "WWWWL"), (7, "WWL")), strict=True):
         report = trial_after(results, new_trial(expected_level=level))
         stored = agent.trial.report["matches"][0]
-        report["matches"][-2] |= {name: stored[name] for name in ("replay", "logs")}
+        report["matches"][len(results) - 1] |= {name: stored[name] for name in ("replay", "logs")}
         Trial.objects.filter(agent=agent).update(report=report)
     page = member.get(f"/agents/{versions[1].pk}/matches/3/", {"beside": 1}).text
     assert f"/agents/{versions[0].pk}/matches/5/film.json" in page

@@ -11,9 +11,10 @@ from django.utils import timezone
 
 from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tournament.core.background import work
-from tournament.domain.agents.models import Check, Trial
+from tournament.domain.agents.models import Check
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.courses.models import FIRST, InvitationMail
+from tournament.domain.games.models import Recheck
 from tournament.pipeline import controls
 from tournament.results.ratings.models import Refresh
 from tournament.results.replays.models import Gif
@@ -48,7 +49,7 @@ def test_an_idle_worker_is_reported_by_the_dashboard_and_doctor(stalls, clock, c
     "queue",
     [
         lambda: uploads(1),
-        lambda: Trial.objects.create(agent=make_teams(1)[0].agents.get(), report={}),
+        lambda: Recheck.objects.create(agent=make_teams(1)[0].agents.get()),
         lambda: Refresh.objects.create(course_id=FIRST),
     ],
 )

@@ -30,7 +30,7 @@ class Command(BaseCommand):
         parser.add_argument(
             "--until-idle",
             action="store_true",
-            help="exit when there are no tournament, practice or dispute matches left to play",
+            help="exit when no tournament, trial, practice or dispute matches are left to play",
         )
 
     def handle(self, *args: Any, **options: Any) -> None:

@@ -27,8 +27,8 @@ from tournament.processes.work_sweeper import start_sweeper
 
 class Command(BaseCommand):
     help = (
-        "Run a background worker, which checks submissions, plays trial matches, renders GIFs "
-        "and sends email. You can run several workers, on one or more machines."
+        "Run a background worker, which checks submissions, renders GIFs and sends email. "
+        "You can run several workers, on one or more machines."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:

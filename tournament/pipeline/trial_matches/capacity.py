@@ -1,0 +1,63 @@
+"""How many trial matches may run now, without taking time from checks or a tournament."""
+
+from __future__ import annotations
+
+import time
+from collections import deque
+from collections.abc import Callable
+from pathlib import Path
+from typing import NamedTuple
+
+from tournament.core.background import work
+from tournament.domain.agents.models import Check
+from tournament.pipeline.submissions.trials import has_tournament_jobs
+
+LOAD_SECONDS = 5.0
+"""A core is idle only if it has been for this long, and not just between two jobs."""
+
+
+class Slots(NamedTuple):
+    on_server: int
+    may_use_lab: bool
+
+
+def runnable_threads() -> int | None:
+    """Return how many threads want a core, apart from this one, or None if that is unknown."""
+    try:
+        count = int(Path("/proc/loadavg").read_text("ascii").split()[3].partition("/")[0])
+    except (OSError, IndexError, ValueError):
+        return None
+    return count - 1 if count else None
+
+
+class Capacity:
+    """The cores for trial matches, out of `workers`.
+
+    While a tournament or practice is played, trials get one core, or as many as are idle because
+    the jobs run elsewhere. Each running check takes a core from them in any case.
+    """
+
+    def __init__(self, workers: int, has_practice: Callable[[], bool]) -> None:
+        self._workers, self._has_practice = workers, has_practice
+        self._loads: deque[tuple[float, int]] = deque()
+
+    def slots(self, playing: int) -> Slots:
+        """`playing` is the number of trial matches that use a core of the server at this moment."""
+        has_jobs = has_tournament_jobs()
+        cores = self._workers
+        if has_jobs or self._has_practice():
+            cores = max(1, cores - self._other_load(playing))
+        else:
+            self._loads.clear()
+        running = Check.objects.filter(state=work.WorkState.RUNNING).defer("report")
+        checks = sum(not work.is_abandoned(check) for check in running)
+        return Slots(max(0, min(cores, self._workers - checks)), not has_jobs)
+
+    def _other_load(self, playing: int) -> int:
+        now, threads = time.monotonic(), runnable_threads()
+        # A tournament that has just started has not begun to load the cores.
+        is_known = threads is not None and self._loads and self._loads[-1][0] > now - LOAD_SECONDS
+        self._loads.append((now, (threads or 0) - playing if is_known else self._workers))
+        while self._loads[0][0] < now - LOAD_SECONDS:
+            self._loads.popleft()
+        return max(0, *(load for _, load in self._loads))
