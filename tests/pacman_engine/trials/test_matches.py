@@ -14,15 +14,18 @@ import pytest
 
 from pacman_engine.check import background_call
 from pacman_engine.cli import main
+from pacman_engine.layout import load_layout
 from pacman_engine.match.fault_text import describe_fault
 from pacman_engine.match.game import Game
 from pacman_engine.match.rerun import rerun_match
 from pacman_engine.match.text import ordinal
+from pacman_engine.rules import Rules
+from pacman_engine.rules.options import PRESETS
 from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.upload.archive import find_team
 from pacman_engine.trials import matches as trial_matches
 from pacman_engine.trials.matches import distinct_forfeits, play
-from pacman_engine.trials.plan import next_match
+from pacman_engine.trials.plan import new_trial, next_match, with_result
 from pacman_engine.trials.text import describe_outcome, match_title, rerun_arguments
 from tests.pacman_engine.teams.conftest import archive_of, attacker
 from tests.pacman_engine.trials.trial_results import ended, released_trial
@@ -72,6 +75,20 @@ def test_the_suggested_command_plays_the_same_match(opponent, capsys):
     sign = 1 if planned["side"] == "red" else -1
     assert (found["moves"], found["score"]) == (result["moves"], sign * result["score"])
     assert found["end"] == result["end"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("preset", PRESETS)
+def test_the_level_tells_a_weak_team_from_a_strong_one_under_every_preset(preset, short_trials):
+    game = Game(Rules.named(preset), 400, GENEROUS_LIMITS)
+
+    def level(name):
+        trial = new_trial([load_layout("meadow")], game=game.document())
+        while planned := next_match(trial):
+            trial = with_result(trial, play(planned, find_team(name), backend="none", game=game))
+        return trial["level"]["beats"]
+
+    assert level("wanderer") <= 2 < 5 <= level("navigator")
 
 
 def test_a_trial_in_the_sandbox_is_reproducible(runtime_image):

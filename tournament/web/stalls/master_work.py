@@ -13,11 +13,13 @@ from datetime import datetime, timedelta
 from django.utils import timezone
 
 from tournament.classroom.queues import DisputeQueue, PracticeQueue, trials_idle_since
+from tournament.core.background.backlog import Backlog
 from tournament.core.plurals import counted
 from tournament.core.times import latest
 from tournament.domain.courses.models import Course
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.start import AUTO_START_TIMEOUT as CHECK_TIMEOUT
+from tournament.pipeline.submissions import trials
 
 from .tournaments import PROGRESS_TIMEOUT, SLOW_FACTOR, START_TIMEOUT
 
@@ -35,8 +37,11 @@ class MasterTask:
     timeout: timedelta
 
 
-def master_tasks(course: Course) -> list[MasterTask]:
-    return [*_queued(course), *_scheduled(course)]
+def master_tasks(course: Course, queues: list[Backlog] | None) -> list[MasterTask]:
+    may_have_trials = queues is None or any(one.kind == trials.KIND for one in queues)
+    since = trials_idle_since(course) if may_have_trials else None
+    waiting = [MasterTask("trial matches", since, PROGRESS_TIMEOUT)] if since else []
+    return [*waiting, *_queued(course), *_scheduled(course)]
 
 
 def _queued(course: Course) -> Iterator[MasterTask]:
@@ -44,8 +49,6 @@ def _queued(course: Course) -> Iterator[MasterTask]:
     if since := practice.idle_since():
         timeout = PROGRESS_TIMEOUT + practice.longest_item()
         yield MasterTask(counted(practice.waiting, "practice request"), since, timeout)
-    if since := trials_idle_since(course):
-        yield MasterTask("trial matches", since, PROGRESS_TIMEOUT)
     if since := disputes.idle_since():
         timeout = PROGRESS_TIMEOUT + SLOW_FACTOR * disputes.longest_item()
         yield MasterTask(counted(disputes.waiting + disputes.running, "dispute"), since, timeout)

@@ -57,16 +57,19 @@ def course_stalls(course: Course, queues: list[Backlog]) -> list[Stall]:
 
     `queues` is the result of `backlog.unfinished`.
     """
-    return [*background.stalls(queues), *master_stalls(course)]
+    return [*background.stalls(queues), *master_stalls(course, queues)]
 
 
-def master_stalls(course: Course) -> list[Stall]:
-    """Return the stalls in the work that the master process does for a course."""
+def master_stalls(course: Course, queues: list[Backlog] | None = None) -> list[Stall]:
+    """Return the stalls in the work that the master process does for a course.
+
+    `queues` is as for `course_stalls`, and saves a query.
+    """
     if course.archived_at:
         return []
     active = course.tournaments.filter(state__in=(*UPCOMING_STATES, TournamentState.RUNNING))
     due = {tournament: _due_since(tournament) for tournament in active}
-    others = master_tasks(course)
+    others = master_tasks(course, queues)
     waiting = [name for one, since in due.items() for name in _overdue(one.name, since)]
     waiting += [name for task in others for name in _overdue(task.name, task.since)]
     has_master = not waiting or current_master() is not None
