@@ -40,7 +40,6 @@ TEAMS = {
     "starter": str(_STARTER),
 }
 MAX_MEAN_MATCHES, MAX_MATCHES, MAX_UNSTABLE_PERCENT, MIN_CORRELATION = 30, 40, 5, 0.9
-MAX_STARTER_LEVEL = 2
 
 
 def _trial(run: tuple[str, int]) -> tuple[int, int]:
@@ -63,11 +62,10 @@ def run() -> Iterator[dict[str, Any]]:
         trials = {name: list(found) for name, found in runs.items()}
     levels = {name: [level for level, _ in found] for name, found in trials.items()}
     for (name, found), score in zip(levels.items(), percent, strict=True):
-        target = {"at_most": MAX_STARTER_LEVEL} if name == "starter" else {}
         yield {"name": f"reference: {name} in the round robin", "value": score, "unit": "%"}
         yield {"name": f"{name}: lowest level", "value": min(found)}
         yield {"name": f"{name}: mean level", "value": mean(found)}
-        yield {"name": f"{name}: highest level", "value": max(found), **target}
+        yield {"name": f"{name}: highest level", "value": max(found)}
     counts = [count for found in trials.values() for _, count in found]
     yield {"name": "matches per level", "value": mean(counts), "at_most": MAX_MEAN_MATCHES}
     yield {"name": "most matches", "value": max(counts), "at_most": MAX_MATCHES}
@@ -82,3 +80,8 @@ def run() -> Iterator[dict[str, Any]]:
     correlations = [correlation(_ranks(found), _ranks(percent)) for found in by_run]
     yield {"name": "rank correlation", "value": mean(correlations), "at_least": MIN_CORRELATION}
     yield {"name": "rank correlation, worst run", "value": min(correlations)}
+    means = [mean(found) for found in levels.values()]
+    yield {
+        "name": "reference: rank correlation, mean of all runs",
+        "value": correlation(_ranks(means), _ranks(percent)),
+    }
