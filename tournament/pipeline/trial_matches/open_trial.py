@@ -52,7 +52,8 @@ class OpenTrial:
         parts = sum(one.task.progress for one in self.attempts.values())
         seconds = self._seconds() + sum(one.seconds for one in self.attempts.values())
         left = most_matches_left(self.row.report) - parts
-        return Usage(seconds, finished + parts, left, finished > 0, self.is_replaced)
+        queued_at = self.row.created_at.timestamp()
+        return Usage(seconds, finished + parts, left, finished > 0, self.is_replaced, queued_at)
 
     def suits_lab(self, match: Document) -> bool:
         return self.backend == METERED_BACKEND and match["seed"] not in self._failed_in_lab

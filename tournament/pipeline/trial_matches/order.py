@@ -7,7 +7,7 @@ from enum import IntEnum
 
 HEAD_START = 120.0
 """The CPU seconds for which a trial's first match has priority. A slower one would hold up all."""
-QUICK_SECONDS = 300.0
+QUICK_SECONDS = 180.0
 """The most CPU seconds that a whole trial may need to count as quick."""
 _USUAL_SECONDS, _USUAL_WEIGHT = 2.0, 0.1
 """The assumed cost of a match, and the number of matches that this assumption is worth."""
@@ -24,7 +24,7 @@ class Tier(IntEnum):
 class Usage:
     """The CPU `seconds` that a trial has used for `played` matches, with the running ones' parts.
 
-    `left` is the most that can follow.
+    `left` is the most that can follow, and `queued_at` is a timestamp.
     """
 
     seconds: float
@@ -32,18 +32,19 @@ class Usage:
     left: float
     has_result: bool
     is_replaced: bool
+    queued_at: float
 
     def turn(self, *, is_next: bool) -> tuple[Tier, float]:
         """Return the sort key of a waiting match. `is_next` is true for the trial's earliest one.
 
-        Quick trials finish one after the other, the shortest first, because with equal shares all
-        of them would finish late. Slow ones get equal shares of the CPU time that is left.
+        Quick trials finish in the order in which they would with a core each, because with equal
+        shares all would finish late. Slow ones get equal shares of the CPU time that is left.
         """
         each = (self.seconds + _USUAL_WEIGHT * _USUAL_SECONDS) / (self.played + _USUAL_WEIGHT)
         if self.is_replaced:
             return Tier.REPLACED, self.seconds
         if is_next and not self.has_result and self.seconds < HEAD_START:
             return Tier.FIRST_RESULT, each * max(0.0, 1 - self.played)
-        if self.seconds + each * self.left <= QUICK_SECONDS:
-            return Tier.QUICK, each * self.left
+        if (total := self.seconds + each * self.left) <= QUICK_SECONDS:
+            return Tier.QUICK, self.queued_at + total
         return Tier.SLOW, self.seconds

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from pacman_engine.trials.plan import MAX_MATCHES
@@ -10,7 +12,7 @@ from tests.tournament.pipeline.submissions.upload_factories import complete_chec
 from tournament.core.background import work
 from tournament.domain.agents.models import Check
 from tournament.domain.tournaments.models import Job
-from tournament.pipeline.trial_matches import capacity, computers, runner
+from tournament.pipeline.trial_matches import capacity, computers
 
 pytestmark = pytest.mark.django_db
 LONG = 10_000
@@ -52,13 +54,22 @@ def test_a_slow_team_gets_its_first_result_before_quick_teams_finish(site):
     newcomer = site.submit(3)
     assert site.seconds_until(newcomer, level__isnull=False) == 3
     assert site.seconds_until(slow, level__isnull=False) <= 70
-    assert site.finish(quick) <= 3 * MAX_MATCHES + runner.GRACE_SECONDS
+    assert max(site.used(quick), site.used(newcomer)) <= 6
 
 
 def test_quick_trials_finish_one_after_the_other(site):
     trials = [site.submit() for _ in range(3)]
     waits = [site.finish(trial) for trial in trials]
     assert waits == [MAX_MATCHES + 2, MAX_MATCHES - 1, MAX_MATCHES - 1]
+
+
+@pytest.mark.parametrize(("later", "overtakes"), [(10, True), (100, False)])
+def test_a_cheaper_trial_overtakes_only_one_that_has_not_waited_long(later, overtakes, site, clock):
+    first = site.submit(3)
+    site.run(3)
+    clock.shift(timedelta(seconds=later))
+    site.finish(site.submit(1))
+    assert (site.used(first) < 3 * MAX_MATCHES) == overtakes
 
 
 def test_slow_teams_get_equal_cpu_time_whatever_their_matches_cost(site):
