@@ -16,6 +16,7 @@ from pacman_engine.cli.local.new import starter
 from pacman_engine.client.packing import pack
 from pacman_engine.client.token_format import new_token
 from tests.tournament.factories import make_tournament
+from tests.tournament.pipeline.trial_matches.real_trials import play_trials
 from tests.tournament.web.api.clients import token_for
 from tournament.domain.agents.models import Agent, Check
 
@@ -89,11 +90,12 @@ def test_a_working_team_is_accepted_and_a_broken_one_rejected(
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("short_trials")
 def test_the_command_under_a_trial_error_reproduces_it(
     cli, gateway, folder, on_wait, finish_work, runtime_image, settings
 ):
     settings.WHOLE_MATCHES = True
-    on_wait(finish_work)
+    on_wait(lambda: (finish_work(), play_trials()))
     (folder / "myTeam.py").write_text(LATE_CRASH)
     submitted, status = cli("submit"), cli("status")
     assert (submitted.code, status.code) == (0, 0)
