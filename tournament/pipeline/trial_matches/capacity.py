@@ -1,4 +1,4 @@
-"""How many trial matches may run now, without taking time from checks or a tournament."""
+"""The number of trial matches that may run without delaying checks or a tournament."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from tournament.core.background import work
 from tournament.domain.agents.models import Check
 from tournament.pipeline.submissions.trials import has_tournament_jobs
 
+LOAD_FILE = Path("/proc/loadavg")
 LOAD_SECONDS = 5.0
 """A core is idle only if it has been for this long, and not just between two jobs."""
 
@@ -24,7 +25,7 @@ class Slots(NamedTuple):
 def runnable_threads() -> int | None:
     """Return how many threads want a core, apart from this one, or None if that is unknown."""
     try:
-        count = int(Path("/proc/loadavg").read_text("ascii").split()[3].partition("/")[0])
+        count = int(LOAD_FILE.read_text("ascii").split()[3].partition("/")[0])
     except (OSError, IndexError, ValueError):
         return None
     return count - 1 if count else None

@@ -117,8 +117,22 @@ def test_a_tournament_keeps_its_cores_where_the_load_is_unknown(site, rivals, mo
     assert len(site.playing()) == 1
 
 
-def test_this_machine_tells_its_load():
-    assert capacity.runnable_threads() in (None, *range(100_000))
+@pytest.mark.parametrize(
+    ("text", "threads"),
+    [
+        ("2.31 1.90 0.84 4/312 25933\n", 3),
+        ("0.00 0.01 0.05 1/98 412\n", 0),
+        ("0.00 0.00 0.00 0/0 0\n", None),  # gVisor always reports this
+        ("", None),
+        ("1 2 3 many", None),
+        (None, None),
+    ],
+)
+def test_the_load_is_the_number_of_other_runnable_threads(text, threads, tmp_path, monkeypatch):
+    monkeypatch.setattr(capacity, "LOAD_FILE", tmp_path / "loadavg")
+    if text is not None:
+        capacity.LOAD_FILE.write_text(text)
+    assert capacity.runnable_threads() == threads
 
 
 def test_each_running_check_takes_a_core(site, bobs_team, bob, eves_team, eve):
