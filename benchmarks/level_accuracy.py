@@ -1,4 +1,4 @@
-"""How many matches a level takes, how repeatable it is, and how well it ranks teams.
+"""Benchmark of a level's number of matches, its repeatability and its ranking of teams.
 
     python -m benchmarks level_accuracy
 

@@ -120,7 +120,7 @@ def play_match(
 
     - `cut` is called before every move except the first, with the number of moves played. If it
       returns True, the match ends and that number becomes the replay's length. Unlike the others,
-      it may be called in another thread, because changing threads costs a tenth of a cheap move.
+      it may be called in another thread, which saves two thread switches per move.
     - `progress` receives the completed fraction of the match.
     - `watch` receives the full game state before the first move and after every move. Its run time
       is not charged to the teams.

@@ -1,4 +1,4 @@
-"""What to try against each pattern. A tip never assumes a rule that the match did not have."""
+"""The tip for each pattern. A tip never assumes a rule that the match did not have."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whose trial match is next, so that a slow team delays nobody else."""
+"""The order of trial matches, in which a slow team delays nobody else."""
 
 from __future__ import annotations
 
