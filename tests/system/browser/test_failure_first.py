@@ -78,7 +78,7 @@ def test_a_crash_needs_no_scrolling_and_the_fix_gets_a_level(open_page, site, tm
     assert axe_violations(page) == []
     screenshot(page, "level")
     ticked = page.locator(".ladder .is-beaten").count()
-    page.locator(".ladder .is-next a.result-lost").first.click()
+    page.locator(".ladder .is-next .ladder-matches a:not(.result-won)").first.click()
     expect(page.locator(".viewer-figures")).to_be_visible()
     page.goto("/play/")
     expect(page.get_by_role("radio", name="Beaten")).to_have_count(ticked)
