@@ -69,8 +69,13 @@ class OpenTrial:
         # After an upgrade, a team would forfeit until the image with numpy has been rebuilt.
         if task.imports_numpy and request_numpy():
             self._back_off("The server is setting up numpy.")
-        else:
+            return
+        try:
             self.attempts[match["seed"]] = computers.start(task, in_lab=in_lab)
+        except Exception as error:
+            if not in_lab:
+                raise
+            self._keep_from_lab(match["seed"], str(error))
 
     def withdraw(self, seed: str) -> None:
         """Stop a match, which starts again later. Its time still counts against the trial."""
@@ -140,12 +145,14 @@ class OpenTrial:
             result = attempt.task.result(timeout=0)
             attempt.match.check_lab_result(result)
         except Exception as error:
-            why = str(error) or "It made no progress."
-            log.warning("A trial match failed on a lab machine and will run locally: %s", why)
-            self._failed_in_lab.add(seed)
+            self._keep_from_lab(seed, str(error) or "It made no progress.")
             self.attempts.pop(seed).end()
         else:
             self._save(seed, result)
+
+    def _keep_from_lab(self, seed: str, reason: str) -> None:
+        log.warning("A trial match failed on a lab machine and will run locally: %s", reason)
+        self._failed_in_lab.add(seed)
 
     def _handle_failure(self, seed: str, error: Exception) -> None:
         self._deaths[seed] += isinstance(error, WorkerDied)

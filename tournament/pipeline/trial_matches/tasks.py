@@ -95,7 +95,7 @@ class MatchTask:
             files.append((str(store.path(library)), f"{library}.zip"))
         task: PymwTask = pymw.submit_task(
             function,
-            input_data=(self.match, self._image(), self.teams, self.game, *more),
+            input_data=(self.match, self._image(), list(self.teams), self.game, *more),
             data_files=files,
             timeout=LONG_TIME_LIMIT,  # A match limits its own CPU time, and may be paused.
         )

@@ -10,6 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from pymw_bridge import TaskState
+from pymw_bridge.plain_json import check_plain
 from tests.pacman_engine.trials.trial_results import ended
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
@@ -53,6 +54,8 @@ class Site:
         self.runner = runner.TrialRunner(workers, lambda: None, lambda: self.has_practice)
 
     def submit_task(self, function, input_data, **options):
+        if function == lab_workers.TRIAL:
+            check_plain(list(input_data))
         self.tasks.append(Task(function, input_data))
         return self.tasks[-1]
 

@@ -12,6 +12,7 @@ from pacman_engine import errands
 from pacman_engine.match.rerun import rerun_match
 from pacman_engine.teams.upload.archive import builtin_team, read_archive
 from pacman_engine.trials.plan import next_match
+from pymw_bridge.plain_json import check_plain
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tests.tournament.pipeline.trial_matches.real_trials import play_trials
 from tests.tournament.web.library.games import set_game
@@ -69,7 +70,8 @@ def test_a_lab_machine_must_return_legal_moves_of_the_right_teams(
         match = {**task.match, **changes}
         return errands.trial(match, runtime_image.sha256, ["team"], task.game, progress=print)
 
-    right = json.loads(json.dumps(played()))
+    right = played()
+    check_plain(right)
     task.check_lab_result(right)
     forged = {**right, "replay": {**right["replay"], "score": 9}}
     for wrong in (played(opponent="greedy"), played(seed="other"), forged):

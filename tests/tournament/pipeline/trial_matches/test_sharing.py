@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 
 from pacman_engine.trials.plan import MAX_MATCHES
+from pymw_bridge import InterfaceException
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.pipeline.submissions.upload_factories import complete_check, upload_agent
 from tournament.core.background import work
@@ -176,6 +177,15 @@ class TestLab:
     def test_a_lab_without_machines_delays_nothing(self, site):
         site.lab_cores = 0
         assert site.finish(site.submit()) == MAX_MATCHES
+
+    def test_the_server_plays_the_matches_that_cannot_be_sent(self, site, monkeypatch):
+        def refuse():
+            raise InterfaceException("The broker cannot be used.")
+
+        monkeypatch.setattr(computers, "lab_master", refuse)
+        trial = site.submit()
+        assert site.finish(trial) == MAX_MATCHES
+        assert (trial.error, trial.level["is_minimum"]) == ("", False)
 
     def test_a_tournament_gets_the_whole_lab(self, site, rivals):
         site.submit(50)
