@@ -21,6 +21,8 @@ MAX_PAUSED = 3
 """The number of matches that may keep their process and its memory while they wait for a core."""
 LAB_PATIENCE = 60.0
 """The seconds without progress after which a lab machine, or the way to it, counts as lost."""
+_NICE = 1
+"""With 0, a process's session would keep the default priority, and so come before the checks."""
 
 
 @dataclass(eq=False)
@@ -73,7 +75,7 @@ class Attempt:
 
 
 def server_master(workers: int) -> Master:
-    return Master(get_interface("multicore", workers=workers), remember=0)
+    return Master(get_interface("multicore", workers=workers, nice=_NICE), remember=0)
 
 
 def lab_master() -> Master:

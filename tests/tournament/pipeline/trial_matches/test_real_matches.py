@@ -77,3 +77,9 @@ def test_a_lab_machine_must_return_legal_moves_of_the_right_teams(
     for wrong in (played(opponent="greedy"), played(seed="other"), forged):
         with pytest.raises(WrongResult):
             task.check_lab_result(wrong)
+
+
+@pytest.mark.slow
+def test_the_processes_for_trial_matches_have_a_lower_priority_than_the_master():
+    with computers.server_master(1) as master:
+        assert master.submit_task("os:nice", (0,)).result() == min(os.nice(0) + 1, 19)
