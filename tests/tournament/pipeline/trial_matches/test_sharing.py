@@ -123,7 +123,7 @@ def test_a_tournament_keeps_its_cores_where_the_load_is_unknown(site, rivals, mo
     [
         ("2.31 1.90 0.84 4/312 25933\n", 3),
         ("0.00 0.01 0.05 1/98 412\n", 0),
-        ("0.00 0.00 0.00 0/0 0\n", None),  # gVisor always reports this
+        ("0.00 0.00 0.00 0/0 0\n", None),  # Even the reader is not counted.
         ("", None),
         ("1 2 3 many", None),
         (None, None),
