@@ -21,6 +21,10 @@ def checkout(commit: str, folder: Path) -> Path:
     return folder
 
 
+def environment(folder: Path) -> dict[str, str]:
+    return {"IMAGES_DIR": str(folder / "images"), "PACMAN_CONFIG_DIR": str(folder)}
+
+
 def cpu_seconds(
     trees: Sequence[Path], folder: Path, team: str, length: int, *options: str
 ) -> tuple[float, ...]:
@@ -40,7 +44,7 @@ def _play(
     team = str(source) if source.exists() else team
     command = [sys.executable, "-m", "pacman_engine", "play", "--red", team, "--blue", team]
     command += ["--seed", "5eed", "--length", str(length), "--json", "-", *options]
-    variables = {"IMAGES_DIR": str(folder / "images"), "PACMAN_CONFIG_DIR": str(folder)}
+    variables = environment(folder)
     with subprocess.Popen(
         command, cwd=tree, env=variables, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
     ) as process:

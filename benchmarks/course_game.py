@@ -2,9 +2,9 @@
 
     python -m benchmarks course_game
 
-Matches under `classic` and `modern` are compared with release 9d66fd3e, which has no options, by
-the method of `quicker`, with the two commands starting in alternating order. Single ratios vary by
-10%, so it takes many rounds. The team `search` spends its time in `generateSuccessor`.
+Matches under `classic` and `modern` are compared with release 9d66fd3e, which has no options. The
+two commands run at the same time, and start in alternating order. Single ratios vary by 10%, so it
+takes many rounds.
 
 The library is the installed networkx with its tests, which the team in that match does not import.
 """
