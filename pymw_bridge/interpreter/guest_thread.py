@@ -34,15 +34,18 @@ class _GuestThread:
     def __init__(self) -> None:
         self.messages: SimpleQueue[tuple[str, Any]] = SimpleQueue()
         self.answers: SimpleQueue[tuple[Any, BaseException | None]] = SimpleQueue()
-        self.deadline: tuple[Timer, float] | None = None
+        self.deadline: list[float] | None = None
         self.abandoned = False
+        self._timed: tuple[list[float], Timer] | None = None
 
     def is_overdue(self) -> bool:
+        """Each call has a new list, and is timed from its first check. Most end before that."""
         deadline = self.deadline  # Read it once, because the guest thread may clear it.
         if deadline is None:
             return False
-        timer, seconds = deadline
-        return timer() >= seconds
+        if self._timed is None or self._timed[0] is not deadline:
+            self._timed = deadline, cpu_timer()
+        return self._timed[1]() >= deadline[0]
 
     def call_in_caller(self, function: Callable[[], T]) -> T:
         if self.abandoned:
@@ -101,7 +104,7 @@ def start_deadline(seconds: float) -> None:
     if thread is not None:
         if thread.abandoned:
             raise WallClock("the caller has stopped waiting for this call")
-        thread.deadline = cpu_timer(), seconds
+        thread.deadline = [seconds]
 
 
 def clear_deadline() -> None:

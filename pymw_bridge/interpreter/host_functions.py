@@ -13,6 +13,7 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from pymw_bridge.interpreter.constants import ENVIRONMENT, EPOCH, TICK
+from pymw_bridge.interpreter.direct_calls import DirectImports
 from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
 
 if TYPE_CHECKING:
@@ -56,11 +57,14 @@ class HostFunctions:
         self._charge = charge
         self._write = write
         self._random_calls = 0
+        self._direct = DirectImports(self._fail)
         self.failure: Exception | None = None
 
     def link(self, linker: Linker) -> None:
         with linker.root() as root:
-            self._add(root, self._sandbox_functions())
+            self._direct.add_reader(root, "host-clock", self.clock)
+            self._direct.add_writer(root, "host-write", self.write)
+            self._add(root, {"host-sleep": self.sleep, "host-random": self.random_text})
             for name, functions in self._wasi_functions().items():
                 with root.add_instance(f"wasi:{name}@{WASI}") as instance:
                     self._add(instance, functions)
@@ -82,18 +86,13 @@ class HostFunctions:
             try:
                 return function(*arguments)
             except Exception as error:
-                self.failure = error
+                self._fail(error)
                 raise WasmtimeError("a host function failed") from None
 
         return call
 
-    def _sandbox_functions(self) -> Functions:
-        return {
-            "host-clock": self.clock,
-            "host-sleep": self.sleep,
-            "host-random": self.random_text,
-            "host-write": self.write,
-        }
+    def _fail(self, error: Exception) -> None:
+        self.failure = error
 
     def _wasi_functions(self) -> dict[str, Functions]:
         return {

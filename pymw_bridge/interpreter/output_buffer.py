@@ -18,9 +18,11 @@ class OutputBuffer:
 
     def feed(self, piece: bytes) -> None:
         self.size += len(piece)
-        space = self._limit - len(self._head)
-        self._head += piece[:space]
-        self._tail += piece[max(space, 0) :]
+        if space := self._limit - len(self._head):
+            self._head += piece[:space]
+            if self.size <= self._limit:
+                return
+        self._tail += piece[space:]
         if len(self._tail) > 4 * self._limit:
             self._shorten()
 

@@ -15,13 +15,13 @@ from typing import TYPE_CHECKING
 
 from pymw_bridge.interpreter import code_cache, guest_thread, system_memory_check
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND, MEMORY, WASM_STACK
+from pymw_bridge.interpreter.direct_calls import TextFunction
 from pymw_bridge.interpreter.engine import STORE_LIMITS, make_engine
 from pymw_bridge.interpreter.errors import ImageError, InterpreterError
 from pymw_bridge.interpreter.host_functions import HostFunctions, Refused, Write
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.labels import has_append_fix
 from pymw_bridge.interpreter.metering import DEFAULT_METERING, Metering
-from pymw_bridge.interpreter.text_function import TextFunction
 from pymw_bridge.interpreter.traps import TrapInfo, classify_trap
 from pymw_bridge.interpreter.wasmtime_versions import RELEASE, installed_release, is_compatible
 

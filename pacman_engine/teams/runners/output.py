@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass
 
 from pacman_engine.teams.debug_draw import normalise_drawing
 from pacman_engine.teams.interface import CallOutput, Output
@@ -46,19 +45,17 @@ class OutputByCall:
         return Output(stdout.text(), stderr.text(), truncated, tuple(self._calls))
 
     def _finish_call(self) -> None:
-        streams = self.outputs.stdout, self.outputs.stderr, self.outputs.notes
-        if not any(stream.part.size for stream in streams):
+        outputs = self.outputs
+        stdout, stderr, notes = outputs.stdout.part, outputs.stderr.part, outputs.notes.part
+        if not (stdout.size or stderr.size or notes.size):
             return
-        stdout, stderr, notes = (stream.part for stream in streams)
-        for stream in streams:
+        for stream in (outputs.stdout, outputs.stderr, outputs.notes):
             stream.next_part()
         call, agent, move = self._current_call
         max_size = self._available // 4
-        printed, errors, drawn = (
-            _truncate_to_fit(stdout, max_size),
-            _truncate_to_fit(stderr, max_size),
-            _drawn(notes, max_size),
-        )
+        printed = _truncate_to_fit(stdout, max_size) if stdout.size else _NOTHING
+        errors = _truncate_to_fit(stderr, max_size) if stderr.size else _NOTHING
+        drawn = _drawn(notes, max_size) if notes.size else _NOTHING
         found: CallOutput = {
             "call": call,
             "agent": agent,
@@ -72,17 +69,15 @@ class OutputByCall:
         self._calls.append(found)
 
 
-@dataclass(frozen=True)
 class _Kept:
-    """The text kept from one output stream during one call to a team."""
+    """The text kept from one stream during one call. `cost` is its length in JSON, unquoted."""
 
-    text: str
-    truncated: bool
+    def __init__(self, text: str, truncated: bool) -> None:
+        self.text, self.truncated = text, truncated
+        self.cost = len(json.dumps(text)) - 2
 
-    @property
-    def cost(self) -> int:
-        """The length of the text when encoded as JSON, without the quotes."""
-        return len(json.dumps(self.text)) - 2
+
+_NOTHING = _Kept("", truncated=False)
 
 
 def _truncate_to_fit(stream: OutputBuffer, max_size: int) -> _Kept:

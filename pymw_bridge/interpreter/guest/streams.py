@@ -12,12 +12,18 @@ _CHUNK_SIZE = 32 * 1024
 class HostStream(io.RawIOBase):
     """Raw output stream that sends its bytes out of the sandbox."""
 
+    closed = False  # `print` reads it for every argument, and the inherited property is slow.
+
     def __init__(self, number: int, write: Callable[[int, str], None]) -> None:
         self._number = number
         self._write = write
 
     def writable(self) -> bool:
         return True
+
+    def close(self) -> None:
+        super().close()
+        self.closed = True
 
     def fileno(self) -> int:
         return self._number
@@ -28,8 +34,8 @@ class HostStream(io.RawIOBase):
         The `io.BufferedWriter` that wraps this stream calls the method again with any remaining
         bytes.
         """
-        piece = bytes(data[:_CHUNK_SIZE])
-        self._write(self._number, piece.decode("latin-1"))
+        piece = str(data[:_CHUNK_SIZE], "latin-1")
+        self._write(self._number, piece)
         return len(piece)
 
 

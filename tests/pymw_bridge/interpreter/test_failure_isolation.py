@@ -49,12 +49,16 @@ def test_a_host_failure_is_not_blamed_on_the_guest():
     assert not isinstance(caught.value, Interrupted)
 
 
-@pytest.mark.parametrize("way", ["ctypes.c_char_p", "ctypes.string_at"])
-def test_a_host_memory_error_in_string_conversion_is_not_blamed_on_the_guest(monkeypatch, way):
+@pytest.mark.parametrize("failing", ["the request", "a host function's value"])
+def test_a_host_memory_error_in_string_conversion_is_not_blamed_on_the_guest(monkeypatch, failing):
+    class Request(str):
+        encode = no_memory if failing == "the request" else str.encode
+
     def call_guest() -> None:
         guest = Guest(current_image(), seed=b"seed", write=lambda stream, data: None)
-        monkeypatch.setattr(way, no_memory)
-        guest.call('["hello"]', 10**10)
+        if failing != "the request":
+            monkeypatch.setattr("ctypes.string_at", no_memory)
+        guest.call(Request('["hello"]'), 10**10)
 
     with pytest.raises(InterpreterError, match="MemoryError") as caught:
         in_guest_thread(call_guest)

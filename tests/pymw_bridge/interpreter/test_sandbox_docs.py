@@ -86,9 +86,11 @@ def charged() -> list[int]:
 
 
 @pytest.fixture
-def linked(charged: list[int]) -> dict[str, Any]:
+def linked(charged: list[int], monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """Return every host function linked into a guest, keyed by interface and function name."""
     recorder: Any = Recorder()
+    for method in ("add_reader", "add_writer"):
+        monkeypatch.setattr(host_functions.DirectImports, method, staticmethod(Recorder.add_func))
     host_functions.HostFunctions(
         b"seed", lambda: 0, charged.append, lambda target, data: None
     ).link(recorder)
