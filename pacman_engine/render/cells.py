@@ -55,9 +55,10 @@ class Change(NamedTuple):
 def changes(before: Position, after: Position) -> list[Change]:
     """Return the floor cells whose appearance differs between two states, sorted by cell.
 
-    Only cells with an agent in either state, or whose food or capsule changed, are compared.
+    Only cells whose agents, food or capsule changed are compared.
     """
-    cells = {a.cell for a in (*before.agents, *after.agents) if a.visible}
+    agents = zip(before.agents, after.agents, strict=True)
+    cells = {a.cell for old, new in agents if old != new for a in (old, new) if a.visible}
     cells.update(_as_cells(after, before.food ^ after.food))
     cells.update(set(before.capsules) ^ set(after.capsules))
     pairs = [

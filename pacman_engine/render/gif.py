@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from typing import Any
+
+from PIL import Image
+
 from pacman_engine.render.canvas import Patch
-from pacman_engine.render.lzw import compress
 
 _LOOP_FOREVER = b"\x21\xff\x0bNETSCAPE2.0\x03\x01\x00\x00\x00"
 _TRAILER = b"\x3b"
@@ -13,10 +16,10 @@ _FRAME_FLAGS = 0b0000_0101
 
 def image_data(pixels: bytes) -> bytes:
     """Return a frame's pixels as compressed GIF image data, with the fewest bits per pixel."""
-    bits = max(2, max(pixels).bit_length())
-    stream = compress(pixels, bits)
-    blocks = (stream[start : start + 255] for start in range(0, len(stream), 255))
-    return bytes([bits]) + b"".join(bytes([len(b)]) + b for b in blocks) + b"\0"
+    row = Image.frombytes("L", (len(pixels), 1), pixels)
+    highest: Any = row.getextrema()[1]
+    bits = max(2, highest.bit_length())
+    return bytes([bits]) + row.tobytes("gif", "L", bits) + b"\0"
 
 
 class GifWriter:

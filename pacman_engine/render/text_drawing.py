@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import unicodedata
-from functools import cache
+from functools import cache, lru_cache
 
 from PIL import Image, ImageDraw, ImageFont
 
@@ -38,10 +38,11 @@ def truncate_to_width(text: str, size: int, width: int) -> str:
     return text.rstrip() + "…"
 
 
+@lru_cache(maxsize=256)  # the move counter has the same texts in every match
 def text_mask(text: str, size: int, width: int, height: int, align: str = "l") -> Image.Image:
     """Return a greyscale mask of one line of text, centred vertically in a `width` x `height` box.
 
-    `align` is "l" (left), "m" (middle) or "r" (right).
+    `align` is "l" (left), "m" (middle) or "r" (right). The mask must not be modified.
     """
     mask = Image.new("L", (width, height), 0)
     x = {"l": 0, "m": width // 2, "r": width}[align]
