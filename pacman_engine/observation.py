@@ -18,7 +18,7 @@ NOISE_VALUES = tuple(range(-6, 7))
 _FOUR_NUMBERS = Struct(">4Q")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Observation:
     """One agent's view of the game.
 
@@ -40,25 +40,20 @@ def observe(state: State, agent: int, noise: Sequence[int]) -> Observation:
     within the sight range of the agent or its teammate. Walls do not block sight.
     """
     agents = state.agents
-    me = agents[agent]
+    x, y = agents[agent][:2]
     if state.rules.distances != "noisy":
         noise = (0,) * AGENTS if state.rules.distances == "exact" else ()
-    distances = tuple(
-        [
-            abs(me.x - other.x) + abs(me.y - other.y) + error
-            for other, error in zip(agents, noise, strict=False)
-        ]
-    )
+    distances = [abs(x - agents[n].x) + abs(y - agents[n].y) + off for n, off in enumerate(noise)]
     seen = state.copy()
     for enemy in ((agent + 1) % AGENTS, (agent + 3) % AGENTS):
         if not in_sight(state, agent, enemy):
             seen.agents[enemy] = agents[enemy].hidden()
-    return Observation(seen, agent, distances)
+    return Observation(seen, agent, tuple(distances))
 
 
 def in_sight(state: State, agent: int, enemy: int) -> bool:
     """Return True if `enemy` is within the sight range of `agent` or its teammate."""
-    x, y = state.agents[enemy].cell
+    x, y = state.agents[enemy][:2]
     sight = state.rules.sight_range
     me, mate = state.agents[agent], state.agents[(agent + 2) % AGENTS]
     near_me = abs(x - me.x) + abs(y - me.y) <= sight
@@ -71,16 +66,13 @@ def match_noise(seed: str, move: int, agent: int) -> tuple[int, ...]:
     The values are a BLAKE2b hash of the move and the agent, keyed by the match seed, so they are
     the same on every machine.
     """
-    block = blake2b(
-        f"{move}:{agent}".encode(),
-        key=_noise_key(seed),
-        digest_size=_FOUR_NUMBERS.size,
-        person=b"pacman-noise",
-    ).digest()
+    block = _noise_hash(seed).copy()
+    block.update(b"%d:%d" % (move, agent))
     values, lowest = len(NOISE_VALUES), NOISE_VALUES[0]
-    return tuple([number % values + lowest for number in _FOUR_NUMBERS.unpack(block)])
+    return tuple([number % values + lowest for number in _FOUR_NUMBERS.unpack(block.digest())])
 
 
 @lru_cache(maxsize=64)
-def _noise_key(seed: str) -> bytes:
-    return blake2b(seed.encode(), digest_size=32, person=b"pacman-seed").digest()
+def _noise_hash(seed: str) -> blake2b:
+    key = blake2b(seed.encode(), digest_size=32, person=b"pacman-seed").digest()
+    return blake2b(key=key, digest_size=_FOUR_NUMBERS.size, person=b"pacman-noise")

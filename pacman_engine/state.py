@@ -39,7 +39,7 @@ class AgentState(NamedTuple):
         return self.x, self.y
 
     def hidden(self) -> AgentState:
-        return AgentState(-1, -1, *self[2:8], False)
+        return new_agent((-1, -1, *self[2:8], False))
 
 
 new_agent: Callable[[tuple[int, int, str, bool, int, int, int, bool, bool]], AgentState] = partial(
@@ -128,7 +128,7 @@ class State:
 
         The copying is inlined because every simulated move calls this method.
         """
-        new = State.__new__(State)
+        new = State()
         new.layout = self.layout
         new.rules = self.rules
         new.food = self.food

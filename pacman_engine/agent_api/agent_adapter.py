@@ -6,13 +6,15 @@ Exceptions from student code, including `SystemExit`, propagate unchanged.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
 from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.spelling import Spelling, using_style
+from pacman_engine.agent_api.spelling import Spelling, call_in_style
 
 _FACTORIES = {Spelling.CAMEL: "createTeam", Spelling.SNAKE: "create_team"}
+_UNDEFINED: Any = object()
 
 
 class NoTeam(Exception):
@@ -29,6 +31,8 @@ class AgentAdapter:
     def __init__(self, agent: Any, spelling: Spelling) -> None:
         self.agent = agent
         self.spelling = spelling
+        self._action_name = spelling.name_of("getAction")
+        self._observation_name = spelling.name_of("observationFunction")
         if isinstance(agent, CaptureAgent):
             agent._spelling = spelling
 
@@ -40,8 +44,10 @@ class AgentAdapter:
         """Call the agent's `observationFunction` and `getAction`, and return the unvalidated
         action.
         """
-        with using_style(self.spelling):
-            return self._hook("getAction")(self._observed(state))
+        return call_in_style(self.spelling, self._act, state)
+
+    def _act(self, state: GameState) -> Any:
+        return getattr(self.agent, self._action_name)(self._observed(state))
 
     def observe(self, state: GameState) -> GameState:
         """Return the state after applying the agent's `observationFunction`, if it has one.
@@ -49,33 +55,25 @@ class AgentAdapter:
         The default implementation of that method only produces the agent's limited view of the
         state. It is therefore skipped if the referee has already produced that view.
         """
-        with using_style(self.spelling):
-            return self._observed(state)
+        return call_in_style(self.spelling, self._observed, state)
 
     def _observed(self, state: GameState) -> GameState:
-        name = self.spelling.name_of("observationFunction")
-        if not hasattr(self.agent, name):
+        name = self._observation_name
+        observe = getattr(self.agent, name, _UNDEFINED)
+        is_default = getattr(observe, "__func__", None) is getattr(CaptureAgent, name)
+        if observe is _UNDEFINED or (is_default and state._delivered_to is not None):
             return state
-        if state._delivered_to is not None and self._is_default(name):
-            return state
-        seen: GameState = self._hook("observationFunction")(state)
+        seen: GameState = observe(state)
         return seen
 
     def final(self, state: GameState) -> None:
         """Call the agent's `final` method, if defined, with the last state."""
         self._call_if_defined("final", state)
 
-    def _hook(self, camel: str) -> Any:
-        return getattr(self.agent, self.spelling.name_of(camel))
-
     def _call_if_defined(self, camel: str, state: GameState) -> None:
-        if hasattr(self.agent, self.spelling.name_of(camel)):
-            with using_style(self.spelling):
-                self._hook(camel)(state)
-
-    def _is_default(self, name: str) -> bool:
-        method = getattr(getattr(self.agent, name), "__func__", None)
-        return method is getattr(CaptureAgent, name)
+        method = getattr(self.agent, self.spelling.name_of(camel), _UNDEFINED)
+        if method is not _UNDEFINED:
+            call_in_style(self.spelling, method, state)
 
 
 def make_team(
@@ -88,8 +86,8 @@ def make_team(
     """
     spelling = team_naming_style(module)
     name = _FACTORIES[spelling]
-    with using_style(spelling):
-        made = getattr(module, name)(first, second, is_red, **(options or {}))
+    create = partial(getattr(module, name), first, second, **(options or {}))
+    made = call_in_style(spelling, create, is_red)
     agents = list(made) if isinstance(made, (list, tuple)) else []
     if len(agents) != 2 or any(agent is None for agent in agents):
         raise NoTeam(f"{name} must return a list of two agents, but it returned {made!r:.200}")

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from enum import Enum
 from functools import lru_cache
+from typing import TypeVar
 
 from pacman_engine.agent_api.keyword_aliases import camel_to_snake
 
+A = TypeVar("A")
+R = TypeVar("R")
 _IRREGULAR = {
     "getGrids1D": "get_grids_1D",
     "getGrids2D": "get_grids_2D",
@@ -70,11 +72,10 @@ def active_style() -> Spelling | None:
     return _active_styles[-1] if _active_styles else None
 
 
-@contextmanager
-def using_style(spelling: Spelling) -> Iterator[None]:
-    """Make `spelling` the active naming style while a team's code runs in the `with` block."""
+def call_in_style(spelling: Spelling, function: Callable[[A], R], argument: A) -> R:
+    """Call a function of a team, with `spelling` as the active naming style."""
     _active_styles.append(spelling)
     try:
-        yield
+        return function(argument)
     finally:
         _active_styles.pop()

@@ -256,10 +256,11 @@ class _Match:
             self._move((self.spec.starter + moves) % AGENTS)
 
     def _move(self, agent: int) -> None:
-        team = self.teams[Side.of(agent)]
+        side = Side.of(agent)
+        team = self.teams[side]
         before = team.fuel
         try:
-            action = self._timed_action(agent)
+            action = self._timed_action(team, agent, self.team_logs[side])
             if action not in legal_actions(self.state, agent):
                 shown = action[:MAX_ACTION_TEXT_LENGTH]
                 origin = team.locate_action(agent, action)
@@ -282,13 +283,12 @@ class _Match:
             self.team_logs[side].printed(team.output())
         return self.record()
 
-    def _timed_action(self, agent: int) -> str:
+    def _timed_action(self, team: Team, agent: int, log: TeamLog) -> str:
         """Return the agent's action. Raises `TeamFault` if it fails or exceeds a time limit."""
         number = len(self.actions)
         noise = match_noise(self.spec.seed, number, agent)
-        log = self.team_logs[Side.of(agent)]
         try:
-            action, seconds = self.teams[Side.of(agent)].act(
+            action, seconds = team.act(
                 agent, observe(self.state, agent, noise), self.clock.move_left(agent)
             )
         except TeamFault as fault:

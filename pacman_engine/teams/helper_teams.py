@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from pacman_engine.observation import Observation
@@ -119,8 +118,11 @@ class RecordingTeam:
         return self._run_startup_step("create", self._team.create, seconds)
 
     def _run_startup_step(self, name: str, call: Callable[[float], float], seconds: float) -> float:
-        with self._recording_faults(name):
+        try:
             taken = call(seconds)
+        except TeamFault as fault:
+            self._record_fault(name, fault)
+            raise
         self.account.start(self._first, taken)
         self.account.call(name, taken)
         self._reached(name, self.account)
@@ -128,16 +130,22 @@ class RecordingTeam:
 
     def start(self, agent: int, state: State, seconds: float) -> float:
         """Call the agent's `registerInitialState` and record the time taken."""
-        with self._recording_faults("start"):
+        try:
             taken = self._team.start(agent, state, seconds)
+        except TeamFault as fault:
+            self._record_fault("start", fault)
+            raise
         self.account.start(agent, taken)
         self.account.call("start", taken)
         return taken
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
         """Return the agent's action and the seconds taken, and record the time."""
-        with self._recording_faults("act"):
+        try:
             action, taken = self._team.act(agent, observation, seconds)
+        except TeamFault as fault:
+            self._record_fault("act", fault)
+            raise
         self.account.moves.append((agent, taken))
         self.account.call("act", taken)
         return action, taken
@@ -159,18 +167,12 @@ class RecordingTeam:
             if not state.over and state.timeleft:
                 self.account.final_fault = fault
                 return 0.0
-            self.account.fault = fault
-            self.account.call("final", fault.seconds)
+            self._record_fault("final", fault)
             raise
 
-    @contextmanager
-    def _recording_faults(self, name: str) -> Iterator[None]:
-        try:
-            yield
-        except TeamFault as fault:
-            self.account.fault = fault
-            self.account.call(name, fault.seconds)
-            raise
+    def _record_fault(self, name: str, fault: TeamFault) -> None:
+        self.account.fault = fault
+        self.account.call(name, fault.seconds)
 
     def close(self) -> None:
         self._team.close()

@@ -45,6 +45,13 @@ def action_in(reply: Any) -> str | None:
     return _text(action, MAX_ACTION_LENGTH)
 
 
+def checked_action(reply: Any, seconds: float) -> str:
+    action = action_in(reply)
+    if action is None:
+        raise call_fault("act", FaultKind.REPLY, "It sent a reply that is no action.", seconds)
+    return action
+
+
 def fault_in(reply: Any, kind: FaultKind, seconds: float) -> TeamFault | None:
     """Return the `TeamFault` for an error reply or a malformed reply, or else None."""
     if isinstance(reply, dict) and set(reply) == {"ok"}:
@@ -224,10 +231,7 @@ class RpcTeam(ABC):
         """Return the action and the seconds taken. The caller must check that it is legal."""
         request = ["act", agent, observation_message(observation)]
         reply, taken = self._call(request, seconds, observation.state)
-        action = action_in(reply)
-        if action is None:
-            raise call_fault("act", FaultKind.REPLY, "It sent a reply that is no action.", taken)
-        return action, taken
+        return checked_action(reply, taken), taken
 
     def locate_action(self, agent: int, action: str) -> tuple[Frame, ...]:
         frames = self._details(["origin", agent, action], _frame, 1)
@@ -248,7 +252,11 @@ class RpcTeam(ABC):
         moves = 0 if state is None else self._setup.length - state.timeleft
         self._output.begin(request[0], agent, moves)
         reply, taken = self.ask(request, seconds)
-        fault = fault_in(reply, KIND_OF_CALL[request[0]], taken)
+        self._raise_any_fault(request[0], reply, taken)
+        return reply, taken
+
+    def _raise_any_fault(self, call: str, reply: Any, seconds: float) -> None:
+        fault = fault_in(reply, KIND_OF_CALL[call], seconds)
         if fault is not None:
             fault.files, fault.main, fault.python = self._files, self._main, self._python
             fault.rules, fault.library = self._setup.rules, self._setup.library
@@ -257,7 +265,6 @@ class RpcTeam(ABC):
                     frame["own"] = False  # the student cannot change the library
             self._add_variables(fault)
             raise fault
-        return reply, taken
 
     def _add_variables(self, fault: TeamFault) -> None:
         own = [frame for frame in fault.traceback if frame["own"]]

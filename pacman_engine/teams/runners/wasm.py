@@ -11,10 +11,19 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
+from pacman_engine.observation import Observation
 from pacman_engine.runtime.versions import VERSIONS, version_of
+from pacman_engine.state import DIRECTIONS
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
-from pacman_engine.teams.runners.rpc_client import KIND_OF_CALL, RpcTeam, call_fault, timeout_fault
+from pacman_engine.teams.runners.rpc_client import (
+    KIND_OF_CALL,
+    RpcTeam,
+    call_fault,
+    checked_action,
+    timeout_fault,
+)
+from pacman_engine.teams.runners.wire import MOVE_REQUESTS, observation_message
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 from pymw_bridge.interpreter.errors import (
@@ -30,6 +39,8 @@ from pymw_bridge.interpreter.wasm import Guest
 
 REPLY_CHARACTERS = 64_000
 _text = json.JSONEncoder(separators=(",", ":")).encode
+_REQUEST_OF = {agent: start for start, agent in MOVE_REQUESTS.items()}
+_ACTION_OF = {json.dumps({"ok": action}): action for action in DIRECTIONS}
 
 
 class WasmTeam(RpcTeam):
@@ -106,24 +117,30 @@ class WasmTeam(RpcTeam):
         files = {name: base64.b64encode(data).decode() for name, data in content}
         return self._load([files], seconds)
 
+    def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
+        self._output.begin("act", agent, self._setup.length - observation.state.timeleft)
+        request = f'{_REQUEST_OF[agent]}{observation_message(observation)}"]'
+        text, taken = self._exchange("act", request, seconds)
+        if text in _ACTION_OF:
+            return _ACTION_OF[text], taken
+        reply = _parsed("act", text, taken)
+        self._raise_any_fault("act", reply, taken)
+        return checked_action(reply, taken), taken
+
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
         """Return `(reply, seconds taken)`. The limit `seconds` is enforced as a fuel budget."""
-        call = request[0]
+        text, taken = self._exchange(request[0], _text(request), seconds)
+        return _parsed(request[0], text, taken), taken
+
+    def _exchange(self, call: str, request: str, seconds: float) -> tuple[str, float]:
         before = self._guest.fuel
         try:
-            reply = self._guest.call(_text(request), round(seconds * FUEL_PER_SECOND))
+            reply = self._guest.call(request, round(seconds * FUEL_PER_SECOND))
         except Interrupted as error:
             raise self._fault(call, error, seconds) from error
         except InterpreterError as error:
             raise HostFault(f"The sandbox failed while running a team: {error}") from error
-        taken = (self._guest.fuel - before) / FUEL_PER_SECOND
-        if len(reply) > REPLY_CHARACTERS:
-            message = f"It sent a reply of {len(reply)} characters; {REPLY_CHARACTERS} are allowed."
-            raise call_fault(call, FaultKind.REPLY, message, taken)
-        try:
-            return json.loads(reply), taken
-        except (ValueError, RecursionError) as error:
-            raise call_fault(call, FaultKind.REPLY, "It sent what is no reply.", taken) from error
+        return reply, (self._guest.fuel - before) / FUEL_PER_SECOND
 
     def _fault(self, call: str, error: Interrupted, seconds: float) -> TeamFault:
         if isinstance(error, OutOfFuel):
@@ -137,6 +154,16 @@ class WasmTeam(RpcTeam):
 
     def close(self) -> None:
         self._guest.close()
+
+
+def _parsed(call: str, reply: str, seconds: float) -> Any:
+    if len(reply) > REPLY_CHARACTERS:
+        message = f"It sent a reply of {len(reply)} characters; {REPLY_CHARACTERS} are allowed."
+        raise call_fault(call, FaultKind.REPLY, message, seconds)
+    try:
+        return json.loads(reply)
+    except (ValueError, RecursionError) as error:
+        raise call_fault(call, FaultKind.REPLY, "It sent what is no reply.", seconds) from error
 
 
 def _incompatible_image(image: Image) -> ImageError:

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import base64
 import json
+from collections.abc import Callable
+from functools import lru_cache
 from importlib import import_module
 from typing import Any, Protocol
 
@@ -15,8 +17,10 @@ from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.diagnosis.tracebacks import OUT_OF_MEMORY
 from pacman_engine.teams.runners import warmup
 from pacman_engine.teams.runners.rpc_server import RESERVE, TeamServer
+from pacman_engine.teams.runners.wire import MOVE_REQUESTS
 
 HOME = "/home"
+_MOVE_START = len(next(iter(MOVE_REQUESTS)))
 _OUT_OF_MEMORY = json.dumps({"fault": OUT_OF_MEMORY})
 
 
@@ -82,6 +86,9 @@ def answer(request: str) -> str:
     and is sent before the team is loaded.
     """
     try:
+        if (agent := MOVE_REQUESTS.get(request[:_MOVE_START])) is not None:
+            dumps, reply = json.dumps, _guest.reply(["act", agent, request[_MOVE_START:-2]])
+            return _action_reply(dumps, reply["ok"]) if "ok" in reply else dumps(reply)
         call: list[Any] = json.loads(request)
         if call[0] == "hello":
             return json.dumps({"ok": PROTOCOL})
@@ -91,6 +98,12 @@ def answer(request: str) -> str:
     except MemoryError:
         _guest.reserve.clear()
         return _OUT_OF_MEMORY
+
+
+@lru_cache(maxsize=16)
+def _action_reply(dumps: Callable[[Any], str], action: str) -> str:
+    """The encoder is part of the key, because the attack tests replace it to forge replies."""
+    return dumps({"ok": action})
 
 
 def _mount(files: dict[str, str]) -> None:

@@ -12,12 +12,17 @@ from functools import lru_cache
 from pacman_engine.layout import Cell, Layout
 from pacman_engine.observation import Observation
 from pacman_engine.rules import Rules
-from pacman_engine.state import DIRECTIONS, AgentState, State
+from pacman_engine.state import AGENTS, DIRECTIONS, AgentState, State, new_agent
 
 Message = str
 _LastMove = tuple[Cell | None, tuple[Cell, ...], Cell | None, int, int | None, bool]
 _NUMBER = {direction: number for number, direction in enumerate(DIRECTIONS)}
 _CACHE_SIZE = 512
+MOVE_REQUESTS = {f'["act",{agent},"': agent for agent in range(AGENTS)}
+"""How the JSON request for an agent's move begins. The observation and `"]` follow.
+
+The observation has no character that JSON escapes, so the request needs no encoder or parser.
+"""
 
 
 def state_message(state: State) -> Message:
@@ -51,21 +56,27 @@ def observation_message(observation: Observation) -> Message:
 
 
 def read_observation(message: Message, agent: int, layout: Layout, rules: Rules) -> Observation:
-    *parts, distances = message.split(";")
+    parts = message.split(";")
+    distances = parts.pop()
     seen = tuple(map(int, distances.split(","))) if distances else ()
     return Observation(_state(parts, layout, rules), agent, seen)
 
 
 def _state(parts: list[str], layout: Layout, rules: Rules) -> State:
-    food, capsules, score, timeleft, *agents, last = parts
-    state = State.__new__(State)
+    food, capsules, score, timeleft, first, second, third, fourth, last = parts
+    state = State()
     state.layout = layout
     state.rules = rules
     state.food = int(food, 16)
     state.capsules = _read_cells(capsules)
     state.score = int(score)
     state.timeleft = int(timeleft)
-    state.agents = [_read_agent(agent) for agent in agents]
+    state.agents = [
+        _read_agent(first),
+        _read_agent(second),
+        _read_agent(third),
+        _read_agent(fourth),
+    ]
     (
         state.food_eaten,
         state.food_added,
@@ -82,19 +93,17 @@ def _state(parts: list[str], layout: Layout, rules: Rules) -> State:
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def _agent_text(agent: AgentState) -> str:
-    seen = agent.visible
-    x, y, direction = (agent.x, agent.y, agent.direction) if seen else (-1, -1, "Stop")
-    return (
-        f"{x},{y},{_NUMBER[direction]},{agent.is_pacman:d},{agent.scared},{agent.carrying},"
-        f"{agent.returned},{agent.is_float and seen:d}"
-    )
+    x, y, direction, is_pacman, scared, carrying, returned, is_float, visible = agent
+    if not visible:
+        x, y, direction, is_float = -1, -1, "Stop", False
+    return f"{x},{y},{_NUMBER[direction]},{+is_pacman},{scared},{carrying},{returned},{+is_float}"
 
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def _read_agent(text: str) -> AgentState:
     x, y, direction, pacman, scared, carrying, returned, real = map(int, text.split(","))
     heading = DIRECTIONS[direction]
-    return AgentState(x, y, heading, bool(pacman), scared, carrying, returned, bool(real), x >= 0)
+    return new_agent((x, y, heading, pacman == 1, scared, carrying, returned, real == 1, x >= 0))
 
 
 # -- cells: x.y, separated by spaces
