@@ -14,7 +14,7 @@ from pacman_engine.agent_api.distancer import Distancer
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.agent_api.grid import Cell, Grid
 from pacman_engine.agent_api.plane import nearestPoint
-from pacman_engine.agent_api.spelling import Spelling, active_style, is_camel
+from pacman_engine.agent_api.spelling import Spelling, active_style, is_camel, snake_case
 
 
 class Agent(SnakeCaseAliases):
@@ -50,14 +50,14 @@ def naming_style_of(agent: Agent) -> Spelling:
     - If no style was recorded, the style is inferred from the methods that the class overrides.
     """
     declared = agent._spelling or active_style()
-    key = type(agent), declared
-    if key not in _style_cache:
-        cls = type(agent)
-        _style_cache[key] = _confirm_style(cls, declared) if declared else _infer_style(cls)
-    return _style_cache[key]
+    styles, cls = _style_cache[declared], type(agent)
+    if cls not in styles:
+        styles[cls] = _confirm_style(cls, declared) if declared else _infer_style(cls)
+    return styles[cls]
 
 
-_style_cache: dict[tuple[type, Spelling | None], Spelling] = {}
+_style_cache: dict[Spelling | None, dict[type, Spelling]] = {one: {} for one in (*Spelling, None)}
+_CAMEL = Spelling.CAMEL
 _ACTIONS = ("chooseAction", "getAction")
 
 
@@ -102,7 +102,8 @@ def styled_method(agent: Agent, camel: str) -> Callable[..., Any]:
     """Return the agent's method named `camel`, or its snake_case form if the agent uses
     that style.
     """
-    method: Callable[..., Any] = getattr(agent, naming_style_of(agent).name_of(camel))
+    name = camel if naming_style_of(agent) is _CAMEL else snake_case(camel)
+    method: Callable[..., Any] = getattr(agent, name)
     return method
 
 
@@ -176,9 +177,11 @@ class CaptureAgent(Agent):
         An agent that is between two cells continues straight on instead.
         """
         self.observationHistory.append(gameState)
-        pos: Any = gameState.getAgentState(self.index).getPosition()
-        if pos != nearestPoint(pos):
-            return gameState.getLegalActions(self.index)[0]
+        # The referee's own observation has the agent on a cell, until agent code changes it.
+        if getattr(gameState, "_delivered_to", None) != self.index or gameState.data._views:
+            pos: Any = gameState.getAgentState(self.index).getPosition()
+            if pos != nearestPoint(pos):
+                return gameState.getLegalActions(self.index)[0]
         action: str = styled_method(self, "chooseAction")(gameState)
         return action
 
@@ -224,12 +227,12 @@ class CaptureAgent(Agent):
 
     def getMazeDistance(self, pos1: Any, pos2: Any) -> int:
         """Return the length of the shortest path between two positions."""
-        distancer: Any = self.distancer
         try:
-            return distancer._near[pos1][pos2]  # type: ignore[no-any-return]
+            rows = self.distancer._near  # type: ignore[union-attr]
+            return rows.lengths[pos1][rows.numbers[pos2]]  # type: ignore[no-any-return]
         except (KeyError, TypeError, AttributeError):
-            pass  # The agent may have replaced `distancer` or not set it up.
-        return distancer.getDistance(pos1, pos2)  # type: ignore[no-any-return]
+            pass  # `pos1` is new, or the agent has replaced `distancer` or not set it up.
+        return self.distancer.getDistance(pos1, pos2)  # type: ignore[no-any-return, union-attr]
 
     def getPreviousObservation(self) -> GameState | None:
         """Return the observation from the agent's previous turn, or None on its first turn.

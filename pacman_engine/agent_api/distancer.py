@@ -38,7 +38,7 @@ class Distancer(SnakeCaseAliases):
     def __setattr__(self, name: str, value: Any) -> None:
         super().__setattr__(name, value)
         if name in ("_rows", "getDistance"):
-            self._near = self._rows if self._can_bypass_get_distance() else {}
+            self._near: Any = self._rows if self._can_bypass_get_distance() else {}
 
     def _can_bypass_get_distance(self) -> bool:
         """Return True if `getDistance` is not overridden.
@@ -85,9 +85,10 @@ class Distancer(SnakeCaseAliases):
         The result is an int, or a float if either position is between cells. Raises `Exception` for
         a position that is not on the floor.
         """
+        rows: Any = self._rows
         try:
-            return self._rows[pos1][pos2]
-        except (KeyError, TypeError):
+            return rows.lengths[pos1][rows.numbers[pos2]]
+        except (KeyError, TypeError, AttributeError):
             return self._unusual_distance(pos1, pos2)
 
     def _unusual_distance(self, pos1: Position, pos2: Position) -> Any:
@@ -108,7 +109,9 @@ class Distancer(SnakeCaseAliases):
         Raises `Exception` unless both are floor cells.
         """
         try:
-            return self._rows[pos1][pos2] if self._pairs is None else self._pairs[pos1, pos2]
+            if isinstance(self._rows, MazeDistances):
+                return self._rows.between(pos1, pos2)
+            return (self._pairs or {})[pos1, pos2]
         except KeyError:
             raise Exception(f"Positions not in grid: {(pos1, pos2)}") from None
 

@@ -119,8 +119,8 @@ class GameState(SnakeCaseAliases):
         if data._odd:
             return self._slow_successor(agentIndex, action)
         board = data._place.board
-        if board is not None and board.walls_exposed():
-            core = self._with_modified_walls(core, agentIndex)
+        if board is not None and board._walls is not None and board._walls._columns is not None:
+            core = self._with_modified_walls(core, agentIndex, board._walls)
         try:
             after = successor(core, agentIndex, action)
         except UnknownPosition:
@@ -141,18 +141,20 @@ class GameState(SnakeCaseAliases):
         apply_move_in_place(new, index, action)
         return new
 
-    def _with_modified_walls(self, core: State, index: int) -> State:
+    def _with_modified_walls(self, core: State, index: int, walls: Grid) -> State:
         """Return the game engine's state `core`, updated with any walls that agent code has
         changed.
 
         `core` is returned as is if the changes leave the legal actions of agent `index` the same,
         or if that agent is out of sight.
         """
-        if not core.agents[index].visible:
-            return core
         agent, layout = core.agents[index], core.layout
-        way = self.data._place.way(agent.cell)
-        if way is not None and tuple(way[2]) == layout.legal[agent.x * layout.height + agent.y]:
+        x, y = agent[0], agent[1]
+        cell = self.data._place.cells[x][y]
+        if cell is None:
+            return core
+        way = walls.way(cell)
+        if way is not None and tuple(way[2]) == layout.legal[x * layout.height + y]:
             return core
         core = core.copy()
         core.layout = self.data.layout.core()

@@ -34,13 +34,13 @@ def sample(distribution: Any, values: Sequence[Any] | None = None) -> Any:
     list of probabilities for `values`.
     """
     distribution, values = _split(distribution, values)
-    if sum(distribution) != 1:
-        distribution = normalize(distribution)
+    whole = sum(distribution)
+    scale = 1 if whole in (0, 1) else float(whole)  # as in `normalize`, but without a new list
     choice, index = random.random(), 0
-    total = distribution[0]
+    total = distribution[0] / scale
     while choice > total:
         index += 1
-        total += distribution[index]
+        total += distribution[index] / scale
     return values[index]
 
 
