@@ -11,18 +11,16 @@ A set of cells is stored as an integer, called a *bitboard*, in which cell (x, y
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 from collections.abc import Iterator
 from functools import cached_property, lru_cache
 from itertools import product
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from importlib.resources.abc import Traversable
 
 Cell = tuple[int, int]
 Starts = tuple[Cell, Cell, Cell, Cell]
 
+_FOLDER = os.path.join(os.path.dirname(__file__), "layouts")
 MAX_SIDE = 64
 MIN_SIDE = 4
 DEFAULT_LAYOUT = "nightgarden"
@@ -266,8 +264,7 @@ def _check_starts(rows: list[str]) -> None:
 
 
 def layout_names() -> list[str]:
-    folder = _builtin_folder()
-    return sorted(f.name[: -len(".lay")] for f in folder.iterdir() if f.name.endswith(".lay"))
+    return sorted(name[: -len(".lay")] for name in os.listdir(_FOLDER) if name.endswith(".lay"))
 
 
 def load_layout(name: str) -> Layout:
@@ -276,7 +273,7 @@ def load_layout(name: str) -> Layout:
     Raises `LayoutError`, listing the available layouts, if the name is unknown.
     """
     if name.startswith(RANDOM_PREFIX):
-        from pacman_engine.layouts.mazes import generate_maze  # lazy: see _builtin_folder
+        from pacman_engine.layouts.mazes import generate_maze  # lazy: agents never need it
 
         return Layout.parse(generate_maze(_maze_seed(name)), name)
     if name not in layout_names():
@@ -284,19 +281,8 @@ def load_layout(name: str) -> Layout:
             f"There is no layout named {name!r}. Choose one of {', '.join(layout_names())}, or "
             f"{RANDOM_PREFIX} followed by a number for a generated maze."
         )
-    file = _builtin_folder() / f"{name}.lay"
-    return Layout.parse(file.read_text(encoding="ascii"), name)
-
-
-def _builtin_folder() -> Traversable:
-    """Return the folder that contains the built-in layouts.
-
-    `importlib.resources` is imported lazily, because every process that runs agents imports this
-    module and none of them needs the folder.
-    """
-    from importlib import resources
-
-    return resources.files("pacman_engine") / "layouts"
+    with open(os.path.join(_FOLDER, f"{name}.lay"), encoding="ascii") as file:
+        return Layout.parse(file.read(), name)
 
 
 def _maze_seed(name: str) -> int:

@@ -8,7 +8,6 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import TypeAlias
 
-from pacman_engine.cli.local import new
 from pacman_engine.cli.path_arguments import Paths, typed_path
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
@@ -33,7 +32,6 @@ from pacman_engine.cli.version import ShowVersion
 from pacman_engine.client.shell import command
 from pacman_engine.layouts.notes import OTHER_MAZES
 from pacman_engine.teams.backends import BACKENDS
-from pacman_engine.trials.comparison import MAX_PAIRS, OPPONENTS
 
 _TEAM = "a folder, a .zip file, a .py file or the name of a built-in team"
 _REPLAY = (
@@ -129,6 +127,8 @@ def _command(
 
 
 def _add_new(commands: Commands) -> None:
+    from pacman_engine.cli.local import new
+
     parser = _command(commands, "new", "Create a starter team in a new folder.", new.run)
     parser.add_argument("team", type=typed_path, metavar="TEAM", help="the folder to create")
     parser.add_argument(
@@ -254,6 +254,8 @@ def _add_check(commands: Commands) -> None:
 
 
 def _add_compare(commands: Commands) -> None:
+    from pacman_engine.trials.comparison import MAX_PAIRS, OPPONENTS
+
     text = "Play until it is clear which of two versions is stronger."
     parser = _command(commands, "compare", text, _lazy("local.compare"))
     parser.add_argument("old", type=typed_path, metavar="OLD", help=f"the old version: {_TEAM}")

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
+from collections.abc import Iterator
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
@@ -57,9 +60,41 @@ def store() -> ImageStore:
 @cache
 def recipe() -> Recipe:
     """Return the build recipe for this engine's image, with the modules and layouts to include."""
+    _source_stamp()  # It must be older than the sources that are read here.
     modules = sources([_ENTRY, *LAZY_IMPORTS, *FLAT_NAMES.values()], _locate)
     layouts = {f"pacman_engine/layouts/{p.name}": p.read_bytes() for p in _LAYOUTS.glob("*.lay")}
     return Recipe(_ENTRY, {**modules, **layouts}, label=LABEL, documented=(_AGENT_API,))
+
+
+@cache
+def _source_stamp() -> str:
+    """Return a hash of the size and times of every file in the two packages."""
+    files = (line for name in ("pacman_engine", "pymw_bridge") for line in _stamps(_ROOT / name))
+    return hashlib.sha256(os.fsencode("\n".join(files))).hexdigest()
+
+
+def _stamps(folder: os.PathLike[str]) -> Iterator[str]:
+    with os.scandir(folder) as entries:
+        for entry in entries:
+            if entry.is_file():
+                found = entry.stat()
+                yield f"{entry.path} {found.st_size} {found.st_mtime_ns} {found.st_ctime_ns}"
+            elif entry.is_dir() and entry.name != "__pycache__":
+                yield from _stamps(entry)
+
+
+def built_image() -> Image | None:
+    """Return the image that was built from this source, if any.
+
+    Reading and hashing the source would take a tenth of a short command's time. The store therefore
+    also remembers the image by the files' sizes and times, as Python does for bytecode.
+    """
+    if found := store().of_recipe(_source_stamp()):
+        return found
+    if found := store().of_recipe(recipe().key):
+        with suppress(OSError):  # The store may be read-only.
+            store().index(found, _source_stamp())
+    return found
 
 
 def _locate(module: str) -> Path | None:

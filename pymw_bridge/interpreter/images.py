@@ -117,9 +117,13 @@ class ImageStore:
     def add(self, data: bytes, recipe_key: str) -> Image:
         """Store an image and index it under `recipe_key`, the hash of its build inputs."""
         image = self.keep(data)
-        self._recipes.mkdir(exist_ok=True)
-        write_atomically(self._recipes / recipe_key, image.sha256.encode(), PUBLIC)
+        self.index(image, recipe_key)
         return image
+
+    def index(self, image: Image, key: str) -> None:
+        """Make `of_recipe(key)` return a stored image. May raise `OSError`."""
+        self._recipes.mkdir(exist_ok=True)
+        write_atomically(self._recipes / key, image.sha256.encode(), PUBLIC)
 
     def keep(self, data: bytes) -> Image:
         """Store an image unless it is already stored, and return it. May raise `OSError`."""

@@ -44,17 +44,22 @@ def given_image(text: str) -> Image:
 
 
 def _newest_image(numpy: bool) -> Image:
-    from pacman_engine import numpy_image
     from pacman_engine.runtime.images import released_image
 
-    return (numpy_image.find() if numpy else None) or released_image() or own_image()
+    if numpy:
+        from pacman_engine import numpy_image
+
+        if found := numpy_image.find():
+            return found
+    return released_image() or own_image()
 
 
 def own_image() -> Image:
     """Return the image that this computer builds. Right after a build, say if it is unexpected."""
-    from pacman_engine.runtime import ImageError, current_image, expected, recipe, store
+    from pacman_engine.runtime import ImageError, current_image, expected
+    from pacman_engine.runtime.images import built_image
 
-    if found := store().of_recipe(recipe().key):
+    if found := built_image():
         return found
     advice = f"After `{command('login')} URL`, matches use your site's image."
     try:

@@ -25,7 +25,6 @@ from pacman_engine.cli.local.course_defaults import (
 )
 from pacman_engine.cli.local.debugging import debug_session, debuggable_opener
 from pacman_engine.cli.local.keep_files import LocalTeam, require_source_folder
-from pacman_engine.cli.local.logs_file import Logs, write_logs
 from pacman_engine.cli.local.report import (
     print_fault,
     print_forfeits,
@@ -34,7 +33,6 @@ from pacman_engine.cli.local.report import (
     print_times,
 )
 from pacman_engine.cli.local.team_options import display_names, parse_team_options
-from pacman_engine.cli.local.terminal_viewer import Screen
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.client.shell import command
 from pacman_engine.layout import DEFAULT_LAYOUT, RANDOM_PREFIX, Layout, LayoutError, load_layout
@@ -50,6 +48,7 @@ from pacman_engine.teams.faults import Side
 from pacman_engine.trials.standalone_match import Player, StandaloneMatch
 
 if TYPE_CHECKING:
+    from pacman_engine.cli.local.logs_file import Logs
     from pacman_engine.client.course_settings import CourseSettings
     from pacman_engine.runtime import Image
     from pacman_engine.teams.runners.debugger import DebugSession
@@ -221,8 +220,11 @@ def _match(
 def _play(
     options: argparse.Namespace, match: StandaloneMatch, session: DebugSession
 ) -> MatchRecord:
-    spec, names = match.spec, display_names(options)
-    screen = Screen(spec.layout, names, spec.length, options.fps) if options.watch else None
+    spec, screen = match.spec, None
+    if options.watch:
+        from pacman_engine.cli.local.terminal_viewer import Screen
+
+        screen = Screen(spec.layout, display_names(options), spec.length, options.fps)
     progress = Progress("Playing", delay=0.0)
 
     def show_progress(share: float, note: str = "") -> None:
@@ -273,6 +275,8 @@ def _view(options: argparse.Namespace, replay: Replay, logs: Logs) -> None:
 
 def _write(options: argparse.Namespace, replay: Replay, result: dict[str, Any]) -> None:
     if options.replay:
+        from pacman_engine.cli.local.logs_file import write_logs
+
         write_json(options.replay, replay)
         write_logs(options.replay, replay, result["logs"])
     if options.json:

@@ -28,6 +28,8 @@ from pymw_bridge.interpreter.guest.streams import empty_input, text_stream
 HOME = ENVIRONMENT["HOME"]
 MAX_RECURSION = 50_000
 _CHUNK_SIZE = 60 * 1024
+_FILLERS = 40_000
+"""About 33,000 of the smallest objects fit into the heap's gaps that are shorter than a page."""
 
 
 class Host(Protocol):
@@ -82,6 +84,9 @@ class Machine:
         # Objects in the image are never freed, and scanning them would touch all their memory
         # pages.
         gc.freeze()
+        # `malloc` uses the smallest gaps first. Unless they are filled, a guest's objects are
+        # scattered over the snapshot, and the system has to copy a page for every few of them.
+        self._fillers = [object() for _ in range(_FILLERS)]
 
     def _replace_system(self) -> None:
         posix: Any = sys.modules["posix"]
