@@ -106,7 +106,13 @@ if ! grep -qsx "$stamp" .venv/ready-"$kind"; then
         echo "Creating .venv with $("$python" --version)"
         "$python" -m venv --clear .venv
     fi
-    scripts/python-packages.sh .venv/bin/python "$kind" "$requirements"
+    # The runtime image needs only two of the packages, so it is built while pip installs the others.
+    # Unlike a background job, a pipeline ends on Ctrl-C. A failure is reported by the build below.
+    # shellcheck disable=SC2046 # one word for each package
+    .venv/bin/python -m pip install --quiet -c constraints.txt \
+        $(grep -Eo '^(wasmtime|componentize-py)==[^ ]*' requirements.txt) >/dev/null 2>&1 || true
+    .venv/bin/python -m pacman_engine image build >/dev/null 2>&1 |
+        scripts/python-packages.sh .venv/bin/python "$kind" "$requirements"
     echo "$stamp" > .venv/ready-"$kind"
     # The development requirements include everything that the site needs.
     [ "$requirements" != requirements-dev.txt ] || stamp_of requirements.txt > .venv/ready-run

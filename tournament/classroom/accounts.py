@@ -12,7 +12,7 @@ class UnknownPerson(Refusal, LookupError):
     """Raised when no account has the given username or email address."""
 
 
-def sign_up(*, username: str, email: str, password: str) -> User:
+def sign_up(*, username: str, email: str, password: str | None) -> User:
     """Create a student account. Raises ValidationError for an invalid or taken name or email."""
     user = User(username=username, email=email)
     user.set_password(password)

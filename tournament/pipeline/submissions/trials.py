@@ -26,8 +26,12 @@ def queue(*, agent: Agent) -> None:
 
 
 def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
-    """Return the `waiting` trials that may play. Those of replaced submissions wait for jobs."""
-    return waiting.exclude(_is_replaced() & Exists(_tournaments_with_jobs()))
+    """Return the `waiting` trials that may play. Those that nobody waits for come after jobs.
+
+    These are the trials of replaced submissions, and of the demo's sample submissions.
+    """
+    is_sample = Q(agent__uploaded_by__is_demo=True, agent__version=1)
+    return waiting.exclude((is_sample | _is_replaced()) & Exists(_tournaments_with_jobs()))
 
 
 def playable(claimed: Collection[int]) -> dict[int, bool]:

@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
+from copy import copy
 from dataclasses import dataclass, replace
+from typing import Any
+
+from django.contrib.auth.hashers import get_hasher, make_password
 
 from tournament.classroom import accounts
 from tournament.domain.accounts.models import AccessToken, User
@@ -69,21 +73,22 @@ def _revoke_tokens() -> None:
 
 
 def _create_account(username: str) -> Login:
-    password = _password()
-    user = accounts.sign_up(username=username, email=f"{username}@demo.invalid", password=password)
+    user = accounts.sign_up(username=username, email=f"{username}@demo.invalid", password=None)
     if username == INSTRUCTOR:
         accounts.make_instructor(name=username)
     User.objects.filter(pk=user.pk).update(is_demo=True)
     user.refresh_from_db()
-    return Login(username, password, user.get_role_display().lower())
+    return _set_password(user)
 
 
 def _set_password(user: User) -> Login:
-    password = _password()
-    user.set_password(password)
+    """Set a password of 72 random bits, which is safe without a slow hash.
+
+    Slow hashes would delay the demo by ten seconds. Django upgrades the hash at the first sign-in.
+    """
+    password = secrets.token_urlsafe(9)
+    hasher: Any = copy(get_hasher())
+    hasher.iterations = 1
+    user.password = make_password(password, hasher=hasher)
     user.save(update_fields=["password"])
     return Login(user.username, password, user.get_role_display().lower())
-
-
-def _password() -> str:
-    return secrets.token_urlsafe(9)

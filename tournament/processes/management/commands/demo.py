@@ -74,9 +74,10 @@ class Command(DemoCommand):
             again=options["again"], length=options["length"]
         )
         progress.wait_for_matches(site, tournament)
-        progress.wait_for_gifs(site, tournament)
         final = demo_tournament.ensure_final_started(tournament)
         progress.wait_for_matches(site, final, "Final")
+        if options["no_serve"]:  # A running site renders the rest, or any that a visitor opens.
+            progress.wait_for_gifs(site, tournament)
         self._show(tournament)
 
     def _final_note(self, url: str) -> list[str]:
