@@ -6,12 +6,11 @@ Exceptions from student code, including `SystemExit`, propagate unchanged.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from functools import partial
 from typing import Any
 
 from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.spelling import Spelling, call_in_style
+from pacman_engine.agent_api.spelling import ActiveStyle, Spelling
 
 _FACTORIES = {Spelling.CAMEL: "createTeam", Spelling.SNAKE: "create_team"}
 _UNDEFINED: Any = object()
@@ -31,6 +30,7 @@ class AgentAdapter:
     def __init__(self, agent: Any, spelling: Spelling) -> None:
         self.agent = agent
         self.spelling = spelling
+        self._style = ActiveStyle(spelling)
         self._action_name = spelling.name_of("getAction")
         self._observation_name = spelling.name_of("observationFunction")
         if isinstance(agent, CaptureAgent):
@@ -44,10 +44,8 @@ class AgentAdapter:
         """Call the agent's `observationFunction` and `getAction`, and return the unvalidated
         action.
         """
-        return call_in_style(self.spelling, self._act, state)
-
-    def _act(self, state: GameState) -> Any:
-        return getattr(self.agent, self._action_name)(self._observed(state))
+        with self._style:
+            return getattr(self.agent, self._action_name)(self._observed(state))
 
     def observe(self, state: GameState) -> GameState:
         """Return the state after applying the agent's `observationFunction`, if it has one.
@@ -55,7 +53,8 @@ class AgentAdapter:
         The default implementation of that method only produces the agent's limited view of the
         state. It is therefore skipped if the referee has already produced that view.
         """
-        return call_in_style(self.spelling, self._observed, state)
+        with self._style:
+            return self._observed(state)
 
     def _observed(self, state: GameState) -> GameState:
         name = self._observation_name
@@ -73,7 +72,8 @@ class AgentAdapter:
     def _call_if_defined(self, camel: str, state: GameState) -> None:
         method = getattr(self.agent, self.spelling.name_of(camel), _UNDEFINED)
         if method is not _UNDEFINED:
-            call_in_style(self.spelling, method, state)
+            with self._style:
+                method(state)
 
 
 def make_team(
@@ -86,8 +86,8 @@ def make_team(
     """
     spelling = team_naming_style(module)
     name = _FACTORIES[spelling]
-    create = partial(getattr(module, name), first, second, **(options or {}))
-    made = call_in_style(spelling, create, is_red)
+    with ActiveStyle(spelling):
+        made = getattr(module, name)(first, second, is_red, **(options or {}))
     agents = list(made) if isinstance(made, (list, tuple)) else []
     if len(agents) != 2 or any(agent is None for agent in agents):
         raise NoTeam(f"{name} must return a list of two agents, but it returned {made!r:.200}")

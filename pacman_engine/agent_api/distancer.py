@@ -89,6 +89,10 @@ class Distancer(SnakeCaseAliases):
         try:
             return rows.lengths[pos1][rows.numbers[pos2]]
         except (KeyError, TypeError, AttributeError):
+            pass  # Usually `pos1` is new.
+        try:
+            return rows.between(pos1, pos2)
+        except (KeyError, TypeError, AttributeError):
             return self._unusual_distance(pos1, pos2)
 
     def _unusual_distance(self, pos1: Position, pos2: Position) -> Any:

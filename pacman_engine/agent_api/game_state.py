@@ -118,7 +118,7 @@ class GameState(SnakeCaseAliases):
         core = data.synced()
         if data._odd:
             return self._slow_successor(agentIndex, action)
-        board = data._place.board
+        board = data._place.board  # `walls_exposed` is inlined, because most teams read the walls.
         if board is not None and board._walls is not None and board._walls._columns is not None:
             core = self._with_modified_walls(core, agentIndex, board._walls)
         try:

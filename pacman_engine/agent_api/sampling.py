@@ -34,8 +34,11 @@ def sample(distribution: Any, values: Sequence[Any] | None = None) -> Any:
     list of probabilities for `values`.
     """
     distribution, values = _split(distribution, values)
-    whole = sum(distribution)
-    scale = 1 if whole in (0, 1) else float(whole)  # as in `normalize`, but without a new list
+    scale = sum(distribution)
+    if scale in (0, 1):
+        scale = 1
+    else:  # Like `normalize`, but only the weights that are read are divided.
+        distribution, scale = list(distribution), float(scale)
     choice, index = random.random(), 0
     total = distribution[0] / scale
     while choice > total:

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from enum import Enum
 from functools import lru_cache
-from typing import TypeVar
 
 from pacman_engine.agent_api.keyword_aliases import camel_to_snake
 
-A = TypeVar("A")
-R = TypeVar("R")
 _IRREGULAR = {
     "getGrids1D": "get_grids_1D",
     "getGrids2D": "get_grids_2D",
@@ -72,10 +68,17 @@ def active_style() -> Spelling | None:
     return _active_styles[-1] if _active_styles else None
 
 
-def call_in_style(spelling: Spelling, function: Callable[[A], R], argument: A) -> R:
-    """Call a function of a team, with `spelling` as the active naming style."""
-    _active_styles.append(spelling)
-    try:
-        return function(argument)
-    finally:
+class ActiveStyle:
+    """Makes `spelling` the active naming style while a team's code runs in a `with` block.
+
+    Every move needs it, and a `contextmanager` function would be several times slower.
+    """
+
+    def __init__(self, spelling: Spelling) -> None:
+        self._spelling = spelling
+
+    def __enter__(self) -> None:
+        _active_styles.append(self._spelling)
+
+    def __exit__(self, kind: object, error: object, traceback: object) -> None:
         _active_styles.pop()

@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "f522ca93357d0490e814e70180154b1b7971f4c9dde5c3cbe212658259d4f194"
+IMAGE = "df50b054e99d37583eefcab3fc9082cfef133e15b0807c56e129dc09da0f2528"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "ad7d59d12dfa89ed5e0b160084c3efa4af3e759cf0718d3748df0c0c732aa63a"
+DEMO_FINGERPRINT = "e9a82f0e0f6c2d834c95579ad5d1bae4bbbc0a24f4e7a1606f4ef8f9783099b6"
 """The fingerprint that `make demo` prints."""

@@ -45,7 +45,9 @@ def test_rows_match_breadth_first_search_in_any_query_order(seed, share):
     order = distances.floor[:]
     random.Random(seed).shuffle(order)
     for cell in order:
-        assert distances[cell] == breadth_first_search(set(distances.floor), cell)
+        expected = breadth_first_search(set(distances.floor), cell)
+        assert {other: distances.between(cell, other) for other in order} == expected
+        assert distances[cell] == expected
 
 
 @pytest.mark.parametrize("size", [(32, 16), (46, 26)])
@@ -73,3 +75,20 @@ def test_rows_are_computed_on_demand():
     distances = MazeDistances(layout.walls, layout.width, layout.height)
     distances[layout.starts[0]]
     assert len(distances) == 1
+    assert len(distances.lengths) <= 8
+
+
+def test_a_long_path_and_a_separate_room_in_one_maze():
+    floor = ((1 << 300) - 1) << 1 | 0b11 << 302
+    distances = MazeDistances(floor ^ (1 << 305) - 1, 1, 305)
+    for cell in ((0, 1), (0, 300), (0, 303)):
+        assert distances[cell] == breadth_first_search(set(distances.floor), cell)
+
+
+@pytest.mark.parametrize("cell", [(0, 0), (1.5, 1), (-1, 1), (99, 99)])
+def test_a_position_that_is_no_floor_cell_is_a_missing_key(cell):
+    layout = corridor()
+    distances = MazeDistances(layout.walls, layout.width, layout.height)
+    for pair in ((cell, layout.starts[0]), (layout.starts[0], cell)):
+        with pytest.raises(KeyError):
+            distances.between(*pair)

@@ -14,8 +14,10 @@ from hypothesis import strategies as st
 from pacman_engine.agent_api.agent_rules import AgentRules
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
 from pacman_engine.agent_api.capture_agent import CaptureAgent
+from pacman_engine.agent_api.from_engine_state import observed_state
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.agent_api.reflex_agents import ReflexCaptureAgent
+from pacman_engine.observation import observe
 from pacman_engine.rules import CLASSIC, MODERN, Rules
 from tests.pacman_engine.agent_api.boards import small_state
 from tests.pacman_engine.agent_api.test_states import everything
@@ -200,12 +202,15 @@ def test_illegal_actions_are_plain_exceptions() -> None:
         assert type(caught.value) is Exception
 
 
-def test_an_agent_between_two_cells_continues_without_choosing() -> None:
+@pytest.mark.parametrize("is_from_referee", [False, True])
+def test_an_agent_between_two_cells_continues_without_choosing(is_from_referee: bool) -> None:
     class Chooser(CaptureAgent):
         def chooseAction(self, gameState: Any) -> str:
             raise AssertionError("nothing to choose")
 
     state = small_state()
+    if is_from_referee:
+        state = observed_state(observe(state.data.synced(), 0, (0,) * 4))
     place_agent(state, 0, (2.5, 6), "East")
     agent = Chooser(0)
     agent.registerInitialState(state)

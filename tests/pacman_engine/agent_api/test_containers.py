@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import random
+from bisect import bisect_left
+from itertools import accumulate
 from typing import Any
 
 import pytest
@@ -170,3 +172,15 @@ def test_a_queue_stays_consistent_with_its_public_list(steps: list[str]) -> None
         queue.pop()
     with pytest.raises(IndexError, match="pop from empty list"):
         Queue().pop()
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_sampling_from_weights_equals_sampling_from_their_shares(seed: int) -> None:
+    source = random.Random(seed)
+    weights = {key: source.choice([0, 3, source.random()]) + 2 * (key == "c") for key in "abcdef"}
+    bounds = list(accumulate(normalize(list(weights.values()))))
+    for form in (Counter(weights), list(weights.values()), weights.values()):
+        random.seed(seed)
+        draw = random.random()
+        random.seed(seed)
+        assert sample(form, "abcdef") == "abcdef"[bisect_left(bounds, draw)]

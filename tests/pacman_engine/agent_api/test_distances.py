@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import copy
+import pickle
 from typing import Any
 
 import pytest
@@ -9,7 +11,7 @@ import pytest
 from pacman_engine.agent_api.boards import Layout as StudentLayout
 from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.distancer import Distancer, computeDistances, getDistanceOnGrid
-from pacman_engine.distances import UNREACHABLE, MazeDistances, maze_distances
+from pacman_engine.distances import UNREACHABLE, MazeDistances, distances_of, maze_distances
 from pacman_engine.layout import Layout
 from tests.pacman_engine.agent_api.boards import records, small_board, small_state
 
@@ -119,3 +121,24 @@ def test_a_custom_distancer_is_used() -> None:
     agent.distancer = None
     with pytest.raises(AttributeError, match="'NoneType' object has no attribute 'getDistance'"):
         agent.getMazeDistance((4, 6), (4, 4))
+
+
+@pytest.mark.parametrize("twin", [copy.deepcopy, lambda one: pickle.loads(pickle.dumps(one))])
+def test_a_copied_agent_knows_the_distances_that_it_had_not_used(twin: Any) -> None:
+    state, agent = small_state(), CaptureAgent(0)
+    distances_of.cache_clear()
+    agent.registerInitialState(state)
+    agent.getMazeDistance((4, 6), (4, 4))
+    copied, pairs = twin(agent), computeDistances(state.data.layout)
+    assert {pair: copied.getMazeDistance(*pair) for pair in pairs} == pairs
+
+
+def test_the_first_and_later_look_ups_take_the_same_way_through_a_subclass() -> None:
+    class Broken(Distancer):
+        def getDistanceOnGrid(self, pos1: Any, pos2: Any) -> int:
+            return -1
+
+    distances_of.cache_clear()
+    distancer = Broken(small_state().data.layout)
+    distancer.getMazeDistances()
+    assert [distancer.getDistance((4, 6), (4, 4)) for _ in range(2)] == [4, 4]

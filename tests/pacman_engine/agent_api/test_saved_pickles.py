@@ -8,7 +8,7 @@ import pytest
 
 from tests.pacman_engine.cli.cli_runner import run
 
-PICKLE = Path(__file__).parents[2] / "data" / "pickles" / "2e996a7.pickle"
+PICKLES = Path(__file__).parents[2] / "data" / "pickles"
 TEAM = """
 import pickle
 from captureAgents import CaptureAgent
@@ -42,9 +42,10 @@ class Idle(CaptureAgent):
 
 
 @pytest.mark.parametrize("backend", ["wasm", "none"])
-def test_a_team_can_use_a_pickle_saved_with_release_2e996a7(tmp_path, capsys, backend):
+@pytest.mark.parametrize("release", ["2e996a7", "6d10c03d"])
+def test_a_team_can_use_a_pickle_saved_with_an_earlier_release(tmp_path, capsys, backend, release):
     (tmp_path / "myTeam.py").write_text(TEAM)
-    shutil.copy(PICKLE, tmp_path / "saved.pickle")
+    shutil.copy(PICKLES / f"{release}.pickle", tmp_path / "saved.pickle")
     teams = ("--red", str(tmp_path), "--blue", "baseline")
     assert run("play", *teams, "--length", "4", "--sandbox", backend, "--json", "-") == 0
     result = json.loads(capsys.readouterr().out)

@@ -456,7 +456,9 @@ def test_play_does_not_import_the_modules_of_other_commands(request):
         "check",
         "cli.local.original_recordings",
         "cli.site",
+        "cli.local.logs_file",
         "match.shared_rng_game",
+        "trials.comparison",
         "numpy_image",
         "render",
     )

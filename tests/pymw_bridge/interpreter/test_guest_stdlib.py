@@ -354,3 +354,15 @@ def test_too_much_memory_is_an_error_that_can_be_caught():
         )
         == ["caught"] * 3
     )
+
+
+def test_closing_standard_output_sends_the_rest_and_refuses_more():
+    ran = run_in_guest("""
+        import sys
+        print("the rest", end="")
+        assert not sys.stdout.closed
+        sys.stdout.close()
+        assert sys.stdout.closed
+        print("more")
+    """)
+    assert (ran.stdout, ran.fault.error) == ("the rest", "ValueError")

@@ -53,3 +53,15 @@ def test_other_busy_threads_do_not_shorten_the_deadline(monkeypatch):
 def test_a_slow_guest_still_times_out_after_a_suspension(monkeypatch):
     with pytest.raises(WallClock):
         supervise(monkeypatch, 60.0, [(10_000, 0)] + [(2, 2)] * 31)
+
+
+def test_each_call_has_the_whole_time(monkeypatch):
+    get = FakeMessageQueue.get
+
+    def get_during_a_new_call(self, timeout):
+        if len(self._waits) % 20 == 0:
+            guest_thread.start_deadline(60.0)
+        return get(self, timeout)
+
+    monkeypatch.setattr(FakeMessageQueue, "get", get_during_a_new_call)
+    assert supervise(monkeypatch, 60.0, [(2, 2)] * 100) == "done"

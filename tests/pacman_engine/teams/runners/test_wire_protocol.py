@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -17,6 +19,7 @@ from pacman_engine.teams.interface import BackendUnavailable, TeamFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.runners.rpc_client import action_in, fault_in
 from pacman_engine.teams.runners.wire import (
+    MOVE_REQUESTS,
     observation_message,
     read_observation,
     read_state,
@@ -72,6 +75,13 @@ def test_an_observation_survives_a_round_trip(seed):
         read = read_observation(observation_message(seen), agent, state.layout, state.rules)
         assert observation_message(read) == observation_message(seen)
         assert (read.agent, read.distances) == (seen.agent, seen.distances)
+
+
+def test_the_short_way_to_request_a_move_gives_the_json_that_older_images_read():
+    for state, agent in playthrough(0):
+        message = observation_message(observe(state, agent, (-6, 0, 6, -6)))
+        (start,) = [text for text, mover in MOVE_REQUESTS.items() if mover == agent]
+        assert f'{start}{message}"]' == json.dumps(["act", agent, message], separators=(",", ":"))
 
 
 def test_the_message_format_is_pinned_to_the_protocol_number():

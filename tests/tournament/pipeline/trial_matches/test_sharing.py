@@ -165,6 +165,18 @@ def test_a_replaced_submission_gets_its_level_last_and_not_during_a_tournament(s
     assert site.finish(old) == MAX_MATCHES - 1
 
 
+@pytest.mark.database
+def test_a_sample_submission_of_the_demo_gets_its_level_after_the_tournament(site, rivals):
+    sample = site.submit()
+    sample.agent.team.members.update(is_demo=True)
+    started_tournament(rivals)
+    assert not site.runner.step()
+    Job.objects.update(state="undecided")
+    assert site.finish(sample) == MAX_MATCHES
+    started_tournament(rivals, name="Second")
+    assert site.finish(site.submit(team=sample.agent.team)) == MAX_MATCHES, "a visitor's upload"
+
+
 @pytest.mark.usefixtures("lab")
 class TestLab:
     def test_idle_machines_take_what_the_server_cannot_start(self, site):
