@@ -12,7 +12,7 @@ from typing import Any
 
 from pacman_engine.layout import load_layout
 from pacman_engine.match.replay import Replay
-from pacman_engine.render import render_gif, sprites, walls
+from pacman_engine.render import render_gif, sprites, text_drawing, walls
 from pacman_engine.rules import MODERN, legal_actions, successor
 from pacman_engine.state import State
 from tests.pacman_engine.random_games import recorded
@@ -39,9 +39,10 @@ def random_walk_match(layout_name: str, seed: int, length: int = MOVES) -> Repla
 
 
 def _cold_seconds(replay: Replay) -> float:
-    """Return the seconds needed to render one GIF with empty sprite and wall caches."""
+    """Return the seconds needed to render one GIF with empty caches of sprites, walls and text."""
     sprites.draw_cell.cache_clear()
     walls.draw_wall.cache_clear()
+    text_drawing.text_mask.cache_clear()
     started = perf_counter()
     render_gif(replay)
     return perf_counter() - started
