@@ -268,14 +268,14 @@ def layout_names() -> list[str]:
 
 
 def load_layout(name: str) -> Layout:
-    """Return the built-in layout with this name, or the generated maze for `RANDOM<seed>`.
+    """Return the built-in layout with this name, or the maze for `RANDOM<seed>[-<dialect>]`.
 
     Raises `LayoutError`, listing the available layouts, if the name is unknown.
     """
     if name.startswith(RANDOM_PREFIX):
-        from pacman_engine.layouts.mazes import generate_maze  # lazy: agents never need it
+        from pacman_engine.layouts.maze_names import Maze  # lazy: it imports this module
 
-        return Layout.parse(generate_maze(_maze_seed(name)), name)
+        return Maze.named(name).layout(name)
     if name not in layout_names():
         raise LayoutError(
             f"There is no layout named {name!r}. Choose one of {', '.join(layout_names())}, or "
@@ -283,13 +283,3 @@ def load_layout(name: str) -> Layout:
         )
     with open(os.path.join(_FOLDER, f"{name}.lay"), encoding="ascii") as file:
         return Layout.parse(file.read(), name)
-
-
-def _maze_seed(name: str) -> int:
-    digits = name[len(RANDOM_PREFIX) :]
-    if not (digits.isascii() and digits.isdigit()) or int(digits[:20]) > MAX_MAZE_SEED:
-        raise LayoutError(
-            f"{name!r} is not a valid maze name. Use {RANDOM_PREFIX} followed by a number of up "
-            f"to 18 digits, such as {RANDOM_PREFIX}7."
-        )
-    return int(digits)

@@ -30,7 +30,7 @@ from pacman_engine.cli.shared_options import (
 from pacman_engine.cli.site_parser import add_site_commands
 from pacman_engine.cli.version import ShowVersion
 from pacman_engine.client.shell import command
-from pacman_engine.layouts.notes import OTHER_MAZES
+from pacman_engine.layouts.maze_names import other_maze_note
 from pacman_engine.teams.backends import BACKENDS
 
 _TEAM = "a folder, a .zip file, a .py file or the name of a built-in team"
@@ -384,11 +384,15 @@ def _add_verify(commands: Commands) -> None:
 
 
 def _add_lists(commands: Commands) -> None:
-    text = "List the available layouts, or check layout files."
-    epilog = f"RANDOM<seed> names a generated maze. {OTHER_MAZES} Exits with 1 for a bad layout."
+    text = "List the available layouts, check layout files, or show mazes."
+    epilog = f"{other_maze_note()} Exits with 1 for a bad layout."
     parser = _command(commands, "layouts", text, _lazy("local.list_commands", "layouts"), epilog)
     parser.add_argument(
-        "what", nargs="*", action=Paths, metavar="FILE", help="a layout file to check"
+        "what",
+        nargs="*",
+        action=Paths,
+        metavar="FILE",
+        help="a layout file to check, or the name of a maze to show, such as RANDOM7",
     )
     add_no_course(parser)
     parser = _command(

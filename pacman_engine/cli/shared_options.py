@@ -9,7 +9,7 @@ from typing import Any
 
 from pacman_engine.cli.path_arguments import typed_path
 from pacman_engine.layout import DEFAULT_LAYOUT
-from pacman_engine.layouts.notes import OTHER_MAZES
+from pacman_engine.layouts.maze_names import other_maze_note
 from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.match.replay import MAX_LENGTH
 from pacman_engine.rules.options import OPTIONS, PRESETS, Rules, UnknownRules
@@ -110,8 +110,8 @@ def add_layout(parser: argparse.ArgumentParser) -> None:
         type=typed_path,
         metavar="NAME",
         help="a layout name, a layout file, RANDOM for a random maze, or RANDOM with a seed (such "
-        f"as RANDOM7) for a repeatable maze. {OTHER_MAZES} (default: {DEFAULT_LAYOUT}, or the "
-        "first layout of your course's game if it has no such layout)",
+        f"as RANDOM7) for a repeatable maze. {other_maze_note(7)} (default: {DEFAULT_LAYOUT}, or "
+        "the first layout of your course's game if it has no such layout)",
     )
 
 

@@ -14,6 +14,7 @@ from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import config_folder
 from pacman_engine.client.private_file import write_private
 from pacman_engine.layout import DEFAULT_LAYOUT, Layout
+from pacman_engine.layouts.maze_names import BUILT_IN, DIALECTS
 from pacman_engine.match.replay import MAX_LENGTH, MAX_NAME_LENGTH
 from pacman_engine.match.schema import Count, Hex, Text, schema_errors
 from pacman_engine.match.text import escape_controls
@@ -54,6 +55,7 @@ class CourseSettings:
     rules_version: str
     wasmtime: str
     package_url: str
+    maze_dialect: str = BUILT_IN
 
     @property
     def default_layout(self) -> str:
@@ -154,6 +156,7 @@ def _parse(document: Any) -> CourseSettings:
         raise ValueError("no moves")
     offered = [one["name"] for one in given["layouts"] if not one["is_retired"]]
     game_layouts = given.get("game_layouts", offered)
+    dialect = given.get("maze_dialect")
     texts = ("rules", "engine_version", "rules_version", "wasmtime", "package_url")
     return CourseSettings(
         **{name: _text(given[name]) for name in texts},
@@ -168,6 +171,7 @@ def _parse(document: Any) -> CourseSettings:
         check_layouts=[layouts[_text(name)] for name in given["check_layouts"]],
         image=_sha256_of(given["image"]),
         numpy_image=_sha256_of(given["numpy_image"]),
+        maze_dialect=dialect if dialect in DIALECTS else BUILT_IN,
     )
 
 

@@ -10,7 +10,8 @@ import hmac
 import json
 from collections.abc import Sequence
 
-from pacman_engine.layout import MAX_MAZE_SEED, RANDOM_PREFIX, Layout, load_layout
+from pacman_engine.layout import MAX_MAZE_SEED, Layout, load_layout
+from pacman_engine.layouts.maze_names import BUILT_IN, Maze, any_maze_dialect
 from pacman_engine.rules import Rules
 
 
@@ -42,8 +43,8 @@ class JobRandom:
     ) -> tuple[Layout, Layout]:
         """Pick two different layouts from `layouts`, which may contain `Layout` objects or names.
 
-        The name "RANDOM" selects a random maze. If there is no other layout to choose from, the
-        second one is a random maze, or else the first one again if `repeat` is true.
+        "RANDOM" or "RANDOM-<dialect>" selects a random maze. If there is no other layout to choose
+        from, the second one is a random maze, or else the first one again if `repeat` is true.
         """
         if not layouts:
             raise ValueError("A job needs at least one layout.")
@@ -57,7 +58,8 @@ class JobRandom:
     def _board(self, layout: Layout | str, index: int) -> Layout:
         if isinstance(layout, Layout):
             return layout
-        return self._maze(index) if layout == RANDOM_PREFIX else load_layout(layout)
+        dialect = any_maze_dialect(layout)
+        return self._maze(index, dialect) if dialect else load_layout(layout)
 
-    def _maze(self, purpose: str | int) -> Layout:
-        return load_layout(f"{RANDOM_PREFIX}{self.number(MAX_MAZE_SEED, 'maze', purpose) + 1}")
+    def _maze(self, purpose: str | int, dialect: str = BUILT_IN) -> Layout:
+        return Maze(self.number(MAX_MAZE_SEED, "maze", purpose) + 1, dialect).layout()

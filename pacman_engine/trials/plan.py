@@ -17,6 +17,7 @@ from enum import StrEnum
 from typing import Any
 
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
+from pacman_engine.layouts.maze_names import BUILT_IN, Maze, is_maze
 from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.rules import Rules
 from pacman_engine.trials.ladder import LADDER, label, tip
@@ -223,6 +224,8 @@ def _later_round(records: Sequence[Record], steps: Sequence[int]) -> list[int]:
 def _layout_fields(layout: Layout) -> Document:
     """Return a dict with the layout's name and, unless it is a built-in layout, its text."""
     with suppress(LayoutError):
-        if load_layout(layout.name) == layout:
+        # Older releases lack the dialects, and their mazes depend on a system's `cos` and `log`.
+        is_portable = not is_maze(layout.name) or Maze.named(layout.name).dialect == BUILT_IN
+        if is_portable and load_layout(layout.name) == layout:
             return {"board": layout.name}
     return {"board": layout.name, "layout": layout.text}

@@ -65,7 +65,7 @@ class GameChange:
 def change_game(
     course: AnyCourse, actor: User | None, *, announces: bool = True, **fields: Any
 ) -> GameChange:
-    """Store validated values for any of `rules`, `length`, `limits`, `layouts` and `library`.
+    """Store validated values for any of the fields of `CourseGame`.
 
     Empty `layouts` stand for all that the course offers, and `library` is a `Library` or None.
     Without an `actor`, nothing is logged or checked again, because `run` checks its submissions
@@ -118,7 +118,7 @@ def copy_game(*, former: Course, course: Course) -> None:
     """Give a new course the game of the `former` one, whose layouts it already has."""
     game = game_of(former)
     if game.pk:
-        fields = {name: getattr(game, name) for name in LABELS}
+        fields = {name: getattr(game, name) for name in (*LABELS, "maze_dialect")}
         change_game(course, None, library=load_library(game.library), **fields)
 
 
@@ -128,6 +128,7 @@ def _with_fields(before: CourseGame, fields: Mapping[str, Any]) -> CourseGame:
     game.length = fields.get("length", game.length)
     game.limits = TimeLimits.parse(fields.get("limits", game.limits)).document()
     game.layouts = list(fields.get("layouts", game.layouts))
+    game.maze_dialect = fields.get("maze_dialect", game.maze_dialect)
     if "library" in fields:
         library = fields["library"]
         game.library = store_library(game.course_id, library) if library else ""
@@ -206,6 +207,8 @@ def _update_drafts(
 
 def _sentences(before: CourseGame, after: CourseGame) -> list[str]:
     sentences = game_changes(before, after)
+    if before.maze_dialect != after.maze_dialect:
+        sentences.append(f"Changed the game's maze generator to {after.maze_dialect}.")
     if before.library != after.library:
         verb = "Removed" if not after.library else "Replaced" if before.library else "Added"
         digests = " with ".join(one.library[:12] for one in (before, after) if one.library)

@@ -20,10 +20,10 @@ from pacman_engine.cli.local.match_player import (
     Played,
     written_names,
 )
-from pacman_engine.cli.local.play import RANDOM_MAZE_SEEDS, find_layout
+from pacman_engine.cli.local.play import RANDOM_MAZE_SEEDS, find_layout, random_dialect, random_maze
 from pacman_engine.cli.local.series_arguments import layout_argument, play_command, split_values
 from pacman_engine.cli.local.team_options import display_name, parse_team_options
-from pacman_engine.layout import DEFAULT_LAYOUT, RANDOM_PREFIX, Layout, load_layout
+from pacman_engine.layout import DEFAULT_LAYOUT, Layout
 from pacman_engine.teams.backends import DEFAULT, require_backend
 from pacman_engine.teams.faults import Side
 from pacman_engine.teams.runners.written_files import files_written
@@ -58,10 +58,14 @@ class GamesSeries:
         self._boards = [course.default_layout if course else DEFAULT_LAYOUT]
         if options.layout is not None:
             self._boards = split_values("--layout", options.all_layout)
+        # Each item is a layout, or the dialect from which to pick mazes.
         self._layouts = [
-            None if text == RANDOM_PREFIX else find_layout(text, course) for text in self._boards
+            random_dialect(text, course) or find_layout(text, course) for text in self._boards
         ]
-        self.layout_names = [one.name if one else RANDOM_PREFIX for one in self._layouts]
+        self.layout_names = [
+            text if isinstance(one, str) else one.name
+            for text, one in zip(self._boards, self._layouts, strict=True)
+        ]
         self.plan = Plan(len(names), len(self._layouts), options.seed or secrets.token_hex(4))
         self._require_enough_games()
         require_backend(options.sandbox)
@@ -141,7 +145,7 @@ class GamesSeries:
     def _layout(self, number: int) -> Layout:
         """Return a match's layout. RANDOM gives a new maze after the team has had both colours."""
         setup = self.plan[number]
-        if layout := self._layouts[setup.board]:
-            return layout
-        maze = Random(setup.seed).randrange(RANDOM_MAZE_SEEDS)  # noqa: S311
-        return load_layout(f"{RANDOM_PREFIX}{maze}")
+        chosen = self._layouts[setup.board]
+        if isinstance(chosen, Layout):
+            return chosen
+        return random_maze(Random(setup.seed).randrange(RANDOM_MAZE_SEEDS), chosen)  # noqa: S311

@@ -10,22 +10,34 @@ from pacman_engine.cli.local.course_defaults import load_course
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from pacman_engine.layouts.files import read_layout_file
 from pacman_engine.layouts.flaws import find_flaws
-from pacman_engine.layouts.notes import OTHER_MAZES
+from pacman_engine.layouts.maze_names import is_maze, other_maze_note
 from pacman_engine.match.text import format_count
 
 LIST = "list"
 
 
 def layouts(options: argparse.Namespace) -> int:
-    """List the available layouts, or check layout files. Return 1 if a file is unplayable."""
+    """List the layouts, check files or show mazes. Return 1 if a file is unplayable."""
     if options.what in ([], [LIST]):
         course = load_course(options)
         for layout in course.layouts.values() if course else map(load_layout, layout_names()):
             _print_layout(layout)
-        print(f"\nRANDOM<seed> names a generated maze. {OTHER_MAZES}")
+        print(f"\nRANDOM<seed> names a generated maze. {other_maze_note()}")
         return 0
-    good = [_check_layout_file(Path(file)) for file in options.what]
+    good = [
+        _show_maze(text)
+        if is_maze(text) and not Path(text).is_file()
+        else _check_layout_file(Path(text))
+        for text in options.what
+    ]
     return 0 if all(good) else 1
+
+
+def _show_maze(name: str) -> bool:
+    layout = load_layout(name)
+    _print_layout(layout)
+    print(layout.text)
+    return True
 
 
 def _check_layout_file(file: Path) -> bool:

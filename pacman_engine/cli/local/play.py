@@ -36,6 +36,13 @@ from pacman_engine.cli.local.team_options import display_names, parse_team_optio
 from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.client.shell import command
 from pacman_engine.layout import DEFAULT_LAYOUT, RANDOM_PREFIX, Layout, LayoutError, load_layout
+from pacman_engine.layouts.maze_names import (
+    BUILT_IN,
+    Maze,
+    any_maze_dialect,
+    is_maze,
+    other_maze_note,
+)
 from pacman_engine.match.evidence import (
     MAX_OPTIONS_LENGTH,
     Evidence,
@@ -173,10 +180,21 @@ def _is_valid_name(value: str) -> bool:
     return 0 < len(value) <= MAX_NAME_LENGTH and value.translate(_JOINERS).isprintable()
 
 
+def random_dialect(text: str, course: CourseSettings | None) -> str | None:
+    """Return the dialect if a `--layout` value stands for any maze. "RANDOM" has the course's."""
+    is_file = text != RANDOM_PREFIX and Path(text).is_file()
+    return None if is_file else any_maze_dialect(text, course.maze_dialect if course else BUILT_IN)
+
+
+def random_maze(number: int, dialect: str) -> Layout:
+    """`number` is below `RANDOM_MAZE_SEEDS`. Only the built-in generator has a maze 0."""
+    return Maze(number + (dialect != BUILT_IN), dialect).layout()
+
+
 def find_layout(text: str, course: CourseSettings | None = None) -> Layout:
-    """Return the layout for a `--layout` value: a name, a file, "RANDOM" or "RANDOM<seed>"."""
-    if text == RANDOM_PREFIX:
-        return load_layout(f"{RANDOM_PREFIX}{secrets.randbelow(RANDOM_MAZE_SEEDS)}")
+    """Return the layout for a `--layout` value: a name, a file or a maze."""
+    if dialect := random_dialect(text, course):
+        return random_maze(secrets.randbelow(RANDOM_MAZE_SEEDS), dialect)
     path = Path(text)
     if not path.is_file():
         return course_layout(text, course) or _built_in_layout(text, course)
@@ -190,10 +208,14 @@ def find_layout(text: str, course: CourseSettings | None = None) -> Layout:
 
 
 def _built_in_layout(name: str, course: CourseSettings | None) -> Layout:
+    if course and is_maze(name):
+        seed, dialect = Maze.named(name)
+        if seed and dialect == BUILT_IN != course.maze_dialect:
+            print(f"Note: {other_maze_note(seed, course.maze_dialect)}", file=sys.stderr)
     try:
         return load_layout(name)
     except LayoutError:
-        if course is None or name.startswith(RANDOM_PREFIX):
+        if course is None:
             raise
         raise LayoutError(
             f"There is no layout named {name!r}. Choose one of {', '.join(course.layouts)}, or "

@@ -1,4 +1,4 @@
-"""A course with full sight and networkx, from the Game page to a BOINC client and verification."""
+"""A course with its own rules, maze and library, from the Game page to a BOINC client."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from pacman_engine.layout import load_layout
 from tests import course_teams
 from tests.pymw_bridge.boinc.real_client import RealClient
 from tests.system.browser.accessibility import axe_violations
@@ -18,6 +19,7 @@ from tests.system.volunteers.conftest import run_site  # noqa: F401 - a fixture
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.long]
 TIMEOUT = 600.0  # seconds; a slow computer needs minutes for the job
+MAZE = "RANDOM53-py3-60"
 TEAMS = (("bob", "Minimax", course_teams.MINIMAX), ("eve", "Routes", course_teams.ROUTES))
 
 
@@ -41,7 +43,8 @@ def set_game(page, library_file):
     page.goto("/instructor/game/")
     page.get_by_label("Full sight: ").check()
     page.get_by_label("Moves per match").fill("160")
-    page.get_by_label("glowworm").check()
+    page.get_by_label("Random mazes").fill("53")
+    page.get_by_label("Maze generator").select_option("py3-60")
     page.get_by_label("Upload a library").set_input_files(library_file)
     press(page, "Save game")
     expect(page.locator("#library")).to_contain_text("networkx, routes")
@@ -94,7 +97,8 @@ def test_teams_for_a_courses_own_game_play_on_a_boinc_client_and_verify(run_site
 
     replay = staff.request.get("/matches/3/replay.json").json()
     assert (replay["rules"], replay["length"]) == ("full-sight", 160)
-    assert (replay["layout_name"], replay["evidence"]["library"]) == ("glowworm", library.sha256)
+    assert (replay["layout_name"], replay["layout"]) == (MAZE, load_layout(MAZE).text)
+    assert replay["evidence"]["library"] == library.sha256
     staff.goto("/matches/3/")
     expect(staff.locator(".viewer")).to_contain_text("Full sight")
     press(staff, "Verify in browser")

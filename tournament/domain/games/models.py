@@ -7,6 +7,7 @@ from typing import Any
 from django.db import models
 from django.utils import timezone
 
+from pacman_engine.layouts.maze_names import BUILT_IN
 from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.rules import Rules
 from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
@@ -24,6 +25,8 @@ class CourseGame(models.Model):
     limits = models.JSONField(default=dict, blank=True)
     # Names of layouts and mazes, as in `Tournament.layouts`. Empty means every offered layout.
     layouts = models.JSONField(default=list, blank=True)
+    # The generator for seeds that staff enter, and for students' `--layout RANDOM`.
+    maze_dialect = models.CharField(max_length=20, default=BUILT_IN)
     # The SHA-256 of one of the course's `libraries`, or empty.
     library = models.CharField(max_length=64, blank=True, default="")
 

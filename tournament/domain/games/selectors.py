@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from pacman_engine.layout import RANDOM_PREFIX, Layout, layout_names
+from pacman_engine.layout import Layout, layout_names
+from pacman_engine.layouts.maze_names import is_maze
 from pacman_engine.match.game import Game
 from tournament.domain.courses.models import AnyCourse, key_of
 from tournament.domain.games.libraries import load_library
@@ -37,9 +38,7 @@ def check_layouts(game: CourseGame) -> list[Layout]:
     layouts, built_in = game_layouts(game), set(layout_names())
     if {layout.name for layout in layouts} == built_in:
         return []
-    return sorted(
-        layouts, key=lambda one: one.name in built_in or one.name.startswith(RANDOM_PREFIX)
-    )
+    return sorted(layouts, key=lambda one: one.name in built_in or is_maze(one.name))
 
 
 def load_game(document: Mapping[str, Any]) -> Game:

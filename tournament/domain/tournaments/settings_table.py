@@ -7,14 +7,14 @@ because `run` parses its options before Django is set up.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import KW_ONLY, dataclass, field
 from enum import Enum, StrEnum, auto
 from typing import Any
 
 from django.db import models
 
-from pacman_engine.layouts.notes import OTHER_MAZES
+from pacman_engine.layouts.maze_names import BUILT_IN, DIALECTS
 from pacman_engine.rules.options import MODERN, OPTIONS, PRESETS
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS
@@ -30,7 +30,7 @@ from tournament.domain.tournaments.formats import (
 )
 
 MIN_LENGTH, MAX_LENGTH, DEFAULT_LENGTH = 4, 6000, 1200
-MAX_ROUNDS = 10
+MAX_ROUNDS = 20
 MAX_EXTRA_HOURS = 30 * 24
 MAX_NAME = 60
 MAX_MAZES = 20
@@ -295,14 +295,29 @@ _TABLE = (
         "layouts", Kind.LAYOUT_NAMES, Section.FORMAT, "Layouts",
         "Each pairing uses up to two of these layouts, picked at random. Against baselines only,"
         " all teams get the same ones in each round.",
-        api=ApiKey("layouts", "Names of layouts."),
+        api=ApiKey("layouts", "Names of layouts or mazes, such as `RANDOM53-py3-60`."),
         flag=Flag("layouts", "built-in layouts, .lay files, folders or zips", "LIST"),
     ),
     Setting(
         "mazes", Kind.SEEDS, Section.FORMAT, "Random mazes",
-        f"Seeds, such as 7, 42. Each generates one extra layout. {OTHER_MAZES}",
-        api=ApiKey("maze_seeds", f"Each seed generates one extra layout. {OTHER_MAZES}"),
+        "Seeds, such as 7, 42. Each generates one extra layout.",
+        api=ApiKey("maze_seeds", "Each seed generates one extra layout, in the `maze_dialect`."),
         flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS"),
+    ),
+    Setting(
+        "maze_dialect", Kind.CHOICE, Section.FORMAT, "Maze generator",
+        "If your course announces mazes such as RANDOM53, choose its original generator.",
+        default=BUILT_IN, optional=True,
+        choices={
+            BUILT_IN: "Built-in",
+            **{name: f"Original, {name} ({one.label})" for name, one in DIALECTS.items()},
+        },
+        api=ApiKey(
+            "maze_dialect",
+            "The generator for `maze_seeds`: the built-in one, or a dialect of the original"
+            " contest's.",
+        ),
+        flag=Flag("maze_dialect", "the generator for --mazes: ours, or a version of Berkeley's"),
     ),
     Setting(
         "length", Kind.INTEGER, Section.FORMAT, "Moves per match",
@@ -410,10 +425,14 @@ SETTING_OPTIONS = {one.flag.option: one for one in _TABLE if one.flag}
 KNOCKOUT = tuple(setting.name for setting in _TABLE if setting.section is Section.KNOCKOUT)
 SCORING = ("ranked_by", "win_points", "draw_points")
 LIMITS = tuple(setting.name for setting in _TABLE if setting.is_limit)
-GAME = ("rules", "length", *LIMITS, "layouts", "mazes")
+GAME = ("rules", "length", *LIMITS, "layouts", "mazes", "maze_dialect")
 """The settings that a course's game has too. Their defaults come from the game."""
 
 
-def as_choice(text: str) -> str:
-    """Return the stored value for a choice as people type it, such as `Round-robin`."""
+def as_choice(text: str, choices: Iterable[str]) -> str:
+    """Return the stored value for a choice as people type it, such as `Round-robin`, or `text`."""
+    return next((str(one) for one in choices if _choice_key(one) == _choice_key(text)), text)
+
+
+def _choice_key(text: str) -> str:
     return text.lower().replace("-", "_").replace(" ", "_").removesuffix("_only")

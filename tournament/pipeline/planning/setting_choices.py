@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property
 from typing import Any
 
 from django.conf import settings
 from django.db.models import Count, Exists, OuterRef, Q
 
-from pacman_engine.layout import RANDOM_PREFIX, Layout
+from pacman_engine.layout import Layout, load_layout
+from pacman_engine.layouts.maze_names import Maze, is_maze
 from pacman_engine.rules.options import PRESETS
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import BackendStatus, offered_backends
@@ -54,6 +55,8 @@ class SettingChoices:
     def offered(self) -> dict[str, Mapping[Any, str]]:
         """The label of each choice, by the name of the setting."""
         backends = SETTINGS["backend"].choices
+        named = [*as_settings(vars(self.game))["layouts"], *self.earlier.get("layouts", ())]
+        layouts = [*self._layouts, *map(load_layout, filter(is_maze, named))]
         rules = [*PRESETS, self.game.rules, self.earlier.get("rules") or self.game.rules]
         return {
             **{name: one.choices for name, one in SETTINGS.items() if one.choices},
@@ -61,7 +64,7 @@ class SettingChoices:
             "teams": {key: name for key, name, _ in self._teams},
             "baselines": {key: name for key, name, is_baseline in self._teams if is_baseline},
             "seeded_from": {"": "The leaderboard", **self._seeding_sources},
-            "layouts": {layout.name: _layout_label(layout) for layout in self._layouts},
+            "layouts": {layout.name: _layout_label(layout) for layout in layouts},
             "backend": {one.name: backends[one.name] for one in self.backends if _is_usable(one)},
             "computed_by": computed_by_choices(),
         }
@@ -74,7 +77,7 @@ class SettingChoices:
     @property
     def defaults(self) -> dict[str, Any]:
         return {name: one.default for name, one in SETTINGS.items()} | {
-            **as_settings(vars(self.game_fields)),
+            **as_settings(vars(self.game_fields) | {"maze_dialect": self.game.maze_dialect}),
             "backend": settings.SANDBOX,
             "computed_by": next(iter(self.offered["computed_by"]), None),
         }
@@ -142,15 +145,27 @@ def stored_settings(tournament: Tournament) -> dict[str, Any]:
 
 
 def as_settings(fields: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings in `GAME`, from the stored fields of a game or a tournament."""
-    mazes = [name for name in fields["layouts"] if name.startswith(RANDOM_PREFIX)]
+    """Return the settings in `GAME`, from the stored fields of a game or a tournament.
+
+    A tournament has the dialect of its first maze, if any. Other dialects' mazes stay layouts.
+    """
+    mazes = {name: Maze.named(name) for name in fields["layouts"] if is_maze(name)}
+    dialect = fields.get("maze_dialect") or next((one.dialect for one in mazes.values()), None)
+    seeds = {name: one.seed for name, one in mazes.items() if one.dialect == dialect}
     return {
         "rules": fields["rules"],
         "length": fields["length"],
         **{name: fields["limits"].get(name, SETTINGS[name].default) for name in LIMITS},
-        "layouts": [name for name in fields["layouts"] if name not in mazes],
-        "mazes": [int(name.removeprefix(RANDOM_PREFIX)) for name in mazes],
+        "layouts": [name for name in fields["layouts"] if name not in seeds],
+        "mazes": list(seeds.values()),
+        **({"maze_dialect": dialect} if dialect else {}),
     }
+
+
+def with_mazes(layouts: Collection[str], seeds: Iterable[int], dialect: str) -> list[str]:
+    """Return the names to store. A job's choice of layouts depends on their order."""
+    plain = [name for name in layouts if not is_maze(name)]
+    return list(dict.fromkeys([*plain, *(Maze(one, dialect).name for one in seeds), *layouts]))
 
 
 def _is_usable(status: BackendStatus) -> bool:

@@ -11,7 +11,8 @@ from django.core.exceptions import ValidationError
 from django.core.validators import MaxValueValidator, MinValueValidator
 from django.utils import timezone
 
-from pacman_engine.layout import RANDOM_PREFIX
+from pacman_engine.layout import LayoutError
+from pacman_engine.layouts.maze_names import BUILT_IN, Maze, is_maze
 from pacman_engine.rules.options import Rules, UnknownRules
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.accounts.names import clean_title, same_name_key
@@ -32,12 +33,13 @@ from tournament.domain.tournaments.settings_table import (
 )
 from tournament.domain.tournaments.visibility_settings import VISIBILITY, visibility_fields
 from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
-from tournament.pipeline.planning.setting_choices import SettingChoices
+from tournament.pipeline.planning.setting_choices import SettingChoices, with_mazes
 
 # A deadline further in the past than this is rejected as a typo if the start is automatic.
 MAX_DEADLINE_AGE = timedelta(days=30)
 SCHEDULE = tuple(vars(Schedule()))
 INVALID_SEEDS = f"Enter whole numbers below {MAX_SEED:,}, such as 7, 42."
+_MAZES = ("layouts", "mazes", "maze_dialect")
 _NOT_OFFERED = {
     "teams": "Each team must have a submission that is accepted or being checked.",
     "baselines": "Each of these teams must be a baseline with a submission.",
@@ -64,7 +66,9 @@ def validate(
     if given.get("layouts") is not None and given.get("mazes") is None:
         given = {**given, "mazes": []}  # chosen layouts replace the game's mazes too
     names = [name for name in SETTINGS if name not in skip and name not in choices.unavailable]
-    return _checked(given, names, _Proposal({}, choices, draft), _RULES).fields()
+    fields = _checked(given, names, _Proposal({}, choices, draft), _RULES).fields()
+    fields.pop("maze_dialect", None)  # A tournament has only the mazes' names.
+    return fields
 
 
 def validate_game(
@@ -87,7 +91,8 @@ def _checked(
     errors: dict[str, list[str]] = {}
     defaults = proposal.choices.defaults
     for name in names:
-        value = defaults[name] if given.get(name) is None else given[name]
+        is_missing = given.get(name) is None or (name == "maze_dialect" and not given[name])
+        value = defaults[name] if is_missing else given[name]
         try:
             proposal.values[name] = proposal.clean(SETTINGS[name], value)
         except ValidationError as error:
@@ -116,6 +121,9 @@ class _Proposal:
             return clean_rules(value)
         if setting.name == "mazes":
             return _clean_seeds(value)
+        if setting.name == "layouts":
+            self._require_offered(setting, [one for one in value if not is_maze(one)])
+            return [_clean_maze(one) if is_maze(one) else one for one in value]
         if setting.range and value is not None:
             MinValueValidator(setting.range[0])(value)
             MaxValueValidator(setting.range[1])(value)
@@ -123,12 +131,15 @@ class _Proposal:
             return value or None
         if setting.kind is Kind.POINTS and round(value, 2) != value:
             raise ValidationError("Enter at most two decimals.")
+        self._require_offered(setting, value)
+        return value
+
+    def _require_offered(self, setting: Setting, value: Any) -> None:
         if value is not None and (offered := self.choices.offered.get(setting.name)) is not None:
             message = _NOT_OFFERED.get(setting.name, "This option is not available on this site.")
             for one in value if isinstance(value, list) else [value]:
                 if one not in offered:
                     raise ValidationError(message.format(one))
-        return value
 
     def _clean_name(self, text: str) -> str:
         name = clean_title(text, max_length=MAX_NAME)
@@ -141,8 +152,8 @@ class _Proposal:
         fields = dict(self.values)
         limits = {name: fields.pop(name) for name in LIMITS if name in fields}
         fields["limits"] = TimeLimits().document() | limits
-        mazes = [f"{RANDOM_PREFIX}{seed}" for seed in fields.pop("mazes", ())]
-        fields["layouts"] = [*dict.fromkeys(fields.get("layouts", ())), *mazes]
+        seeds, dialect = fields.pop("mazes", ()), fields.get("maze_dialect", BUILT_IN)
+        fields["layouts"] = with_mazes(fields.get("layouts", ()), seeds, dialect)
         fields["teams"] = list(Team.objects.filter(pk__in=fields.get("teams") or ()))
         visibility = {name: fields.pop(name) for name in VISIBILITY if name in fields}
         if len(visibility) == len(VISIBILITY):
@@ -171,6 +182,17 @@ class _Proposal:
     def check_layouts(self) -> Errors:
         if not (self.values["layouts"] or self.values["mazes"]):
             yield "layouts", "Select at least one layout or random maze."
+
+    def check_mazes(self) -> Errors:
+        layouts, seeds, dialect = map(self.values.__getitem__, _MAZES)
+        mazes = list(filter(is_maze, with_mazes(layouts, seeds, dialect)))
+        if len(mazes) > MAX_MAZES:
+            yield "mazes", f"Use at most {MAX_MAZES} mazes."
+        try:
+            for name in mazes:
+                Maze.named(name)
+        except LayoutError as error:
+            yield "mazes", str(error)
 
     def check_warning(self) -> Errors:
         if self.values["warning"] > self.values["move"]:
@@ -254,6 +276,7 @@ _RULES: tuple[_Rule, ...] = (
     (_Proposal.check_visibility, VISIBILITY),
     (_Proposal.check_teams, ("teams",)),
     (_Proposal.check_layouts, ("layouts", "mazes")),
+    (_Proposal.check_mazes, _MAZES),
     (_Proposal.check_warning, ("warning", "move")),
     (_Proposal.check_groups, SCHEDULE),
     (_Proposal.check_knockout, ("system", "rounds", "teams", "baselines")),
@@ -274,9 +297,14 @@ def clean_rules(text: str) -> str:
         raise ValidationError(str(error)) from error
 
 
+def _clean_maze(name: str) -> str:
+    try:
+        return Maze.named(name).name
+    except LayoutError as error:
+        raise ValidationError(str(error)) from error
+
+
 def _clean_seeds(seeds: list[int]) -> list[int]:
-    if len(seeds) > MAX_MAZES:
-        raise ValidationError(f"Enter at most {MAX_MAZES} seeds.")
     if not all(0 <= seed < MAX_SEED for seed in seeds):
         raise ValidationError(INVALID_SEEDS)
     return list(dict.fromkeys(seeds))

@@ -15,6 +15,7 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 
 from pacman_engine.teams.upload.unzip import Member
 from tournament.core.plurals import counted
+from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts import services
 from tournament.domain.layouts.batches import add_layouts
 from tournament.domain.layouts.models import CourseLayout
@@ -25,6 +26,7 @@ from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.layouts.forms import LayoutForm, batch_files
 from tournament.web.layouts.layout_card import LayoutCard
+from tournament.web.layouts.maze_cards import MazeCards
 from tournament.web.layouts.svg import Drawing
 
 _BATCH = "Each layout will be named after its file. Files that cannot be used will be skipped."
@@ -46,6 +48,7 @@ def index(request: HttpRequest) -> HttpResponse:
     context = {
         "own": cards,
         "shipped": [LayoutCard(layout) for layout in built_in_layouts(rows)],
+        "mazes": MazeCards.of(game_of(course_of(request)), request.GET.get("seed", "")),
         "may_manage": may_manage,
     }
     return render(request, "layouts/list.html", context)

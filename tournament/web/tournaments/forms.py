@@ -12,7 +12,6 @@ from django.core.exceptions import ValidationError
 from django.db.models import QuerySet
 from django.utils.functional import cached_property
 
-from pacman_engine.layout import RANDOM_PREFIX
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks.problems import Plan
@@ -35,7 +34,7 @@ from tournament.domain.tournaments.settings_table import (
 )
 from tournament.pipeline.errors import backend_unavailable_message
 from tournament.pipeline.planning.seeding import seed_teams
-from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings
+from tournament.pipeline.planning.setting_choices import SettingChoices, stored_settings, with_mazes
 from tournament.pipeline.planning.setting_validation import SCHEDULE, validate
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.web.grades.late_rate_form import LateRateForm, is_edited_with_window
@@ -124,13 +123,13 @@ class TournamentForm(ReleaseFields):
     @property
     def game_fields(self) -> GameFields:
         """The entered game. An invalid field counts with its initial value."""
-        mazes = [f"{RANDOM_PREFIX}{seed}" for seed in self.value("mazes") or ()]
+        layouts, seeds = (self.value(name) or () for name in ("layouts", "mazes"))
         limits = {name: float(self.value(name)) for name in LIMITS}
         entered = {
             "rules": self.value("rules"),
             "length": int(self.value("length")),
             "limits": limits,
-            "layouts": [*(self.value("layouts") or ()), *mazes],
+            "layouts": with_mazes(layouts, seeds, self.value("maze_dialect")),
         }
         return self._following(self.choices.game_fields.replaced(entered))
 

@@ -8,6 +8,7 @@ from typing import Any
 from django import forms
 
 from pacman_engine.layout import RANDOM_PREFIX
+from pacman_engine.layouts.maze_names import is_maze
 from tournament.domain.tournaments.settings_table import (
     MAX_NAME,
     SETTINGS,
@@ -19,7 +20,8 @@ from tournament.pipeline.planning.setting_validation import INVALID_SEEDS, clean
 from tournament.web.common import number_fields
 from tournament.web.common.form_fields import CourseDateTimeField, FastCheckboxSelect
 
-_MAX_SEEDS_TEXT = 300
+_MAX_SEEDS_TEXT = 400
+_MAX_RADIO_BUTTONS = 5
 
 
 class _SeedsField(forms.CharField):
@@ -27,7 +29,8 @@ class _SeedsField(forms.CharField):
         return ", ".join(map(str, value)) if isinstance(value, list) else value
 
     def clean(self, value: Any) -> list[int]:
-        seeds = super().clean(value).replace(",", " ").split()
+        words = super().clean(value).replace(",", " ").split()
+        seeds = [word.upper().removeprefix(RANDOM_PREFIX) for word in words]
         if not all(seed.isascii() and seed.isdigit() for seed in seeds):
             raise forms.ValidationError(INVALID_SEEDS)
         return [int(seed) for seed in seeds]
@@ -40,8 +43,11 @@ class _RulesField(forms.ChoiceField):
         return clean_rules(self.to_python(value))
 
 
-def is_maze(name: str) -> bool:
-    return name.startswith(RANDOM_PREFIX) and name != RANDOM_PREFIX
+class _LayoutsField(forms.MultipleChoiceField):
+    """Accepts mazes too, whose names are checked with the other settings."""
+
+    def valid_value(self, value: Any) -> bool:
+        return is_maze(value) or super().valid_value(value)
 
 
 def read_settings(texts: Mapping[str, Any]) -> dict[str, Any]:
@@ -54,9 +60,9 @@ def read_settings(texts: Mapping[str, Any]) -> dict[str, Any]:
         texts["mazes"] = ",".join(map(str, texts["mazes"]))
     if "layouts" in texts:
         names = list(dict.fromkeys(texts.pop("layouts")))
-        seeds = [name.removeprefix(RANDOM_PREFIX) for name in names if is_maze(name)]
-        given["layouts"] = sorted(name for name in names if not is_maze(name))
-        texts["mazes"] = ",".join([str(texts.get("mazes", "")), *seeds])
+        plain = sorted(name for name in names if not is_maze(name))
+        given["layouts"] = [*plain, *filter(is_maze, names)]
+        texts.setdefault("mazes", "")
     for name, value in texts.items():
         try:
             given[name] = _read(SETTINGS[name], value)
@@ -74,7 +80,7 @@ def _read(setting: Setting, value: Any) -> Any:
     field = form_field(setting)
     if setting.choices:
         field.error_messages["invalid_choice"] = f"Choose one of {', '.join(setting.choices)}."
-    return field.clean(as_choice(str(value)) if setting.choices else str(value))
+    return field.clean(as_choice(str(value), setting.choices))
 
 
 def form_field(setting: Setting) -> forms.Field:
@@ -93,9 +99,10 @@ def form_field(setting: Setting) -> forms.Field:
         case Kind.SWITCH:
             return forms.BooleanField(**one_value | {"required": False})
         case Kind.CHOICE | Kind.RULES | Kind.TOURNAMENT:
+            has_buttons = 0 < len(setting.choices) <= _MAX_RADIO_BUTTONS
             return (_RulesField if setting.kind is Kind.RULES else forms.ChoiceField)(
                 choices=setting.choices,
-                widget=forms.RadioSelect if setting.choices else forms.Select,
+                widget=forms.RadioSelect if has_buttons else forms.Select,
                 error_messages={"invalid_choice": "This option is not available on this server."},
                 **one_value,
             )
@@ -104,6 +111,6 @@ def form_field(setting: Setting) -> forms.Field:
         case Kind.TEAM_KEYS:
             return forms.TypedMultipleChoiceField(coerce=int, **many_values)
         case Kind.LAYOUT_NAMES:
-            return forms.MultipleChoiceField(**many_values)
+            return _LayoutsField(**many_values)
         case Kind.SEEDS:
             return _SeedsField(required=False, max_length=_MAX_SEEDS_TEXT, **shared)

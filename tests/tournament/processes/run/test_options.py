@@ -169,7 +169,7 @@ class TestTournamentSettings:
         [
             ("--length", "2"),
             ("--length", "long"),
-            ("--rounds", "11"),
+            ("--rounds", "21"),
             ("--name", ""),
             ("--mazes", "x"),
             ("--move-limit", "nan"),

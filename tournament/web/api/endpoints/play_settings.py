@@ -71,6 +71,7 @@ class PlaySettings(MatchConditions):
     course_name: str
     layouts: list[CourseLayout]
     game_layouts: list[str] = Field(description="The names of the layouts in the course's game.")
+    maze_dialect: str = Field(description="The generator of the course's random mazes.")
     check_layouts: list[str] = Field(
         description="The names of the layouts for a submission's check and trial matches, in order."
         " If it is empty, they use the built-in layouts."
@@ -117,6 +118,7 @@ def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
         course_name=found.name,
         layouts=layouts,
         game_layouts=[one.name for one in played],
+        maze_dialect=game.maze_dialect,
         check_layouts=[one.name for one in check_layouts(game)],
         image=_describe(current_image_or_none(numpy=False)),
         numpy_image=_describe(numpy_image.find()),

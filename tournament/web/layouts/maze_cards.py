@@ -1,0 +1,36 @@
+"""The mazes on the page of layouts: those of the game, or one seed's in every dialect."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pacman_engine.layout import RANDOM_PREFIX, LayoutError, load_layout
+from pacman_engine.layouts.maze_names import BUILT_IN, DIALECTS, Maze, is_maze
+from tournament.domain.games.models import CourseGame
+from tournament.web.layouts.layout_card import LayoutCard
+
+
+@dataclass(frozen=True)
+class MazeCards:
+    cards: list[LayoutCard]
+    caption: str = ""
+    seed: str = ""
+    error: str = ""
+
+    @classmethod
+    def of(cls, game: CourseGame, typed: str) -> MazeCards:
+        """`typed` is a seed or a maze's name, or empty for the game's mazes."""
+        if not (typed := typed.strip()):
+            cards = [LayoutCard(load_layout(name)) for name in game.layouts if is_maze(name)]
+            return cls(cards, "The course's game has these mazes.")
+        try:
+            seed = Maze.named(RANDOM_PREFIX + typed.upper().removeprefix(RANDOM_PREFIX)).seed
+        except LayoutError as error:
+            return cls([], seed=typed, error=str(error))
+        cards = [
+            LayoutCard(Maze(seed, one).layout())
+            for one in (BUILT_IN, *DIALECTS)
+            if seed or one == BUILT_IN
+        ]
+        rest = "" if seed else " The original generator takes 0 to mean any maze."
+        return cls(cards, f"Each generator makes its own maze from the seed {seed}.{rest}", typed)
