@@ -71,7 +71,7 @@ def active_style() -> Spelling | None:
 class ActiveStyle:
     """Makes `spelling` the active naming style while a team's code runs in a `with` block.
 
-    Every move needs it, and a `contextmanager` function would be several times slower.
+    Every move needs it, so it avoids the generator of a `contextmanager` function.
     """
 
     def __init__(self, spelling: Spelling) -> None:

@@ -50,6 +50,9 @@ class Library:
         names = {path.partition("/")[0].removesuffix(".py") for path in sources}
         return sorted(name for name in names if name.isidentifier() and name != "__init__")
 
+    def mentions(self, package: str) -> bool:
+        return any(package.encode() in data for data in self.files.values())
+
     @cached_property
     def _markers(self) -> dict[str, bytes]:
         sizes = Counter[str]()

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import sys
 from dataclasses import dataclass
 
 from django.conf import settings
 
 from pacman_engine.runtime.versions import VERSIONS
 from pacman_engine.teams.backends import require_backend
+from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
 from pacman_engine.teams.diagnosis.native_only import may_use
 from pacman_engine.teams.interface import BackendUnavailable
 from pacman_engine.teams.library import Library
@@ -76,6 +78,12 @@ def disallowed_reason(name: str) -> str:
 
 def offers_native() -> bool:
     return bool(settings.NATIVE_TRUSTED) and backend_status("native").complete
+
+
+def packages_elsewhere(*, native: bool) -> set[str]:
+    """Return the packages that a library may import even if the present image lacks them."""
+    others = {*COMMON_PACKAGES, *sys.stdlib_module_names} if native else set()
+    return others | ({"numpy"} if settings.NUMPY else set())
 
 
 def current_image_or_none(*, numpy: bool = True) -> Image | None:

@@ -60,13 +60,16 @@ def _advice(sha256: str) -> str:
 def _checked(sha256: str, given: str) -> Library:
     if not sha256:
         raise UsageError("The match was played without a course library. Remove --library.")
+    from pacman_engine.teams.upload.library_install import without_metadata
+
     library = given_library(given)
-    if library.sha256 != sha256:
-        raise UsageError(
-            f"{given} is not the library with which the match was played. It has the SHA-256 "
-            f"{library.sha256}, but the replay records {sha256}."
-        )
-    return library
+    for one in (library, Library(without_metadata(dict(library.files)))):
+        if one.sha256 == sha256:
+            return one
+    raise UsageError(
+        f"{given} is not the library with which the match was played. It has the SHA-256 "
+        f"{library.sha256}, but the replay records {sha256}."
+    )
 
 
 def _in_folder(sha256: str, folder: Path) -> Library | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
 
@@ -226,15 +226,17 @@ def read_files(folder: Path, limits: Limits | None = None, main: str = "") -> Te
     return _build_team(folder_members(folder, limits), limits, main, repository_around(folder))
 
 
-def folder_members(folder: Path, limits: Limits) -> list[Member]:
+def folder_members(
+    folder: Path, limits: Limits, keep: Callable[[str], bool] = lambda name: False
+) -> list[Member]:
     """Return the files under `folder`, sorted by path, skipping junk folders such as `.git`.
 
-    Raises `ArchiveError` early if the folder has far too many entries to be a team.
+    `keep` names exceptions. Raises `ArchiveError` early if the folder has far too many entries.
     """
     found: list[Member] = []
     seen = 0
     for here, folders, names in os.walk(folder):
-        folders[:] = [name for name in folders if not is_junk_folder(name, names)]
+        folders[:] = [name for name in folders if keep(name) or not is_junk_folder(name, names)]
         seen += len(folders) + len(names)
         if seen > MAX_ENTRIES_FACTOR * limits.files:
             raise ArchiveError(

@@ -1,6 +1,7 @@
 """Reading a course's library from an instructor's zip, wheel, Python file or folder.
 
 Unlike a submission, a library keeps every file except junk, because its users are unknown.
+`library_trial` then finds out whether it can be imported.
 """
 
 from __future__ import annotations
@@ -12,26 +13,33 @@ from dataclasses import replace
 from pathlib import Path
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
-from pacman_engine.layout import DEFAULT_LAYOUT, load_layout
-from pacman_engine.rules import MODERN
-from pacman_engine.teams.backends import DEFAULT, opener
-from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
 from pacman_engine.teams.library import Library
-from pacman_engine.teams.upload.archive import TeamArchive, folder_members
+from pacman_engine.teams.loader.large_literals import extract_large_literals
+from pacman_engine.teams.upload.archive import folder_members
 from pacman_engine.teams.upload.canonical_zip import looks_canonical
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
-from pacman_engine.teams.upload.file_selection import cleaned, listed
+from pacman_engine.teams.upload.file_selection import listed
 from pacman_engine.teams.upload.junk import is_program
+from pacman_engine.teams.upload.library_install import (
+    installed,
+    is_metadata_folder,
+    without_junk,
+    without_wrapper,
+)
+from pacman_engine.teams.upload.library_trial import compiles_in_sandbox
 from pacman_engine.teams.upload.safe_paths import check_clashes, check_name
 from pacman_engine.teams.upload.source_encoding import normalise_source
 from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, members
 from pacman_engine.teams.upload.zip_encoding import decode_names
-from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
 LIMITS = Limits(upload_bytes=20_000_000, unpacked_bytes=10_000_000, files=2000, depth=12)
 """Every team gets a copy in every match, so a library may be half as large as a submission."""
-_COMPILE_SECONDS = 30.0
-_COMPILER = b"with open('source', 'rb') as file:\n    compile(file.read(), 'source', 'exec')\n"
+_BEFORE_INSTALLING = 2  # A project's tests and pip's records do not count towards the limits.
+_MAX_COMPILED = 500_000
+"""Compiling can take 300 times a file's size in memory, so the sandbox compiles larger ones."""
+_TOO_LARGE = (
+    " does not compile in the sandbox. If it holds a large table, move that to a data file."
+)
 
 
 def read_library_upload(data: bytes, filename: str) -> Library:
@@ -41,9 +49,10 @@ def read_library_upload(data: bytes, filename: str) -> Library:
             "size", f"The file is larger than the limit of {megabytes(LIMITS.upload_bytes)}."
         )
     if data.startswith(b"PK"):
-        found = cleaned(members(data, LIMITS, decode_names))
+        found = without_junk(members(data, LIMITS, decode_names))
+        _check_limits(found, factor=_BEFORE_INSTALLING)
         # A library that was downloaded from a site keeps its hash.
-        return _build(found if looks_canonical(data) else _without_wrapper(found))
+        return _build(found if looks_canonical(data) else installed(without_wrapper(found)))
     name = re.split(r"[/\\]", filename)[-1]
     if name.endswith(".py"):
         return _build([Member(name, len(data), lambda: data)])
@@ -53,33 +62,17 @@ def read_library_upload(data: bytes, filename: str) -> Library:
 def find_library(path: Path) -> Library:
     """Return the library in a folder or a file. A folder with `__init__.py` is one package."""
     if path.is_dir():
-        found = cleaned(folder_members(path, LIMITS))
+        found = without_junk(folder_members(path, LIMITS, keep=is_metadata_folder))
+        _check_limits(found, factor=_BEFORE_INSTALLING)
         if (path / "__init__.py").is_file():
             found = [replace(one, path=f"{path.resolve().name}/{one.path}") for one in found]
-        return _build(found)
+        return _build(installed(found))
     try:
         with path.open("rb") as file:
             return read_library_upload(file.read(LIMITS.upload_bytes + 1), path.name)
     except OSError as error:
         message = f"Cannot read the library {quote_name(str(path))}: {error.strerror}."
         raise ArchiveError("unknown_library", message) from error
-
-
-def _without_wrapper(found: Sequence[Member]) -> Sequence[Member]:
-    """Strip the folder that was zipped, unless it is a package or its files import it as one."""
-    _check_limits(found)
-    folders = {one.path[: one.path.find("/") + 1] for one in found}
-    if len(folders) != 1 or not (folder := folders.pop()):
-        return found
-    own_import = re.compile(
-        rb"^[ \t]*(?:from|import)[ \t]+%s[. ]" % re.escape(folder[:-1].encode()), re.M
-    )
-    paths = {one.path.removeprefix(folder) for one in found}
-    has_namesake = any(re.split(r"/|\.py$", path)[0] == folder[:-1] for path in paths)
-    sources = (one.read() for one in found if one.path.endswith(".py") and not one.fault)
-    if "__init__.py" in paths or (not has_namesake and any(map(own_import.search, sources))):
-        return found
-    return [replace(one, path=one.path.removeprefix(folder)) for one in found]
 
 
 def _build(found: Sequence[Member]) -> Library:
@@ -105,9 +98,9 @@ def _build(found: Sequence[Member]) -> Library:
     return library
 
 
-def _check_limits(found: Sequence[Member]) -> None:
+def _check_limits(found: Sequence[Member], factor: int = 1) -> None:
     size = sum(one.size for one in found)
-    if size > LIMITS.unpacked_bytes or len(found) > LIMITS.files:
+    if size > factor * LIMITS.unpacked_bytes or len(found) > factor * LIMITS.files:
         raise ArchiveError(
             "unpacked",
             f"The library has {len(found):,} files with {megabytes(size)}. The limits are "
@@ -130,34 +123,24 @@ def _check_agent_api(found: Sequence[Member]) -> None:
 
 
 def _check_syntax(files: Mapping[str, bytes]) -> None:
-    """Compile every module without running it."""
+    """Compile every module without running it, and without the tables that the loader splits."""
     for path in sorted(filter(lambda path: path.endswith(".py"), files)):
-        try:
-            with warnings.catch_warnings(action="ignore"):
-                compile(files[path], path, "exec", dont_inherit=True)
-        except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
-            if not _compiles_in_sandbox(files[path]):
-                line = f", line {error.lineno}," if getattr(error, "lineno", None) else ""  # type: ignore[union-attr]
-                reason = getattr(error, "msg", None) or type(error).__name__
-                message = f"{quote_name(path)}{line} does not compile with Python 3: {reason}."
-                raise ArchiveError("syntax", message) from error
+        source = files[path]
+        if len(source) > _MAX_COMPILED:
+            # Latin-1 maps each byte to itself, so the file keeps its own encoding.
+            source = extract_large_literals(source.decode("latin-1"))[0].encode("latin-1")
+        problem = _syntax_problem(source) if len(source) <= _MAX_COMPILED else _TOO_LARGE
+        if problem and not compiles_in_sandbox(source):
+            raise ArchiveError("syntax", f"{quote_name(path)}{problem}")
 
 
-def _compiles_in_sandbox(source: bytes) -> bool:
-    """Ask the sandbox, whose Python knows syntax that this computer's may not."""
-    from pacman_engine.runtime import ImageError, current_image
-
-    def load() -> None:
-        team = open_team(TeamSetup(True, load_layout(DEFAULT_LAYOUT), MODERN, 1, "library"))
-        try:
-            team.load(_COMPILE_SECONDS)
-        finally:
-            team.close()
-
-    archive = TeamArchive({"compiler.py": _COMPILER, "source": source}, "compiler.py")
+def _syntax_problem(source: bytes) -> str:
+    """Return the text that follows the file's name in the message, or ""."""
     try:
-        open_team = opener(DEFAULT, archive, current_image(build=False))
-        in_guest_thread(load)
-    except (TeamFault, HostFault, BackendUnavailable, ImageError):
-        return False
-    return True
+        with warnings.catch_warnings(action="ignore"):
+            compile(source, "library", "exec", dont_inherit=True)
+    except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+        line = f", line {error.lineno}," if getattr(error, "lineno", None) else ""  # type: ignore[union-attr]
+        reason = getattr(error, "msg", None) or type(error).__name__
+        return f"{line} does not compile with Python 3: {reason}."
+    return ""

@@ -165,6 +165,8 @@ MODULES = [
     "_ast_unparse",
     "_pylong",
     "_strptime",
+    "email.parser",
+    "importlib.metadata._adapters",
     "importlib.readers",
     "importlib.resources._adapters",
     "encodings.ascii",

@@ -158,9 +158,21 @@ def test_a_jobs_hashes_cover_the_library(tmp_path, monkeypatch):
         ({"pkg/a.py": "from pkg.b import c", "pkg/b.py": ""}, ["pkg/a.py", "pkg/b.py"]),
         ({"pkg/pkg/__init__.py": "", "pkg/a.py": "import pkg.x"}, ["a.py", "pkg/__init__.py"]),
         ({"a/x.py": "", "b/y.py": ""}, ["a/x.py", "b/y.py"]),
+        ({"a.py": "", "a-1.dist-info/METADATA": ""}, ["a-1.dist-info/METADATA", "a.py"]),
+        ({"a.py": "", ".venv/b-1.dist-info/METADATA": ""}, ["a.py"]),
+        ({"a-1.data/purelib/a.py": "", "a-1.data/scripts/a": "", "a-1.dist-info/RECORD": ""},
+         ["a.py"]),
+        ({"a.py": "", "bin/a.exe": "MZ\0", "bin/own.txt": "", "share/a.1": "",
+          "a-1.dist-info/RECORD": "../../bin/a.exe,,\r\n../../share/a.1,,"},
+         ["a.py", "bin/own.txt"]),
+        ({"a-1/setup.py": "", "a-1/src/a/x.py": "", "a-1/tests/t.py": ""}, ["a/x.py"]),
+        ({"setup.py": "", "a.py": "", "docs/conf.py": ""}, ["a.py"]),
+        ({"src/a.py": "", "notes.txt": ""}, ["a.py", "notes.txt"]),
+        ({"src/a.py": "", "b.py": ""}, ["b.py", "src/a.py"]),
+        ({"src/a.py": "from src import b", "pyproject.toml": ""}, ["pyproject.toml", "src/a.py"]),
     ],
 )  # fmt: skip
-def test_a_zipped_folder_is_stripped_unless_it_is_a_package(files, paths):
+def test_a_zipped_folder_is_installed_as_pip_would(files, paths):
     library = read_library_upload(zipped(files), "library.zip")
     assert sorted(library.files) == paths
     assert read_library_upload(library.to_zip(), "downloaded.zip") == library

@@ -12,12 +12,16 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 
+from pacman_engine.layouts.maze_names import BUILT_IN
 from pacman_engine.rules.options import OPTIONS, PRESETS, Rules
 from pacman_engine.rules.text import title
 from pacman_engine.teams.library import Library
+from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.errors import ArchiveError
-from pacman_engine.teams.upload.library_upload import LIMITS, read_library_upload
+from pacman_engine.teams.upload.library_process import read_and_try
+from pacman_engine.teams.upload.library_upload import LIMITS
 from pacman_engine.teams.upload.unzip import megabytes
+from tournament.core.sandbox_backends import packages_elsewhere
 from tournament.domain.courses.models import Course
 from tournament.domain.games.labels import rules_label
 from tournament.domain.games.models import CourseGame
@@ -55,16 +59,19 @@ def too_large_message() -> str:
     return f"The file is larger than the limit of {megabytes(limit)}."
 
 
-def read_library(file: UploadedFile[Any]) -> Library:
-    """Return the library in an upload. Raises ValidationError with a message for staff."""
+def read_library(file: UploadedFile[Any], game: CourseGame) -> tuple[Library, list[str]]:
+    """Return the library in an upload, and notes. Raises ValidationError with a message."""
+    startup = TimeLimits.parse(game.limits).startup if settings.SANDBOX == "wasm" else None
+    elsewhere = packages_elsewhere(native=settings.NATIVE_TRUSTED)
     try:
-        return read_library_upload(file.read(), file.name or "")
+        return read_and_try(file.read(), file.name or "", startup=startup, elsewhere=elsewhere)
     except ArchiveError as error:
         raise ValidationError(error.sentence) from error
 
 
 def version_of(game: CourseGame) -> str:
-    text = json.dumps([game.document(), sorted(game.layouts)], sort_keys=True)
+    dialect = {game.maze_dialect} - {BUILT_IN}  # Pages of earlier releases stay valid.
+    text = json.dumps([game.document(), sorted(game.layouts), *dialect], sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()
 
 
@@ -88,6 +95,7 @@ class GameForm(forms.Form):
     ) -> None:
         self.choices, self._was_too_large = SettingChoices(course), was_too_large
         self.game = self.choices.game
+        self.library_notes: list[str] = []
         super().__init__(data, files, initial=_initial(self.game))
         self.fields["preset"] = forms.ChoiceField(
             label="Preset",
@@ -117,8 +125,10 @@ class GameForm(forms.Form):
     def clean_library(self) -> Library | None:
         if self._was_too_large:
             raise ValidationError(too_large_message())
-        file = self.cleaned_data["library"]
-        return read_library(file) if file else None
+        if not (file := self.cleaned_data["library"]):
+            return None
+        library, self.library_notes = read_library(file, self.game)
+        return library
 
     def clean(self) -> dict[str, Any]:
         data = self.cleaned_data

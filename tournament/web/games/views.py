@@ -40,6 +40,8 @@ def settings(request: SignedInRequest) -> HttpResponse:
         return _page(request, form, status=422)
     level = messages.WARNING if change.differing or change.running else messages.SUCCESS
     messages.add_message(request, level, change_message(change))
+    for note in form.library_notes:
+        messages.warning(request, note)
     return redirect("games:settings")
 
 

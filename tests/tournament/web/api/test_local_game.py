@@ -132,3 +132,19 @@ def test_an_old_client_is_refused_only_for_a_game_that_it_cannot_play(
     assert (old["rules"] not in ("classic", "modern")) is is_refused
     assert client.get(url).json()["rules_version"] == RULES_VERSION
     assert client.get(url.replace("play-settings", f"libraries/{NEWER.sha256}")).status_code == 404
+
+
+def test_random_mazes_come_from_the_course_s_generator(login, capsys):
+    change_game(FIRST, None, maze_dialect="py2")
+    age_settings()
+    assert played("--layout", "RANDOM")[1].endswith("-py2")
+    assert played("--layout", "RANDOM53")[1] == "RANDOM53"
+    assert "RANDOM53-py2" in capsys.readouterr().err
+
+
+def test_a_match_from_before_libraries_kept_metadata_verifies_with_its_wheel(login):
+    played()
+    Path("lib/plans-1.dist-info").mkdir(parents=True)
+    Path("lib/plans-1.dist-info/METADATA").write_text("Name: plans\n")
+    Path("lib/plans.py").write_bytes(LIBRARY.files["plans.py"])
+    assert run(*VERIFY, "--library", "lib") == 0

@@ -159,3 +159,16 @@ def test_practice_offers_the_game_s_layouts(course, bob, bobs_team, client_of):
     change_game(course, None, layouts=["meadow", "RANDOM7"])
     page = client_of(bob).get(reverse("practice:index"))
     assert form_with(page, "boards")["boards"] == ["meadow", "RANDOM7"]
+
+
+def test_a_library_that_cannot_be_imported_changes_nothing(course, staff, runtime_image):
+    upload = SimpleUploadedFile("plans.py", b"1 / 0")
+    page = staff.post(PAGE, shown(staff) | {"library": upload, "length": "600"})
+    assert (page.status_code, "ZeroDivisionError" in page.text) == (422, True)
+    assert (game_of(course).pk, course.libraries.count()) == (None, 0)
+
+
+def test_a_library_s_missing_dependency_is_named_at_the_upload(course, ada, runtime_image):
+    upload = SimpleUploadedFile("plans.py", b"import absent\ndef go():\n    absent.go()\n")
+    answer = api_client(ada).post(f"{API}/courses/first/game/library", {"file": upload}).json()
+    assert (answer["library"]["modules"], "absent" in answer["message"]) == (["plans"], True)

@@ -83,6 +83,7 @@ class CourseGame(Schema):
         description="If this and `maze_seeds` are empty, the game has all offered layouts."
     )
     maze_seeds: list[int] = Field(description=SETTINGS["mazes"].api.description)
+    maze_dialect: str = Field(description=SETTINGS["maze_dialect"].api.description)
     library: GameLibrary | None
     checks: GameChecks
 
@@ -139,7 +140,8 @@ def update_game(request: SignedInRequest, course: str, body: GameChanges) -> dic
 def upload_library(request: SignedInRequest, course: str) -> dict[str, Any]:
     """Add or replace the course's library, and check the active submissions again.
 
-    Tournaments that have started keep their library. An invalid file changes nothing.
+    Tournaments that have started keep their library. A file that is invalid, or whose modules
+    cannot be imported, changes nothing.
     """
     with multipart_body(request, ["file"]) as (_, files):
         if getattr(request, "upload_too_large", False):
@@ -147,11 +149,11 @@ def upload_library(request: SignedInRequest, course: str) -> dict[str, Any]:
         if len(sent := files.getlist("file")) != 1:
             raise invalid(("file", "Send exactly one file."))
         try:
-            library = read_library(sent[0])
+            library, notes = read_library(sent[0], game_of(course_of(request)))
         except ValidationError as error:
             raise invalid(("file", error.messages[0])) from error
     own = course_of(request)
-    return _changed(own, change_game(own, request.user, library=library))
+    return _changed(own, change_game(own, request.user, library=library), *notes)
 
 
 @router.delete(f"{_PATH}/library", auth=_INSTRUCTORS, response=ChangedGame)
@@ -161,8 +163,8 @@ def remove_library(request: SignedInRequest, course: str) -> dict[str, Any]:
     return _changed(own, change_game(own, request.user, library=None))
 
 
-def _changed(course: Course, change: GameChange) -> dict[str, Any]:
-    return {**_described(course), "message": change_message(change)}
+def _changed(course: Course, change: GameChange, *notes: str) -> dict[str, Any]:
+    return {**_described(course), "message": " ".join([change_message(change), *notes])}
 
 
 def _described(course: Course) -> dict[str, Any]:
@@ -175,6 +177,7 @@ def _described(course: Course) -> dict[str, Any]:
         "limits": TimeLimits.parse(game.limits).document(),
         "layouts": values["layouts"],
         "maze_seeds": values["mazes"],
+        "maze_dialect": game.maze_dialect,
         "library": library and {"sha256": game.library, "modules": library.modules},
         "checks": {
             "total": len(status.rows),

@@ -1,0 +1,71 @@
+"""Reading and trying an uploaded library in a child process, which costs a web server no memory.
+
+The child gets a line of JSON and the upload on its input. It answers with a line of JSON and the
+library's canonical zip.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from collections.abc import Collection
+from pathlib import Path
+
+from pacman_engine.teams.library import Library
+from pacman_engine.teams.upload.errors import ArchiveError
+
+_TIMEOUT = 120
+_PACKAGE_ROOT = Path(__file__).parents[3]
+
+
+def read_and_try(
+    data: bytes, filename: str, *, startup: float | None, elsewhere: Collection[str]
+) -> tuple[Library, list[str]]:
+    """Return the library and the notes of `try_imports`. Raises `ArchiveError`.
+
+    If `startup` is None, teams do not play in the sandbox, and nothing is imported.
+    """
+    request = json.dumps([filename, startup, list(elsewhere)]).encode()
+    try:
+        done = subprocess.run(  # noqa: S603 - our own module
+            [sys.executable, "-m", __name__],
+            input=b"\n".join((request, data)),
+            cwd=_PACKAGE_ROOT,
+            stdout=subprocess.PIPE,
+            timeout=_TIMEOUT,
+            check=True,
+        )
+    except (subprocess.SubprocessError, OSError) as error:
+        message = "The server could not finish checking the library. Try again, or make it smaller."
+        raise ArchiveError("unchecked", message) from error
+    header, _, packed = done.stdout.partition(b"\n")
+    answer = json.loads(header)
+    if "error" in answer:
+        raise ArchiveError(*answer["error"])
+    return Library.parse(packed), answer["notes"]
+
+
+def _serve() -> None:
+    from pacman_engine.numpy_image import newest_image
+    from pacman_engine.runtime import ImageError
+    from pacman_engine.teams.upload.library_trial import try_imports
+    from pacman_engine.teams.upload.library_upload import read_library_upload
+
+    filename, startup, elsewhere = json.loads(sys.stdin.buffer.readline())
+    notes: list[str] = []
+    try:
+        library = read_library_upload(sys.stdin.buffer.read(), filename)
+        if startup is not None:
+            image = newest_image(build=False, numpy=library.mentions("numpy"))
+            notes = try_imports(library, image, startup=startup, elsewhere=elsewhere)
+    except ArchiveError as error:
+        print(json.dumps({"error": [error.code, error.sentence]}))
+        return
+    except ImageError:
+        notes = ["The library's imports could not be tried, because the sandbox is not built yet."]
+    sys.stdout.buffer.write(b"\n".join((json.dumps({"notes": notes}).encode(), library.to_zip())))
+
+
+if __name__ == "__main__":
+    _serve()
