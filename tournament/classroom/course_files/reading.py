@@ -1,12 +1,17 @@
-"""Reading a course file. The caller interprets its options, and finds its baselines by name."""
+"""The one reader of course files, for a site and for `run`.
+
+The caller validates the settings' values, and finds the baselines by name.
+"""
 
 from __future__ import annotations
 
-import tomllib
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from pacman_engine.agents import team_names
+from pacman_engine.layout import LayoutError
+from pacman_engine.layouts.files import read_like_original
 from pacman_engine.teams.upload.unzip import Member
 from tournament.classroom.marks.document import (
     DocumentError,
@@ -20,6 +25,9 @@ from tournament.classroom.marks.problems import scheme_problems
 from tournament.classroom.marks.scheme import MAX_BEST_RUNS, Scheme
 from tournament.core.plurals import listed
 from tournament.domain.accounts.names import same_name_key
+
+from .keys import KEYS, read_options, with_underscores
+from .syntax import parse_toml
 
 MAX_BYTES = 100_000
 TOO_LARGE = f"The file is larger than {MAX_BYTES // 1000} kB."
@@ -51,16 +59,34 @@ class FileMarks:
 
 @dataclass(frozen=True)
 class CourseFile:
-    """`options` has all other keys, with underscores. `own_layouts` has texts by name."""
+    """`options` is what `read_options` returns, and `own_layouts` has texts by name.
+
+    All of `own_layouts` are to be played. Those that the list of layouts omits are `left_out`.
+    """
 
     options: dict[str, Any]
     marks: FileMarks | None = None
     own_layouts: dict[str, str] = field(default_factory=dict)
+    left_out: tuple[str, ...] = ()
+
+    def unused_notes(self, user: str, keys: Collection[str]) -> list[str]:
+        """Name everything in the file that has no effect, if `user` ignores the `keys`."""
+        notes = []
+        if unused := [hyphenated(key) for key in self.options if key in keys]:
+            notes.append(f"{user} does not use {listed(unused, len(unused))}.")
+        if self.left_out:
+            notes.append(f"Not in the list of layouts, and so not used: {listed(self.left_out)}.")
+        return notes
 
 
 def name_key(name: str) -> str:
     """The built-in team `capsule_hunter` is called *Capsule hunter* on a site."""
     return same_name_key(name.replace("_", " "))
+
+
+def built_in_team(text: str) -> str | None:
+    """Return the name of the built-in team that `text` means, however it is spelt."""
+    return next((name for name in team_names() if name_key(name) == name_key(text)), None)
 
 
 def layout_file(name: str, text: str) -> Member:
@@ -79,22 +105,42 @@ def decode(data: bytes) -> str:
 
 def read_course_file(text: str) -> CourseFile:
     """Raises DocumentError."""
-    text = text.replace("\N{NO-BREAK SPACE}", " ")  # Text from a web page has them, unseen.
+    document = with_underscores(parse_toml(text))
+    own = _read_own_layouts(document.pop("own_layouts", {}))
     try:
-        options = {key.replace("-", "_"): value for key, value in tomllib.loads(text).items()}
-        str(options)  # fails for a number with too many digits
-    except tomllib.TOMLDecodeError as error:
-        raise DocumentError(f"The file is not valid TOML: {error}.") from error
-    except (RecursionError, ValueError) as error:
-        raise DocumentError("A value is too long or nested too deeply.") from error
-    layouts = options.pop("own_layouts", {})
-    if not (isinstance(layouts, dict) and all(isinstance(one, str) for one in layouts.values())):
-        raise DocumentError("Under [own-layouts], give each layout's text under its name.")
-    try:
-        marks = _read_marks(options.pop("marks")) if "marks" in options else None
+        marks = _read_marks(document.pop("marks")) if "marks" in document else None
     except DocumentError as error:
         raise DocumentError(f"[marks]: {error}") from error
-    return CourseFile(options, marks, layouts)
+    options = read_options(document)
+    if "layouts" in options:
+        options["layouts"] = [name for text in options["layouts"] for name in _with_own(text, own)]
+    used = {name: text for name, text in own.items() if name in options.get("layouts", own)}
+    return CourseFile(options, marks, used, tuple(name for name in own if name not in used))
+
+
+def _read_own_layouts(table: Any) -> dict[str, str]:
+    """Check every layout, because TOML also puts an option at the file's end into this table."""
+    if not isinstance(table, dict):
+        raise DocumentError("Under [own-layouts], give each layout's text under its name.")
+    for name, text in table.items():
+        try:
+            read_like_original(text.encode() if isinstance(text, str) else b"")
+        except LayoutError as error:
+            if name.replace("-", "_") in KEYS:
+                message = f"{name} is below [own-layouts]. Move it to the top of the file."
+                raise DocumentError(message) from error
+            raise DocumentError(f"[own-layouts]: {name[:60]}.lay: {error}") from error
+    return table
+
+
+def _with_own(value: str, own: Collection[str]) -> list[str]:
+    """Spell own layouts as their table does. Other values stay whole, as they may be paths."""
+    spelling = {same_name_key(name): name for name in own} | {name: name for name in own}
+    for parts in ([value], [part.strip() for part in value.split(",")]):
+        found = [spelling.get(part) or spelling.get(same_name_key(part)) for part in parts]
+        if any(found):
+            return [name or part for name, part in zip(found, parts, strict=True)]
+    return [value]
 
 
 def _read_marks(document: Any) -> FileMarks:

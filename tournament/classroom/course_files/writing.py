@@ -8,7 +8,7 @@ from typing import Any
 
 import tomlkit
 
-from pacman_engine.layout import RANDOM_PREFIX
+from pacman_engine.layouts.maze_names import is_maze
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks.document import hyphenated, write_number, write_parts
@@ -16,13 +16,15 @@ from tournament.core.errors import Refusal
 from tournament.core.exact_numbers import exact, to_plain
 from tournament.domain.courses.models import Course
 from tournament.domain.games.comparison import GameFields
+from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.settings_table import GAME, SETTING_OPTIONS
+from tournament.domain.tournaments.settings_table import GAME
 from tournament.pipeline.planning.setting_choices import as_settings
 
 from .baseline_names import file_names
+from .keys import FILE_SETTINGS
 from .reading import COLUMN_RULES, MAX_BYTES
 
 LIBRARY = "library.zip"
@@ -39,7 +41,7 @@ def write_course_file(course: Course, column: Grading | None = None) -> str:
     needed = {*playing, *(column.scheme.named_baselines if column else ())}
     document = tomlkit.document()
     document.add(tomlkit.comment("Import this file on a site, or use it with `run --config`."))
-    settings = {**(vars(tournament) if tournament else {}), **as_settings(vars(fields))}
+    settings = {**(vars(tournament) if tournament else {}), **_game_settings(game, fields)}
     document.update(_options(settings))
     if needed:
         document["baselines"] = [name for team, name in names.items() if team.pk in needed]
@@ -56,6 +58,14 @@ def write_course_file(course: Course, column: Grading | None = None) -> str:
     return text
 
 
+def _game_settings(game: CourseGame, fields: GameFields) -> dict[str, Any]:
+    """A file without a list of layouts means all of them, as a game without one does."""
+    settings = as_settings(vars(fields) | {"maze_dialect": game.maze_dialect})
+    if not game.layouts and set(fields.layouts) == set(GameFields.of(game).layouts):
+        return settings | {"layouts": []}
+    return settings if settings["layouts"] else settings | {"layouts": fields.layouts, "mazes": []}
+
+
 def _tournament_of(column: Grading) -> Tournament | None:
     if column.series:
         return Tournament(name=column.series.name, **column.series.pattern)
@@ -65,7 +75,7 @@ def _tournament_of(column: Grading) -> Tournament | None:
 def _options(settings: Mapping[str, Any]) -> dict[str, Any]:
     """The game's rules and length are always written, and other options unless they are usual."""
     found = {}
-    for option, setting in SETTING_OPTIONS.items():
+    for option, setting in FILE_SETTINGS.items():
         value = settings.get(setting.name)
         is_needed = value != setting.default or setting.name in GAME[:2]
         if value not in (None, []) and is_needed and setting.name not in _SITE_ONLY:
@@ -102,7 +112,7 @@ def _inline(value: Any) -> Any:
 
 
 def _own_layouts(course: Course, used: list[str]) -> dict[str, Any]:
-    names = [name for name in used if not name.startswith(RANDOM_PREFIX)]
+    names = [name for name in used if not is_maze(name)]
     return {
         row.name: tomlkit.string(f"\n{row.layout.text.rstrip()}\n", literal=True, multiline=True)
         for row in CourseLayout.objects.filter(course=course, name__in=names)

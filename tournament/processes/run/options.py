@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import argparse
-import difflib
 import os
 from collections.abc import Container, Iterator, Sequence
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
 
-from pacman_engine.agents import team_names
 from pacman_engine.rules import Rules, UnknownRules
-from tournament.classroom.course_files.reading import MAX_BYTES, FileMarks, decode, read_course_file
+from tournament.classroom.course_files.keys import LIST_KEYS, PATH_KEYS, SITE_ONLY
+from tournament.classroom.course_files.reading import (
+    MAX_BYTES,
+    FileMarks,
+    built_in_team,
+    decode,
+    read_course_file,
+)
 from tournament.classroom.marks.document import DocumentError
 from tournament.core.cpu_affinity import core_count
 from tournament.domain.tournaments.settings_table import (
@@ -36,15 +41,14 @@ DEFAULT_NAME = "Pacman tournament"
 INTERFACES = ("multicore", "generic", "inline", "celery")
 _DEFAULTS = {"name": DEFAULT_NAME, "backend": "wasm"}
 _HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
-_LIST_KEYS = ("submissions", "baselines", "layouts", "exclude", "main", "mazes")
-_PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts", "library")
 
 
 @dataclass(frozen=True)
 class Options:
     """The parsed options. `settings` has those in `SETTING_OPTIONS`, not yet validated.
 
-    `saved_exclude` is the part of `exclude` that comes from the TOML file.
+    `saved_exclude` is the part of `exclude` that comes from the TOML file. `notes` name the parts
+    of that file that a run does not use.
     """
 
     submissions: Sequence[Path] = ()
@@ -52,6 +56,7 @@ class Options:
     private: Path | None = None
     library: Path | None = None
     baselines: Sequence[str] = ()
+    references: Sequence[Path] = ()
     exclude: Sequence[str] = ()
     saved_exclude: Sequence[str] = field(default=(), compare=False)
     main: Sequence[tuple[str, str]] = ()
@@ -68,6 +73,7 @@ class Options:
     settings: dict[str, Any] = field(default_factory=dict)
     marks: FileMarks | None = None
     own_layouts: dict[str, str] = field(default_factory=dict)
+    notes: Sequence[str] = field(default=(), compare=False)
 
     @property
     def rules(self) -> Rules:
@@ -119,6 +125,8 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
     add("--config", type=_path, metavar="FILE", help="TOML file with options and marks")
     add("--baselines", action="append", metavar="PATH|NAME",
         help="a folder of baselines, one team, or a built-in team; can be repeated")  # fmt: skip
+    add("--references", action="append", type=_path, metavar="PATH",
+        help="solutions to compare the teams' code with; can be repeated")  # fmt: skip
     add("--exclude", action="append", metavar="TEAM", help="leave a team out; can be repeated")
     add("--main", action="append", type=_main, metavar="TEAM=FILE",
         help="choose the file that plays for a team; can be repeated")  # fmt: skip
@@ -183,7 +191,7 @@ def _main(text: str) -> tuple[str, str]:
 
 
 def _choice(choices: list[str], text: str) -> str:
-    value = as_choice(text)
+    value = as_choice(text, choices)
     if value not in choices:
         raise argparse.ArgumentTypeError(f"choose one of {', '.join(choices)}".replace("_", "-"))
     return value
@@ -223,7 +231,7 @@ def _combined(saved: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
     Otherwise, this week's download would play together with last week's.
     """
     options = {**saved, **given, "saved_exclude": saved.get("exclude", ())}
-    for key in saved.keys() & given.keys() & set(_LIST_KEYS) - {"submissions"}:
+    for key in saved.keys() & given.keys() & set(LIST_KEYS) - {"submissions"}:
         options[key] = f"{saved[key]},{given[key]}" if key == "mazes" else saved[key] + given[key]
     return options
 
@@ -242,9 +250,11 @@ def _read_config(path: Path, program: str) -> dict[str, Any]:
         arguments = [
             argument
             for key, value in file.options.items()
+            if key not in SITE_ONLY
             for argument in _as_arguments(key, value, folder, file.own_layouts)
         ]
-        return _parse(arguments, program) | {"marks": file.marks, "own_layouts": file.own_layouts}
+        rest = {"marks": file.marks, "own_layouts": file.own_layouts}
+        return _parse(arguments, program) | rest | {"notes": file.unused_notes("A run", SITE_ONLY)}
     except OSError as error:
         raise RunError(f"Cannot read {path}: {error.strerror}.") from error
     except (DocumentError, RunError) as error:
@@ -253,49 +263,18 @@ def _read_config(path: Path, program: str) -> dict[str, Any]:
 
 def _as_arguments(key: str, value: Any, folder: Path, own_layouts: Container[str]) -> Iterator[str]:
     """Yield the command-line arguments that correspond to one key of a TOML file."""
-    if key == "no_gifs" and isinstance(value, bool):
-        key, value = "gifs", not value
-    if key == "main" and isinstance(value, dict):
-        value = [f"{team}={file}" for team, file in value.items()]
-    _check_key(key, value)
     values = value if isinstance(value, list) else [value]
     if isinstance(value, bool):
-        if value or key in ("gifs", "skip_late") or _is_switch_setting(key):
+        if value or key in ("gifs", "skip_late") or key in SETTING_OPTIONS:
             yield flag(key if value else f"no_{key}")
-    elif key in _PATH_KEYS:
+    elif key == "mazes" or (key == "layouts" and not values):
+        yield f"{flag(key)}={','.join(values)}"
+    elif key in PATH_KEYS:
         for text in map(str, values):
             path = folder / os.path.expanduser(text)
-            is_name = key == "layouts" or (key == "baselines" and text in team_names())
+            is_name = key == "layouts" or (key == "baselines" and built_in_team(text))
             is_own = key == "layouts" and text in own_layouts
             found = text if is_own or (is_name and not path.exists()) else str(path)
             yield found if key == "submissions" else f"{flag(key)}={found}"
-    elif key == "mazes":
-        yield f"--mazes={','.join(map(str, values))}"
     else:
         yield from (f"{flag(key)}={one}" for one in values)
-
-
-def _is_switch_setting(key: str) -> bool:
-    return key in SETTING_OPTIONS and SETTING_OPTIONS[key].kind is Kind.SWITCH
-
-
-def _check_key(key: str, value: Any) -> None:
-    own = {one.name for one in fields(Options)} - {"settings", "saved_exclude"}
-    known = own | SETTING_OPTIONS.keys()
-    if isinstance(value, dict):
-        raise RunError(f"Remove the heading [{key}]. Options belong at the top, before [marks].")
-    if key not in known:
-        similar = "".join(
-            f" Did you mean {one}?" for one in difflib.get_close_matches(key, known, 1)
-        )
-        raise RunError(f"There is no option named {key}.{similar}")
-    is_switch = _is_switch_setting(key) or isinstance(getattr(Options(), key, None), bool)
-    if is_switch != isinstance(value, bool):
-        raise RunError(f"{key} must {'' if is_switch else 'not '}be true or false.")
-    if isinstance(value, list) and key not in _LIST_KEYS:
-        raise RunError(f"{key} takes one value, not a list.")
-    for one in value if isinstance(value, list) else [value]:
-        if isinstance(one, list | dict):
-            raise RunError(f'{key} must be a plain list, such as ["a", "b"].')
-        if "\0" in str(one):
-            raise RunError(f"{key} must not contain a null character.")

@@ -11,11 +11,13 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from pacman_engine.agents import ROLE_TEAMS, team_names, team_path
+from pacman_engine.agents import ROLE_TEAMS, team_path
 from pacman_engine.teams.upload.archive import builtin_team
+from tournament.classroom.course_files.reading import built_in_team
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Skipped
 from tournament.classroom.submission_downloads.reader import read_downloads
 from tournament.classroom.submission_downloads.tree import ARCHIVE_SUFFIX
+from tournament.core.plurals import listed
 from tournament.domain.accounts.names import same_name_key
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import Options
@@ -38,6 +40,7 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
                 options.out.resolve(),
                 options.private_folder,
                 *filter(None, [options.library]),
+                *options.references,
             ],
         )
         mains = {}
@@ -48,7 +51,7 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
     for name, file in dict(options.main).items():
         _check_main(_find("--main", name, download), name, file)
     absent = [name for name in options.saved_exclude if _is_absent(name, download)]
-    notes = [f"The excluded team {name} is not in the download." for name in absent]
+    notes = [f"Excluded, but not in the download: {listed(absent)}."] if absent else []
     excluded = {_find("--exclude", n, download).path for n in options.exclude if n not in absent}
     reasons = [(team, _reason_to_skip(team, options)) for team in download.teams]
     unusable = (
@@ -59,7 +62,7 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
         download,
         teams=tuple(team for team, reason in reasons if not reason),
         skipped=(*unusable, *(_left_out(team, why) for team, why in reasons if why)),
-        warnings=(*download.warnings, *notes),
+        warnings=(*download.warnings, *notes, *options.notes),
     )
 
 
@@ -101,12 +104,12 @@ def _with_advice(skipped: Skipped) -> Skipped:
 def _baseline_path(text: str, folder: Path) -> Path:
     """Return the path of a baseline. A built-in team with shared code is packed into `folder`."""
     path = Path(os.path.expanduser(text))
-    if text not in team_names() or path.exists():
+    if path.exists() or not (name := built_in_team(text)):
         return path
-    if text not in ROLE_TEAMS:
-        return team_path(text)
-    packed = folder / f"{text}.zip"
-    packed.write_bytes(builtin_team(text).to_zip())
+    if name not in ROLE_TEAMS:
+        return team_path(name)
+    packed = folder / f"{name}.zip"
+    packed.write_bytes(builtin_team(name).to_zip())
     return packed
 
 

@@ -11,9 +11,11 @@ from django.core.exceptions import ValidationError
 from django.db import transaction
 
 from pacman_engine.layout import layout_names
+from pacman_engine.layouts.maze_names import is_maze
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.unzip import Member
 from tournament.classroom.course_files.reading import layout_file
+from tournament.core.plurals import listed
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
@@ -28,7 +30,7 @@ from tournament.pipeline.planning.setting_validation import validate
 from tournament.processes.run import output
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import Options, flag
-from tournament.web.tournaments.setting_fields import is_maze, read_settings
+from tournament.web.tournaments.setting_fields import read_settings
 
 _FLAGS = {setting.name: flag(option) for option, setting in SETTING_OPTIONS.items()}
 
@@ -45,8 +47,11 @@ def tournament_settings(options: Options) -> dict[str, Any]:
     # Earlier runs no longer need their layouts, because each job's spec contains the text.
     CourseLayout.objects.filter(course=lock(FIRST)).delete()
     texts = dict(options.settings)
+    files = [layout_file(name, text) for name, text in options.own_layouts.items()]
+    own = _add_layouts(files, must_all_play=True) if files else []
     if "layouts" in texts:
-        texts["layouts"] = list(_layout_names(texts["layouts"], options.own_layouts))
+        others = [one for one in texts["layouts"] if one not in options.own_layouts]
+        texts["layouts"] = [*own, *_layout_names(others)]
     choices = SettingChoices(FIRST)
     choices.game = CourseGame(course_id=FIRST)  # The last run's game must not supply defaults.
     try:
@@ -62,18 +67,12 @@ def set_game(settings: Mapping[str, Any], library: Library | None) -> None:
     change_game(FIRST, None, library=library, **{name: settings[name] for name in LABELS})
 
 
-def _layout_names(values: Sequence[str], own: Mapping[str, str]) -> Iterator[str]:
-    """Yield the name of each layout in the values of `--layouts`, adding files to the course.
-
-    `own` has the texts of the layouts in the TOML file, by name.
-    """
+def _layout_names(values: Sequence[str]) -> Iterator[str]:
+    """Yield the name of each layout in the values of `--layouts`, adding files to the course."""
     for value in values:
-        is_whole = value in own or os.path.exists(value)
-        parts = [value] if is_whole else [part.strip() for part in value.split(",")]
+        parts = [value] if os.path.exists(value) else [part.strip() for part in value.split(",")]
         for text in filter(None, parts):
-            if text in own:
-                yield from _add_layouts([layout_file(text, own[text])])
-            elif text.lower() in layout_names() and not os.path.isfile(text):
+            if text.lower() in layout_names() and not os.path.isfile(text):
                 yield text.lower()
             elif is_maze(text) and not os.path.exists(text):
                 yield text
@@ -84,12 +83,14 @@ def _layout_names(values: Sequence[str], own: Mapping[str, str]) -> Iterator[str
                 )
 
 
-def _add_layouts(files: list[Member]) -> list[str]:
+def _add_layouts(files: list[Member], *, must_all_play: bool = False) -> list[str]:
     """Add the layouts, and return their names. Raises RunError if none is usable."""
     batch = add_layouts(files, actor=None, course=FIRST)
-    if not batch.names:
-        others = f" The other {len(batch.notes) - 1} files cannot be used either."
-        raise RunError(f"--layouts: {batch.notes[0]}{others if batch.notes[1:] else ''}")
+    if len(batch.names) < (len(files) if must_all_play else 1):
+        others = " The other files cannot be used either." * (
+            len(batch.notes) > 1 and not batch.names
+        )
+        raise RunError(f"--layouts: {batch.notes[0]}{others}")
     output.write(*(f"Note: {note}" for note in batch.notes))
     return batch.names
 
@@ -107,6 +108,8 @@ def _layout_files(text: str) -> list[Path]:
             f"--layouts: {text} is not a layout file, a folder or zip of .lay files, or a built-in "
             f"layout. The built-in layouts are {', '.join(layout_names())}."
         )
-    if files:
-        output.write(*(f"Note: Skipped {one}. To use it, add it to --layouts." for one in zips))
+    if files and zips:
+        output.write(
+            f"Note: Skipped {listed([*map(str, zips)])}. To use a zip, add it to --layouts."
+        )
     return files or zips

@@ -9,12 +9,17 @@ from typing import Any
 from django.core.exceptions import ValidationError
 from django.db import transaction
 
-from pacman_engine.agents import team_names
-from pacman_engine.layout import RANDOM_PREFIX
+from pacman_engine.layouts.maze_names import is_maze
 from pacman_engine.teams.upload.archive import builtin_team
 from pacman_engine.trials.ladder import label
 from tournament.classroom.course_files.baseline_names import file_names
-from tournament.classroom.course_files.reading import CourseFile, layout_file, name_key
+from tournament.classroom.course_files.keys import FILE_SETTINGS, RUN_ONLY
+from tournament.classroom.course_files.reading import (
+    CourseFile,
+    built_in_team,
+    layout_file,
+    name_key,
+)
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts.description import describe_parts
 from tournament.classroom.marks.document import DocumentError, hyphenated
@@ -28,13 +33,13 @@ from tournament.domain.courses.models import Course
 from tournament.domain.games.models import CourseGame
 from tournament.domain.layouts.batches import add_layouts
 from tournament.domain.layouts.selectors import offered_layouts
-from tournament.domain.tournaments.settings_table import GAME, SETTING_OPTIONS
+from tournament.domain.tournaments.settings_table import GAME
 from tournament.pipeline.games import GameChange, announce_game, change_game
 from tournament.pipeline.planning.setting_choices import SettingChoices
 from tournament.pipeline.planning.setting_validation import validate, validate_game
 from tournament.web.tournaments.setting_fields import read_settings
 
-_OPTIONS = {one.name: option for option, one in SETTING_OPTIONS.items() if one.name != "backend"}
+_OPTIONS = {one.name: option for option, one in FILE_SETTINGS.items() if option not in RUN_ONLY}
 
 
 @dataclass
@@ -64,24 +69,23 @@ def import_file(file: CourseFile, *, course: Course, actor: User, is_preview: bo
     A setting of the game that the file lacks gets the default, as in `run`. A preview takes the
     same steps and rolls them back, so it cannot disagree with the import.
     """
-    done, options = Imported(), dict(file.options)
-    texts = {name: options.pop(option) for name, option in _OPTIONS.items() if option in options}
-    wanted = _texts(options.pop("baselines", []), "baselines")
-    if options.pop("library", None):
+    done, options = Imported(), file.options
+    texts = {name: options[option] for name, option in _OPTIONS.items() if option in options}
+    if options.get("library"):
         done.warnings.append("The file names a library. Upload it on the page of the game.")
-    if not (texts or file.marks):
+    if not (texts or file.marks or file.own_layouts):
         raise DocumentError("The file describes neither a game nor marks.")
-    if options:
-        done.warnings.append(f"A site does not use {listed([*map(hyphenated, options)])}.")
+    done.warnings += file.unused_notes("A site", RUN_ONLY)
     try:
         course = lock(course)
+        own = _add_layouts(file, course, done)
         if "layouts" in texts:
-            texts["layouts"] = _layouts(file, _texts(texts["layouts"], "layouts"), course, done)
+            texts["layouts"] = _layouts(texts["layouts"], own, course)
         given = _validated(texts, course)
         game = validate_game(given, _usual_choices(course))
         done.change = change_game(course, actor, announces=False, **game)
         done.settings = {name: value for name, value in given.items() if name not in GAME}
-        _add_baselines(wanted, course, done)
+        _add_baselines(options.get("baselines", []), course, done)
     except ValidationError as error:
         name, messages = next(iter(error.message_dict.items()))
         raise DocumentError(f"{hyphenated(_OPTIONS.get(name, name))}: {messages[0]}") from error
@@ -95,13 +99,6 @@ def import_file(file: CourseFile, *, course: Course, actor: User, is_preview: bo
     return done
 
 
-def _texts(value: Any, name: str) -> list[str]:
-    values = value if isinstance(value, list) else [value]
-    if not all(isinstance(one, str) for one in values):
-        raise DocumentError(f'{name} must be a list of names, such as ["a", "b"].')
-    return values
-
-
 def _usual_choices(course: Course) -> SettingChoices:
     choices = SettingChoices(course)
     choices.game = CourseGame(course=course)
@@ -110,32 +107,36 @@ def _usual_choices(course: Course) -> SettingChoices:
 
 def _validated(texts: dict[str, Any], course: Course) -> dict[str, Any]:
     given = read_settings(texts)
-    validate(given, _usual_choices(course), skip=["name"])
+    validate(given, _usual_choices(course), skip=["name", "submissions_close_at"])
     if "layouts" not in given:  # An empty list means all layouts, unless the game has mazes.
         offered = offered_layouts(course=course) if given.get("mazes") else []
         given["layouts"] = [one.name for one in offered]
     return given
 
 
-def _layouts(file: CourseFile, values: list[str], course: Course, done: Imported) -> list[str]:
+def _add_layouts(file: CourseFile, course: Course, done: Imported) -> dict[str, str]:
+    """Return the course's name for each of the file's own layouts."""
+    names = {}
+    for name, text in file.own_layouts.items():
+        # An author's row would be locked too early for `change_game`.
+        batch = add_layouts([layout_file(name, text)], actor=None, course=course)
+        if not batch.names:
+            raise DocumentError(f"[own-layouts]: {batch.notes[0]}")
+        names[name] = batch.names[0]
+        done.added += [f"Added the layout {one}." for one in batch.added]
+    return names
+
+
+def _layouts(values: list[str], own: dict[str, str], course: Course) -> list[str]:
     """Return the course's names for the layouts. A path stands for the layout of that name."""
     offered = {one.name.lower(): one.name for one in offered_layouts(course=course)}
     names = []
     for value in values:
-        for text in [value] if value in file.own_layouts else map(str.strip, value.split(",")):
-            if text in file.own_layouts:
-                own = layout_file(text, file.own_layouts[text])
-                # An author's row would be locked too early for `change_game`.
-                batch = add_layouts([own], actor=None, course=course)
-                if not batch.names:
-                    raise DocumentError(f"[own-layouts]: {batch.notes[0]}")
-                names += batch.names
-                done.added += [f"Added the layout {name}." for name in batch.added]
-            elif text.startswith(RANDOM_PREFIX):
-                names.append(text)
-            elif text:
-                stem = PurePosixPath(text).name.removesuffix(".lay")
-                names.append(offered.get(stem.lower(), text))
+        for text in [value] if value in own else filter(None, map(str.strip, value.split(","))):
+            stem = PurePosixPath(text).name.removesuffix(".lay")
+            names.append(
+                own.get(text) or (text if is_maze(text) else offered.get(stem.lower(), text))
+            )
     return names
 
 
@@ -149,11 +150,13 @@ def _add_baselines(wanted: list[str], course: Course, done: Imported) -> None:
     known = {name_key(name): team for name, team in _known_baselines(course).items()}
     teams, missing = [], []
     for text in wanted:
-        key = name_key(PurePosixPath(text).stem if text.endswith((".py", ".zip")) else text)
-        key = key if key in known else name_key(PurePosixPath(text).name)
-        if key not in known and text in team_names():
-            archive = builtin_team(text)
-            agent = baselines.add(course=course, name=label(text), archive=archive, filename=text)
+        path = PurePosixPath(text)
+        stem = path.stem if text.endswith((".py", ".zip")) else text
+        keys = [name_key(one) for one in (text, stem, path.name)]
+        key = next((one for one in keys if one in known), keys[0])
+        if key not in known and (name := built_in_team(text)):
+            archive = builtin_team(name)
+            agent = baselines.add(course=course, name=label(name), archive=archive, filename=name)
             known[key] = agent.team
             done.added.append(f"Added the baseline {agent.team}.")
         if key in known:
