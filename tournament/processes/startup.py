@@ -20,6 +20,8 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Recalculation
 from tournament.classroom.lti import sender, transfers
 from tournament.classroom.lti.models import Transfer
+from tournament.classroom.similarity import background as similarity
+from tournament.classroom.similarity.models import SimilarityCheck
 from tournament.classroom.teams import invitations as team_invitations
 from tournament.core.background import mail, work
 from tournament.core.database import folding, json_columns
@@ -83,6 +85,13 @@ def register_work() -> None:
         sender.run,
         label="grade transfers to learning platforms",
         due=sender.due,
+    )
+    work.register(
+        similarity.KIND,
+        SimilarityCheck,
+        similarity.run,
+        label="comparisons with reference solutions",
+        is_long_running=True,
     )
     work.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
     work.register(

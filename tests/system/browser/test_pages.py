@@ -68,6 +68,8 @@ PAGES = {
     "course-rules": ("ada", "/rules/"),
     "edit-course-rules": ("ada", "/instructor/course/rules/"),
     "similar": ("ada", f"{CUP}similar/"),
+    "references": ("ada", "/instructor/references/"),
+    "mazes": ("", "/layouts/?seed=53"),
     "students-alone": ("ada", "/instructor/?show=alone"),
     "volunteer": ("", "/volunteer/"),
     "volunteer-signed-in": ("bob", "/volunteer/"),

@@ -25,6 +25,7 @@ RESULTS: Tables = {
     "tournaments.AuditEvent": "tournament",
     "tournaments.Fault": "match__job__tournament",
     "tournaments.TimeoutSearch": "entry__tournament",
+    "similarity.SimilarityCheck": "tournament",
     "replays.Gif": "match__job__tournament",
     "tournaments.Match": "job__tournament",
     "contests.Contest": "job__tournament",
@@ -75,6 +76,7 @@ DERIVED: Tables = {
     "ratings.TeamRating": "course",
     "grades.Recalculation": "grading__course",
     "similarity.StarterCode": "course",
+    "similarity.ReferenceSource": "earlier",
     "lti.Transfer": "connection__course",
     "lti.Connection": "course",
     "grades.Grading": "course",
@@ -98,6 +100,7 @@ TEAMS: Tables = {
     "series.Series": "course",
     "games.CourseGame": "course",
     "games.CourseLibrary": "course",
+    "similarity.ReferenceSource": "course",
     "layouts.CourseLayout": "course",
     "volunteers.Volunteer_courses": "course",
 }

@@ -40,6 +40,7 @@ from tournament.volunteers.services.abandoned_results import abandon_results
 from .log_erasure import Erasure
 
 DELETED_PERSON = "a deleted person"
+FORMER_TEAM_SLUG = "former-team-"
 
 
 def delete_person(*, user: User) -> str:
@@ -91,7 +92,7 @@ def _delete(pk: int) -> str:
     erasure.from_activity_logs()
     _erase_reasons(renamed, theirs_ever)
     for team, mark in marks.items():
-        team.name, team.slug, team.former_key = names[team], f"former-team-{mark}", ""
+        team.name, team.slug, team.former_key = names[team], f"{FORMER_TEAM_SLUG}{mark}", ""
         team.save()
     theirs = [agent.pk for agent in (*authored_by(user), *_baseline_copies(user))]
     Agent.objects.filter(pk__in=theirs).update(filename="upload", note="", published=False)

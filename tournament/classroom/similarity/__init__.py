@@ -1,5 +1,5 @@
-"""Code similarity between a tournament's submissions, and export of their source code.
+"""Code similarity between a tournament's submissions and with reference solutions.
 
-Start with `sources`, which loads and compares the submissions. The algorithm is in `fingerprints`
-and `groups`.
+Start with `comparison`. The algorithm is in `fingerprints` and `groups`, and `background` decides
+where it runs.
 """

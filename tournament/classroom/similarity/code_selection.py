@@ -13,9 +13,11 @@ from pacman_engine.teams.loader.local_imports import names_used_from
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.import_graph import imported_files, is_framework_file
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
+from tournament.classroom.submission_downloads.main_files import other_agents
 
 MAX_CHARACTERS = 200_000
 """Maximum characters compared from the main file, and separately from all other files together."""
+_MAX_OTHER_AGENTS = 20
 _DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
 
 
@@ -54,6 +56,19 @@ def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
         if path.endswith(".py") and not is_framework_file(path, files)
     }
     return _within_limit(main, main_text, [*_by_size(helpers), *_by_size(unused)])
+
+
+def select_agents(archive: TeamArchive) -> Selection:
+    """Select the code of every agent in a reference solution, since any of them may be copied."""
+    mains = (archive.main, *other_agents(archive)[:_MAX_OTHER_AGENTS])
+    used = {path for main in mains for path in imported_files(archive.files, main)}
+    # Framework files stay, because they are recognised by their neighbours.
+    files = {
+        path: data
+        for path, data in archive.files.items()
+        if path in used or (path.endswith(".py") and is_framework_file(path, archive.files))
+    }
+    return select(TeamArchive(files, archive.main), unused_too=True)
 
 
 def _by_size(texts: dict[str, str]) -> list[tuple[str, str]]:

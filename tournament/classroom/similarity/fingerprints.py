@@ -14,9 +14,9 @@ import keyword
 import re
 import zlib
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
-from itertools import combinations
+from itertools import chain, combinations
 from typing import NamedTuple
 
 WINDOW_TOKENS, SAMPLE_MODULUS = 30, 3
@@ -27,6 +27,8 @@ The teams need at least `MIN_SHARED` common fingerprints (hashes of short code p
 make up at least the fraction `MIN_SHARE` of one team's fingerprints. Teams with
 `ALWAYS_REPORT_SHARED` common fingerprints are always reported.
 """
+MAX_MATCHES_PER_TEAM = 3
+"""A public solution often has many forks, which would otherwise fill the list."""
 _MIN_DISTINCT_TOKENS = 8  # a window with fewer distinct tokens is a data table
 _TOKEN = re.compile(
     r"""(?P<unsaid>\#.*|(?s:\"\"\".*?(?:\"\"\"|\Z)|'''.*?(?:'''|\Z))|\\)
@@ -34,6 +36,9 @@ _TOKEN = re.compile(
     |(?P<number>\d[\w.]*)|(?P<name>\w+)|(?P<line>\n)|\S""",
     re.VERBOSE,
 )
+_CHECKSUMS = {
+    word: zlib.crc32(word.encode()) for word in (*keyword.kwlist, "name", "number", "text")
+}
 
 Files = Mapping[str, str]
 Fingerprints = dict[int, tuple[str, int, int]]
@@ -55,6 +60,26 @@ class Pair:
     shared: int
 
 
+@dataclass(frozen=True)
+class Match:
+    """A team that has code of a reference solution. `share` is a fraction of the team's code."""
+
+    team: int
+    reference: str
+    share: float
+    shared: int
+
+    @property
+    def tokens(self) -> int:
+        """About how many tokens are shared."""
+        return self.shared * SAMPLE_MODULUS
+
+    @property
+    def weight(self) -> float:
+        """The share, lowered for little code: among many references, some have any few lines."""
+        return self.shared / (self.shared / self.share + ALWAYS_REPORT_SHARED)
+
+
 @dataclass
 class Passage:
     file: str
@@ -65,52 +90,89 @@ class Passage:
 def fingerprints_of(files: Files) -> Fingerprints:
     found: Fingerprints = {}
     for name, text in files.items():
-        tokens = list(_tokens(text))
-        codes = tuple(code for code, _ in tokens)
-        for at in range(len(codes) - WINDOW_TOKENS + 1):
-            run = codes[at : at + WINDOW_TOKENS]
-            if (fingerprint := hash(run)) % SAMPLE_MODULUS == 0 and len(
-                set(run)
-            ) >= _MIN_DISTINCT_TOKENS:
-                found.setdefault(
-                    fingerprint, (name, tokens[at][1], tokens[at + WINDOW_TOKENS - 1][1])
-                )
+        codes, lines = _tokens(text)
+        windows = zip(*(codes[start:] for start in range(WINDOW_TOKENS)), strict=False)
+        for at, fingerprint in enumerate(map(hash, windows)):
+            if fingerprint % SAMPLE_MODULUS or fingerprint in found:
+                continue
+            if len(set(codes[at : at + WINDOW_TOKENS])) >= _MIN_DISTINCT_TOKENS:
+                found[fingerprint] = (name, lines[at], lines[at + WINDOW_TOKENS - 1])
     return found
 
 
 class Overlap(NamedTuple):
-    """The code that a tournament's teams have in common.
+    """The code that a tournament's teams have in common with each other and with references.
 
-    - `pairs` has the pairs of similar teams, the most similar first.
-    - `shared` has the fingerprints that occur in at least two teams but are not widespread.
-    - `widespread` has the teams of each fingerprint that occurs in more than five teams and also in
-      more than a tenth of all teams. It counts for no pair, because pairs grow quadratically.
+    - `pairs` and `matches` begin with the most similar.
+    - `widespread` has the teams of each fingerprint that occurs in more than five teams and more
+      than a tenth of all teams, or in as many of the references. It counts for no pair or match,
+      because it may be starter code, and because pairs grow quadratically.
+    - `references` has the reference solutions of each widespread fingerprint.
+    - `ignored` has the teams' fingerprints that are given or widespread.
     """
 
     pairs: list[Pair]
-    shared: set[int]
+    matches: list[Match]
     widespread: dict[int, list[int]]
+    references: dict[int, list[str]]
+    ignored: set[int]
 
 
-def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> Overlap:
-    """Compare the teams' fingerprints, ignoring `given`, the code provided to everyone."""
+def compare(
+    teams: Mapping[int, Collection[int]],
+    given: set[int],
+    references: Iterable[tuple[str, Iterable[int]]] = (),
+) -> Overlap:
+    """Compare the teams' fingerprints, ignoring `given`, the code provided to everyone.
+
+    `references` is read once, and only the fingerprints that a team has are kept.
+    """
     holders: defaultdict[int, list[int]] = defaultdict(list)
     for team in sorted(teams):
         for fingerprint in set(teams[team]) - given:
             holders[fingerprint].append(team)
-    limit = max(5, len(teams) / 10)
-    rare = {one: owners for one, owners in holders.items() if len(owners) <= limit}
-    widespread = {one: owners for one, owners in holders.items() if len(owners) > limit}
-    own = Counter(team for owners in rare.values() for team in owners)
-    shared = Counter(pair for owners in rare.values() for pair in combinations(owners, 2))
+    outside: defaultdict[int, list[str]] = defaultdict(list)
+    count = 0
+    for key, fingerprints in references:
+        count += 1
+        for fingerprint in filter(holders.__contains__, fingerprints):
+            outside[fingerprint].append(key)
+    widespread = {
+        one: owners
+        for one, owners in holders.items()
+        if _are_many(len(owners), len(teams)) or _are_many(len(outside.get(one, ())), count)
+    }
+    own = {team: set(teams[team]) - given - widespread.keys() for team in teams}
+    rare = (owners for one, owners in holders.items() if one not in widespread)
+    shared = Counter(pair for owners in rare for pair in combinations(owners, 2))
     pairs = [
-        Pair(a, b, n / min(own[a], own[b]), n) for (a, b), n in shared.items() if n >= MIN_SHARED
+        Pair(a, b, n / min(len(own[a]), len(own[b])), n)
+        for (a, b), n in shared.items()
+        if n >= MIN_SHARED
     ]
-    listed = [
-        pair for pair in pairs if pair.share >= MIN_SHARE or pair.shared >= ALWAYS_REPORT_SHARED
-    ]
-    listed.sort(key=lambda pair: (-pair.share, -pair.shared, pair.first, pair.second))
-    return Overlap(listed, {one for one, owners in rare.items() if len(owners) > 1}, widespread)
+    matches = [match for team, code in own.items() for match in _matches(team, code, outside)]
+    return Overlap(
+        sorted(filter(_is_listed, pairs), key=lambda x: (-x.share, -x.shared, x.first, x.second)),
+        sorted(filter(_is_listed, matches), key=lambda x: (-x.weight, x.team)),
+        widespread,
+        {one: outside[one] for one in widespread if one in outside},
+        given.intersection(chain.from_iterable(teams.values())) | widespread.keys(),
+    )
+
+
+def _are_many(holders: int, total: int) -> bool:
+    return holders > max(5, total / 10)
+
+
+def _is_listed(found: Pair | Match) -> bool:
+    is_large = found.share >= MIN_SHARE or found.shared >= ALWAYS_REPORT_SHARED
+    return is_large and found.shared >= MIN_SHARED
+
+
+def _matches(team: int, code: set[int], outside: Mapping[int, list[str]]) -> list[Match]:
+    counts = Counter(chain.from_iterable(outside.get(one, ()) for one in code))
+    best = sorted(counts.items(), key=lambda item: (-item[1], item[0]))[:MAX_MATCHES_PER_TEAM]
+    return [Match(team, key, shared / len(code), shared) for key, shared in best]
 
 
 def shared_passages(
@@ -134,15 +196,21 @@ def _continues(old: Passage, new: Passage) -> bool:
     return old.file == new.file and old.first <= new.first <= old.last + 2
 
 
-def _tokens(text: str) -> Iterator[tuple[int, int]]:
-    """Yield (token checksum, line number) for each token of Python source, skipping comments.
+def _tokens(text: str) -> tuple[list[int], list[int]]:
+    """Return the checksum and the line number of each token of Python source, skipping comments.
 
     All identifiers have the same checksum, and so do all numbers and all strings.
     """
-    line = 1
+    codes, lines, line = [], [], 1
     for found in _TOKEN.finditer(text):
         word, kind = found[0], found.lastgroup
         if kind in ("unsaid", "line"):
             line += word.count("\n")
-        else:
-            yield zlib.crc32((word if not kind or keyword.iskeyword(word) else kind).encode()), line
+            continue
+        codes.append(
+            _CHECKSUMS[word if keyword.iskeyword(word) else kind]
+            if kind
+            else zlib.crc32(word.encode())
+        )
+        lines.append(line)
+    return codes, lines

@@ -1,4 +1,4 @@
-"""Grouping of the code that too many teams share to list them in pairs.
+"""Grouping of the code that too many teams or references share to list them in pairs.
 
 Such code is either starter code or a solution that has spread, and only staff can tell which.
 """
@@ -8,10 +8,11 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from itertools import chain
 
 from tournament.core.digests import repr_digest
 
-from .fingerprints import ALWAYS_REPORT_SHARED, MIN_SHARED
+from .fingerprints import ALWAYS_REPORT_SHARED, MIN_SHARE, MIN_SHARED
 
 MAX_GROUPS = 50
 MIN_OVERLAP = 0.8
@@ -20,10 +21,11 @@ MIN_OVERLAP = 0.8
 
 @dataclass(frozen=True)
 class Group:
-    """Code that many teams share. `teams` starts with the team that has the most of it."""
+    """Code that many share. `teams` and `references` start with those that have most of it."""
 
     fingerprints: frozenset[int]
     teams: tuple[int, ...]
+    references: tuple[str, ...] = ()
 
     @property
     def key(self) -> str:
@@ -31,11 +33,14 @@ class Group:
         return repr_digest(sorted(self.fingerprints))[:16]
 
 
-def groups_of(widespread: Mapping[int, Sequence[int]]) -> list[Group]:
+def groups_of(
+    widespread: Mapping[int, Sequence[int]], references: Mapping[int, Sequence[str]] | None = None
+) -> list[Group]:
     """Group fingerprints by the teams that have them, the most code first.
 
     Long passages with different teams stay apart, so that marking the starter code does not hide
-    a solution that some of its users share. Scattered passages form one last group.
+    a solution that some of its users share. Scattered passages form one last group. A single
+    team is a group if it has a solution that many `references` share.
     """
     by_teams: dict[frozenset[int], list[int]] = defaultdict(list)
     for fingerprint, owners in widespread.items():
@@ -50,11 +55,21 @@ def groups_of(widespread: Mapping[int, Sequence[int]]) -> list[Group]:
             merged[teams] = code
         else:
             scattered += code
-    groups = (_group(code, widespread) for code in (*merged.values(), scattered))
-    return [group for group in groups if len(group.teams) > 1]
+    *groups, rest = (
+        _group(code, widespread, references or {}) for code in (*merged.values(), scattered)
+    )
+    groups = [one for one in groups if len(one.teams) > 1 or (one.teams and one.references)]
+    return groups + [rest] * (len(rest.teams) > 1)
 
 
-def _group(code: Sequence[int], widespread: Mapping[int, Sequence[int]]) -> Group:
+def _group(
+    code: Sequence[int],
+    widespread: Mapping[int, Sequence[int]],
+    references: Mapping[int, Sequence[str]],
+) -> Group:
     counts = Counter(team for fingerprint in code for team in widespread[fingerprint])
     teams = (team for team, count in counts.most_common() if count >= MIN_SHARED)
-    return Group(frozenset(code), tuple(teams))
+    outside = Counter(chain.from_iterable(references.get(one, ()) for one in code))
+    needed = max(MIN_SHARED, MIN_SHARE * len(code))
+    keys = (key for key, count in outside.most_common() if count >= needed)
+    return Group(frozenset(code), tuple(teams), tuple(keys))

@@ -1,10 +1,13 @@
-"""The model for code that staff have marked as a course's starter code."""
+"""Models for a course's starter code and reference solutions, and for comparisons with them."""
 
 from __future__ import annotations
 
+from django.conf import settings
 from django.db import models
 
-MAX_FIRST_LINE = 100
+from tournament.core.background.work import Work
+
+MAX_FIRST_LINE = MAX_FILENAME = 100
 
 
 class StarterCode(models.Model):
@@ -26,3 +29,43 @@ class StarterCode(models.Model):
 
     def __str__(self) -> str:
         return self.first_line
+
+
+class ReferenceSource(models.Model):
+    """Reference solutions of a course: either a stored zip, or the submissions of `earlier`."""
+
+    course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")
+    filename = models.CharField(max_length=MAX_FILENAME, blank=True, default="")
+    sha256 = models.CharField(max_length=64, blank=True, default="")
+    solutions = models.PositiveIntegerField(default=0)
+    earlier = models.ForeignKey(
+        "courses.Course", null=True, on_delete=models.PROTECT, related_name="+"
+    )
+    # The instructor of `earlier` who included it.
+    added_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL, null=True, on_delete=models.SET_NULL, related_name="+"
+    )
+
+    class Meta:
+        ordering = ["pk"]
+
+    def __str__(self) -> str:
+        return str(self.earlier or self.filename)
+
+
+class SimilarityCheck(Work):
+    """A tournament's `Comparison` with reference solutions, for one `inputs_digest`."""
+
+    tournament = models.ForeignKey(
+        "tournaments.Tournament", on_delete=models.DO_NOTHING, db_constraint=False, related_name="+"
+    )
+    inputs = models.CharField(max_length=64)
+    result = models.JSONField(null=True, default=None)
+
+    class Meta(Work.Meta):
+        constraints = [
+            models.UniqueConstraint(fields=["tournament", "inputs"], name="similarity_checked_once")
+        ]
+
+    def __str__(self) -> str:
+        return f"code similarity in tournament {self.tournament_id}"

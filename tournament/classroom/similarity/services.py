@@ -1,15 +1,28 @@
-"""Marking shared code as a course's starter code, and undoing that."""
+"""Changing what a course's code is compared with: its starter code and reference solutions."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from django.db import transaction
 
+from tournament.classroom.submission_import import staging
+from tournament.core.database.locks import lock_rows
+from tournament.core.errors import Refusal
+from tournament.core.files import store
 from tournament.core.sanitize import plain_text
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
+from tournament.domain.files.references import release
 
+from .course_references import includable_courses, sources_of
 from .groups import Group
-from .models import MAX_FIRST_LINE, StarterCode
+from .models import MAX_FILENAME, MAX_FIRST_LINE, ReferenceSource, StarterCode
+from .reference_zips import Packed, pack_solutions
+
+MAX_SOURCES = 20
 
 
 @transaction.atomic
@@ -26,3 +39,55 @@ def mark_starter_code(*, course: Course, group: Group, sample: str) -> None:
 @transaction.atomic
 def unmark_starter_code(*, course: Course, key: str) -> None:
     StarterCode.objects.filter(course=lock(course), key=key).delete()
+
+
+def add_zip(*, course: Course, filename: str, chunks: Iterable[bytes], by: User) -> Packed:
+    """Store the solutions in an upload. Raises DownloadError, Refusal or OSError."""
+    with staging.READ_LOCK, staging.temporary_copy(course, filename, chunks) as path:
+        packed = pack_solutions(path)
+    with transaction.atomic():
+        row = _with_space(lock(course))
+        sha256 = store.put(packed.data)
+        if same := ReferenceSource.objects.filter(course=row, sha256=sha256).first():
+            raise Refusal(f"These solutions have already been added, as {same}.")
+        name = path.name[:MAX_FILENAME]
+        ReferenceSource.objects.create(
+            course=row, filename=name, sha256=sha256, solutions=packed.solutions
+        )
+        _log(row, by, "Added a file of reference solutions.")
+    return packed
+
+
+@transaction.atomic
+def include_course(*, course: Course, earlier: int, by: User) -> None:
+    """Raises Refusal unless `by` teaches the `earlier` course."""
+    lock_rows(Course.objects.filter(pk__in=[course.pk, earlier]))
+    row = _with_space(lock(course))
+    if not includable_courses(by, row).filter(pk=earlier).exists():
+        raise Refusal("You can include only other courses that you teach, and each only once.")
+    ReferenceSource.objects.update_or_create(
+        course=row, earlier_id=earlier, defaults={"added_by": by}
+    )
+    _log(row, by, "Included another course's submissions as reference solutions.")
+
+
+@transaction.atomic
+def remove_references(*, course: Course, source: int, by: User) -> None:
+    row = lock(course)
+    if found := ReferenceSource.objects.filter(course=row, pk=source):
+        _log(row, by, "Removed reference solutions.")
+        release(found)
+        found.delete()
+
+
+def _with_space(course: Course) -> Course:
+    if sources_of(course.pk).count() >= MAX_SOURCES:
+        raise Refusal(
+            f"A course can have {MAX_SOURCES} files and courses as references. Remove one first."
+        )
+    return course
+
+
+def _log(course: Course, actor: User, sentence: str) -> None:
+    """The log names no source, because it would outlive that source's deletion."""
+    CourseEvent.objects.create(course=course, actor=actor, sentence=sentence)

@@ -13,6 +13,10 @@ class DownloadError(Exception):
     """Raised when an entire download cannot be read. `str()` is a message for the instructor."""
 
 
+class TooManySubmissions(DownloadError):
+    pass
+
+
 @dataclass(frozen=True)
 class Person:
     """A submitter, as far as the download identifies them. Unknown values are empty.
@@ -95,7 +99,8 @@ class Download:
     `ignored` has the paths of receipts, notes and other files that contain no code.
 
     `engines` has an item for each current submission that is no baseline, whether or not it can
-    play: the copy of a contest engine among its files, or None.
+    play: the copy of a contest engine among its files, or None. `own_engine` is the first one
+    among the baselines' files.
     """
 
     teams: tuple[FoundTeam, ...]
@@ -105,3 +110,4 @@ class Download:
     superseded: tuple[Superseded, ...] = ()
     ignored: tuple[str, ...] = ()
     engines: tuple[EngineCopy | None, ...] = ()
+    own_engine: EngineCopy | None = None

@@ -14,6 +14,7 @@ from tournament.classroom.submission_downloads.names import distinct_names, vali
 from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.timestamps import sort_key
 from tournament.classroom.submission_downloads.tree import printable
+from tournament.core.plurals import listed
 from tournament.domain.accounts.names import same_name_key
 
 
@@ -54,8 +55,11 @@ def summarise(
         for one in current
         if one.reason
     ]
-    messages = [*warnings, *(one.submission.warning for one in named if not one.reason)]
-    messages += [_starter_warning(one, name_of[id(one)]) for one in named if one.is_starter]
+    messages = [
+        *warnings,
+        _several_agents_warning([one.submission for one in named if not one.reason]),
+    ]
+    messages.append(_starter_warning({name_of[id(one)]: one for one in named if one.is_starter}))
     messages += copy_warnings(one.submission for one in named if not one.reason)
     for group in namesakes:
         if playing := [
@@ -74,13 +78,36 @@ def summarise(
         superseded=tuple(old for one in outcomes for old in one.submission.superseded),
         ignored=tuple(leftovers.ignored),
         engines=tuple(one.engine for one in named if not one.submission.baseline),
+        own_engine=next(
+            (one.engine for one in current if one.submission.baseline and one.engine), None
+        ),
     )
 
 
-def _starter_warning(outcome: Outcome, name: str) -> str:
-    others = ", ".join(outcome.other_agents)
-    also = f" It also has {others}." if others else ""
-    return f"{name} plays with {outcome.main}, which looks like unchanged starter code.{also}"
+def _several_agents_warning(playing: Sequence[Submission]) -> str:
+    doubtful = [one for one in playing if one.warning]
+    if len(doubtful) < 2:
+        return "".join(one.warning for one in doubtful)
+    return (
+        f"{listed([one.path for one in doubtful])} contain several agents and were each read as "
+        "one team. If one contains several teams, move them into a download of their own."
+    )
+
+
+def _starter_warning(teams: Mapping[str, Outcome]) -> str:
+    def others(outcome: Outcome, text: str) -> str:
+        return text.format(", ".join(outcome.other_agents)) if outcome.other_agents else ""
+
+    if len(teams) == 1:
+        ((name, one),) = teams.items()
+        also = others(one, " It also has {}.")
+        return f"{name} plays with {one.main}, which looks like unchanged starter code.{also}"
+    # Teams with another agent come first, because they may have meant that one.
+    ordered = sorted(teams.items(), key=lambda item: not item[1].other_agents)
+    names = listed([name + others(one, " (also has {})") for name, one in ordered])
+    return (
+        names and f"{len(teams)} teams play with what looks like unchanged starter code: {names}."
+    )
 
 
 def _key(submission: Submission) -> str:

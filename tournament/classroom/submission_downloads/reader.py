@@ -17,7 +17,11 @@ from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads import disk
 from tournament.classroom.submission_downloads.accounting import unused_versions
 from tournament.classroom.submission_downloads.attempts import merge
-from tournament.classroom.submission_downloads.contents import Download, DownloadError
+from tournament.classroom.submission_downloads.contents import (
+    Download,
+    DownloadError,
+    TooManySubmissions,
+)
 from tournament.classroom.submission_downloads.discovery import Discovery
 from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
 from tournament.classroom.submission_downloads.main_files import is_starter, other_agents
@@ -45,13 +49,15 @@ def read_downloads(
     save: Callable[[bytes], object] | None = None,
     limits: Limits | None = None,
     download_limits: DownloadLimits | None = None,
+    any_main: bool = False,
 ) -> Download:
     """Return the teams in `paths` and `baselines`, and the submissions that cannot play.
 
     Each path is a zip file, a tar file, a folder or a Python file, and contains a class or a single
     team. Folders in `exclude` are ignored. `mains` maps a submission's path to the file or archive
     that is to play. `save` is called with each team's canonical zip, and its exceptions are not
-    caught. `limits` apply to each submission.
+    caught. `limits` apply to each submission. `any_main` is for code that will not play: of
+    several possible main files, the first is taken.
 
     Raises `DownloadError` if a path is unreadable, contains no submissions or exceeds a limit.
     """
@@ -67,7 +73,9 @@ def read_downloads(
             _check_count(len(outcomes) + 1, path, discovery.usage.limits)
             marked = replace(submission, baseline=True) if is_baseline else submission
             outcome = _read(marked, (mains or {}).get(marked.path, ""), limits, save)
-            outcomes.append(replace(outcome, engine=_engine(marked, limits)))
+            if any_main and outcome.reason and outcome.other_agents:
+                outcome = _read(marked, outcome.other_agents[0], limits, save)
+            outcomes.append(replace(outcome, engine=None if any_main else _engine(marked, limits)))
         if len(outcomes) == before and not any(path in other.parents for other in given):
             raise DownloadError(
                 f"{_shown(path)} contains no submissions. Use a download from a learning "
@@ -107,7 +115,7 @@ def _root(path: Path, excluded: Collection[Path], discovery: Discovery) -> Entry
 
 def _check_count(count: int, path: Path, limits: DownloadLimits) -> None:
     if count > limits.submissions:
-        raise DownloadError(
+        raise TooManySubmissions(
             f"{_shown(path)} exceeds the limit of {limits.submissions:,} submissions. Split the "
             "class into several tournaments."
         )
@@ -146,7 +154,7 @@ def _read(
 
 def _engine(submission: Submission, limits: Limits) -> EngineCopy | None:
     """Look at the files as submitted, because a team may lose its engine or be rejected."""
-    if submission.problem or submission.baseline:
+    if submission.problem:
         return None
     try:
         return find_engine(merge(submission.attempts, limits).files)

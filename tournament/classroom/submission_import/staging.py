@@ -12,12 +12,13 @@ import re
 import secrets
 import shutil
 import time
-from collections.abc import Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, replace
 from datetime import datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from threading import Lock
 from typing import Any
 
 from django.conf import settings
@@ -45,6 +46,7 @@ GONE = (
     "This download has already been imported, or it was discarded. To import it again, upload it"
     " again."
 )
+READ_LOCK = Lock()  # limits memory use to one download at a time
 _TOKEN = re.compile(r"[0-9a-f]{32}")
 _MAX_NAME_LENGTH = 60  # characters; a file system allows 255 bytes
 
@@ -91,7 +93,7 @@ def stage(course: Course, filename: str, chunks: Iterable[bytes]) -> StagedDownl
     folder, filename = _folder_of(course.pk) / secrets.token_hex(16), display_filename(filename)
     folder.mkdir(mode=0o700, parents=True)
     try:
-        download = with_group_keys(_read(folder, filename, chunks), course)
+        download = with_group_keys(_read(course, folder, filename, chunks), course)
         reports = {
             one.key: first_report(replace(read_archive(folder / one.sha256), remarks=one.remarks))
             for one in download.teams
@@ -122,6 +124,7 @@ def load(course: Course, token: str) -> StagedDownload | None:
         superseded=tuple(Superseded(**one) for one in parts.get("superseded", ())),
         ignored=tuple(parts.get("ignored", ())),
         engines=tuple(one and EngineCopy(**one) for one in parts.get("engines", ())),
+        own_engine=(own := parts.get("own_engine")) and EngineCopy(**own),
     )
     return StagedDownload(folder, document["filename"], download, document["reports"])
 
@@ -157,17 +160,25 @@ def _is_expired(folder: Path) -> bool:
         return False
 
 
-def _read(folder: Path, filename: str, chunks: Iterable[bytes]) -> Download:
+@contextmanager
+def temporary_copy(course: Course, filename: str, chunks: Iterable[bytes]) -> Iterator[Path]:
+    """Put an upload on disk under its own name, which the reader uses in its messages."""
+    _folder_of(course.pk).mkdir(mode=0o700, parents=True, exist_ok=True)
+    name = display_filename(filename)[-_MAX_NAME_LENGTH:].lstrip(".") or "download"
+    with TemporaryDirectory(dir=_folder_of(course.pk), ignore_cleanup_errors=True) as temporary:
+        with Path(temporary, name).open("wb") as file:
+            file.writelines(chunks)
+        yield Path(temporary, name)
+
+
+def _read(course: Course, folder: Path, filename: str, chunks: Iterable[bytes]) -> Download:
     def save(data: bytes) -> None:
         (folder / hashlib.sha256(data).hexdigest()).write_bytes(data)
 
-    limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
-    with TemporaryDirectory(dir=folder) as temporary:
-        # The reader uses the file's name in its messages.
-        path = Path(temporary, filename[-_MAX_NAME_LENGTH:].lstrip(".") or "download")
-        with path.open("wb") as file:
-            file.writelines(chunks)
-        return read_downloads([path], save=save, limits=limits)
+    with temporary_copy(course, filename, chunks) as path:
+        return read_downloads(
+            [path], save=save, limits=Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
+        )
 
 
 def _found_team(fields: dict[str, Any]) -> FoundTeam:

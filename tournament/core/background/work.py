@@ -296,7 +296,7 @@ class Kind:
       process claims the rows, and background workers ignore them.
     - `label` is a plural noun for display, such as "submission checks".
     - `due` filters the queued rows down to those that should start automatically.
-    - `is_long_running` is for work that limits its own fuel and CPU time, and may take any time
+    - `is_long_running` is for work that limits its own fuel or input, and may take any time
       on a busy server. Its lease is renewed automatically, and Celery's usual limit does not apply.
     """
 

@@ -61,6 +61,7 @@ REFERENCES = (
     Reference("submissions", "agents.Agent", "sha256"),
     Reference("submissions", "tournaments.Job", "spec__teams", _in_teams),
     Reference("course libraries", "games.CourseLibrary", "sha256"),
+    Reference("reference solutions", "similarity.ReferenceSource", "sha256"),
     Reference("replays", "tournaments.Match", "replay_sha256"),
     Reference("agent logs", "tournaments.Job", "first_logs"),
     Reference("agent logs", "tournaments.Job", "second_logs"),

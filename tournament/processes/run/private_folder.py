@@ -33,6 +33,10 @@ class PrivateFolder:
         return self.path / "teams"
 
     @property
+    def similarity(self) -> Path:
+        return self.path / "similarity"
+
+    @property
     def log(self) -> Path:
         return self.path / "run.log"
 

@@ -2,37 +2,26 @@
 
 from __future__ import annotations
 
-from itertools import islice
 from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
-from django.http import HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import redirect, render
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.classroom.similarity import services
-from tournament.classroom.similarity.fingerprints import (
-    Files,
-    Passage,
-    fingerprints_of,
-    shared_passages,
-)
-from tournament.classroom.similarity.groups import Group
-from tournament.classroom.similarity.sources import (
-    code_of,
-    comparison,
-    entries_of,
-    group_passages,
-    starter_code_of,
-    write_sources,
-)
+from tournament.classroom.similarity import background, services
+from tournament.classroom.similarity.course_references import references_of
+from tournament.classroom.similarity.models import SimilarityCheck
+from tournament.classroom.similarity.references import NO_REFERENCES
+from tournament.classroom.similarity.sources import entries_of, starter_code_of, write_sources
+from tournament.core.background.work import WorkState
 from tournament.core.errors import Refusal
 from tournament.core.files.downloads import build_temp_file, download
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
@@ -40,7 +29,12 @@ from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.views.pages import PER_PAGE
 
-MAX_PASSAGES, MAX_PASSAGE_LENGTH = 30, 20_000  # on the page of a pair or a group
+from .presenters import Findings, GroupRow
+
+_FAILED = (
+    "The comparison with the reference solutions failed, so this page compares only the teams. "
+    "Open it again in ten minutes to retry. The server's log has the error."
+)
 
 
 @never_cache
@@ -60,37 +54,52 @@ def archive(request: HttpRequest, slug: str) -> HttpResponseBase:
 @requires(Resource.STAFF)
 def pairs(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    entries = {entry.number: entry for entry in entries_of(tournament)}
-    result = comparison(tournament, list(entries.values()))
-    found = [(one, entries[one.first], entries[one.second]) for one in result.pairs]
-    context = {
-        "page": Paginator(found, PER_PAGE).get_page(request.GET.get("page")),
-        "groups": [(one, [entries[number] for number in one.teams]) for one in result.groups],
-        "starter_code": starter_code_of(tournament),
+    check = _check(tournament)
+    context: dict[str, Any] = {
+        "is_pending": check and not check.is_over,
+        "failure": _FAILED if check and check.state == WorkState.FAILED else "",
+        "starter_code": starter_code_of(tournament.course_id),
         "may_mark": not course_of(request).archived_at,
-        "published": sum(entry.agent.published for entry in entries.values()),
-        "cut": [(entries[number], names) for number, names in sorted(result.cut.items())],
     }
+    if not context["is_pending"]:
+        findings = _findings(tournament)
+        page = Paginator(findings.pairs, PER_PAGE).get_page(request.GET.get("page"))
+        context |= findings.overview() | {"page": page}
     return render_tab(request, tournament, "similar", "similarity/pairs.html", **context)
+
+
+@never_cache
+@require_safe
+@requires(Resource.STAFF)
+def progress(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = get_tournament(request, slug)
+    check = _check(tournament)
+    context = {"tournament": tournament, "is_pending": check and not check.is_over}
+    return render(request, "similarity/_progress.html", context)
 
 
 @require_safe
 @requires(Resource.STAFF)
 def pair(request: HttpRequest, slug: str, first: int, second: int) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    entries = [get_object_or_404(entries_of(tournament), number=one) for one in (first, second)]
-    code = [code_of(entry.agent).files for entry in entries]
-    result = comparison(tournament, list(entries_of(tournament)))
-    found = shared_passages(fingerprints_of(code[0]), fingerprints_of(code[1]), result.shared)
-    context = {
-        "tournament": tournament,
-        "title": " and ".join(entry.team.name for entry in entries),
-        "passages": [
-            list(map(_passage_context, entries, code, both)) for both in found[:MAX_PASSAGES]
-        ],
-        "more": len(found[MAX_PASSAGES:]),
-        "cut": [(one, result.cut[one.number]) for one in entries if one.number in result.cut],
-    }
+    findings = _findings(tournament)
+    if not findings.entries.keys() >= {first, second}:
+        raise Http404("There is no such team in this tournament.")
+    context = findings.pair(first, second) | {"tournament": tournament}
+    return render(request, "similarity/pair.html", context)
+
+
+@never_cache
+@require_safe
+@requires(Resource.STAFF)
+def match(request: HttpRequest, slug: str, first: int, key: str) -> HttpResponse:
+    """Only a listed match has a page, so nobody can browse another course's code."""
+    tournament = get_tournament(request, slug)
+    findings = _findings(tournament)
+    if not any((one.team, one.reference) == (first, key) for one in findings.result.matches):
+        messages.info(request, "This match is not in the current comparison.")
+        return redirect("similarity:pairs", slug)
+    context = findings.pair(first, key) | {"tournament": tournament}
     return render(request, "similarity/pair.html", context)
 
 
@@ -98,21 +107,13 @@ def pair(request: HttpRequest, slug: str, first: int, second: int) -> HttpRespon
 @requires(Resource.STAFF)
 def group(request: HttpRequest, slug: str, key: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
+    findings = _findings(tournament)
     try:
-        found, members = _get_group(tournament, key)
+        context = findings.group(_get_group(findings, key))
     except Refusal as refusal:
         messages.info(request, str(refusal))
         return redirect("similarity:pairs", slug)
-    passages = list(islice(group_passages(found, members), MAX_PASSAGES + 1))
-    context = {
-        "tournament": tournament,
-        "title": f"Code that {len(members)} teams share",
-        "key": key,
-        "members": members,
-        "passages": [_passage_context(*one) for one in passages[:MAX_PASSAGES]],
-        "has_more": len(passages) > MAX_PASSAGES,
-        "may_mark": not course_of(request).archived_at,
-    }
+    context |= {"tournament": tournament, "may_mark": not course_of(request).archived_at}
     return render(request, "similarity/group.html", context)
 
 
@@ -121,9 +122,10 @@ def group(request: HttpRequest, slug: str, key: str) -> HttpResponse:
 def mark(request: HttpRequest, slug: str, key: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
     with flash_result(request, "Marked as starter code. It is now ignored in this course."):
-        found, members = _get_group(tournament, key)
-        sample = _passage_context(*next(group_passages(found, members)))["text"]
-        services.mark_starter_code(course=tournament.course, group=found, sample=sample)
+        findings = _findings(tournament)
+        row = _get_group(findings, key)
+        sample = findings.group(row)["passages"][0].text
+        services.mark_starter_code(course=tournament.course, group=row.group, sample=sample)
     return redirect("similarity:pairs", slug)
 
 
@@ -136,14 +138,24 @@ def unmark(request: HttpRequest, slug: str, key: str) -> HttpResponse:
     return redirect("similarity:pairs", slug)
 
 
-def _get_group(tournament: Tournament, key: str) -> tuple[Group, list[Entry]]:
-    entries = {entry.number: entry for entry in entries_of(tournament)}
-    for one in comparison(tournament, list(entries.values())).groups:
-        if one.key == key:
-            return one, [entries[number] for number in one.teams]
+def _check(tournament: Tournament) -> SimilarityCheck | None:
+    """Return None if the course has no reference solutions."""
+    if not (references := references_of(tournament.course_id)):
+        return None
+    return background.current_check(tournament, list(entries_of(tournament)), references)
+
+
+def _findings(tournament: Tournament) -> Findings:
+    """The reference solutions are left out until a worker has compared them."""
+    entries, references = list(entries_of(tournament)), references_of(tournament.course_id)
+    check = background.current_check(tournament, entries, references) if references else None
+    if check and (result := background.result_of(check)):
+        return Findings(result, entries, references)
+    return Findings(background.between_teams(tournament, entries), entries, NO_REFERENCES)
+
+
+def _get_group(findings: Findings, key: str) -> GroupRow:
+    for row in findings.groups:
+        if row.group.key == key:
+            return row
     raise Refusal("This group has changed, or has already been marked as starter code.")
-
-
-def _passage_context(entry: Entry, code: Files, passage: Passage) -> dict[str, Any]:
-    lines = code[passage.file].split("\n")[passage.first - 1 : passage.last]
-    return {"entry": entry, "passage": passage, "text": "\n".join(lines)[:MAX_PASSAGE_LENGTH]}

@@ -37,7 +37,7 @@ class ImportReview:
 
     @cached_property
     def other_rules(self) -> RulesNotice | None:
-        return rules_notice(self.download.engines, self.rules)
+        return rules_notice(self.download.engines, self.rules, self.download.own_engine)
 
     @property
     def suggested_rules(self) -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-from threading import Lock
 
 from django.conf import settings
 from django.contrib import messages
@@ -30,7 +29,6 @@ log = logging.getLogger(__name__)
 
 NOT_STORED = "The server could not store the files, and nothing was imported. Its disk may be full."
 _ANSWER_FIELDS = ("team-", "duplicate-", "newer", "unmatched", "deadline", "late", "names")
-_READ_LOCK = Lock()  # limits memory use to one download at a time
 
 
 def _size_limit(request: HttpRequest) -> int:
@@ -48,7 +46,7 @@ def upload(request: HttpRequest) -> HttpResponse:
     if form.is_valid():
         file = form.cleaned_data["file"]
         try:
-            with _READ_LOCK:
+            with staging.READ_LOCK:
                 staged = staging.stage(course, file.name, file.chunks())
             return redirect("submission_import:review", staged.token)
         except DownloadError as error:

@@ -11,7 +11,7 @@ from tests.tournament.simulated_term import update_ratings
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.models import CalculatedGrade, OverrideEvent, Recalculation
 from tournament.classroom.lti.models import Connection, Transfer
-from tournament.classroom.similarity.models import StarterCode
+from tournament.classroom.similarity.models import ReferenceSource, SimilarityCheck, StarterCode
 from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.models import User, no_address
 from tournament.domain.agents.models import (
@@ -77,6 +77,8 @@ def fill_remaining_tables(course, job, user):
         transfer.grades.create(person=person)
         ImportedSubmitter.objects.create(course=course, key="key", team=team)
         StarterCode.objects.create(course=course, key="key", fingerprints=[], teams=6)
+        ReferenceSource.objects.create(course=course, filename="solutions.zip")
+        SimilarityCheck.objects.create(tournament=job.tournament, inputs="digest")
         MergedAccount.objects.create(person=person)
         event = CourseEvent.objects.create(course=course, actor=user, agent=job.first.agent)
         shared = scheme.overrides.get(team=team)

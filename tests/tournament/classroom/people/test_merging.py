@@ -37,6 +37,7 @@ OF_THE_ACCOUNT = """
 AUTHORS_OF_ACTIONS = """
     agents.Agent.added_by agents.CourseEvent.actor courses.Enrolment.invited_by
     grades.Override.actor layouts.CourseLayout.added_by tournaments.AuditEvent.actor
+    similarity.ReferenceSource.added_by
     notices.Announcement.author notices.StaffMessage.sender courses.DeletedCourse.actor
     tournaments.Tournament.created_by volunteers.ProjectEvent.actor volunteers.Volunteer.admitted_by
 """

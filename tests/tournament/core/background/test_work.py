@@ -206,7 +206,7 @@ def test_the_lease_of_long_running_work_is_renewed_while_it_runs(fake_queue, mon
     assert Chore.objects.get().state == WorkState.DONE
 
 
-def test_only_sandboxed_work_may_outlast_a_lease(monkeypatch, settings):
+def test_only_work_with_its_own_limits_may_outlast_a_lease(monkeypatch, settings):
     limits = {}
 
     def send_task(name, arguments, *, queue, soft_time_limit, **options):
@@ -215,4 +215,4 @@ def test_only_sandboxed_work_may_outlast_a_lease(monkeypatch, settings):
     monkeypatch.setattr(wakeups.app, "send_task", send_task)
     wakeups._publish((kind.name, 1) for kind in work.kinds())
     long = {kind for kind, seconds in limits.items() if seconds > work.LEASE.total_seconds()}
-    assert long == {"checks", "rechecks", "timeouts"}
+    assert long == {"checks", "rechecks", "timeouts", "similarity"}

@@ -57,6 +57,7 @@ NOT_REFERENCES = {
     "ratings.TournamentRating": "faults pairs places ratings ratings_key",
     "ratings.VersionRating": "kept",
     "series.Series": "also pattern teams weekdays without",
+    "similarity.SimilarityCheck": "inputs result",
     "similarity.StarterCode": "fingerprints",
     "standings.EntryTotals": "against",
     "standings.SiteTotals": "statistics",

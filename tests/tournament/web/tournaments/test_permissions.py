@@ -65,6 +65,8 @@ WALK = [
     *(Endpoint(path, allow(I)) for path in INSTRUCTOR_PAGES),
     *(Endpoint(TOURNAMENT + page, allow(T, I)) for page in STAFF_PAGES),
     Endpoint(f"{TOURNAMENT}live/staff-feed/", allow(T, I)),
+    *(Endpoint(f"{TOURNAMENT}similar/{page}/", allow(T, I)) for page in ("progress", "1/abc")),
+    *(Endpoint("/instructor/references/", allow(T, I), method) for method in ("get", "post")),
     *(
         Endpoint(f"{TOURNAMENT}similar/groups/abc/{page}", allow(T, I), method)
         for page, method in (("", "get"), ("mark/", "post"), ("unmark/", "post"))

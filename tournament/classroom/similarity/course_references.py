@@ -1,0 +1,81 @@
+"""The reference solutions of a course: its stored zips, and other courses' submissions.
+
+Nothing is copied from another course, so whatever is deleted there is gone here too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from functools import cached_property, partial
+
+from django.db.models import Exists, OuterRef, Q, QuerySet
+
+from tournament.classroom.privacy.deletion import FORMER_TEAM_SLUG
+from tournament.core.files import store
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.active_version import active_versions
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.models import TEACHING, Course, Enrolment
+
+from .fingerprints import Files
+from .library_code import library_digests
+from .models import ReferenceSource
+from .reference_zips import SolutionZip
+from .references import References, Solutions
+from .sources import code_of
+
+
+class CourseSolutions:
+    """Each student team's active submission, unless its author's account has been deleted."""
+
+    def __init__(self, course: int) -> None:
+        self._course = course
+
+    @cached_property
+    def _agents(self) -> dict[int, Agent]:
+        teams = Team.objects.filter(course=self._course, is_baseline=False)
+        teams = teams.exclude(slug__startswith=FORMER_TEAM_SLUG)
+        active = active_versions(teams, Agent.objects.filter(state=AgentState.READY))
+        kept = active.exclude(uploaded_by__is_active=False, uploaded_by__is_placeholder=False)
+        return {agent.pk: agent for agent in kept.order_by("pk")}
+
+    @property
+    def version(self) -> object:
+        return list(self._agents)
+
+    def names(self) -> dict[int, str]:
+        return {key: agent.team.name for key, agent in self._agents.items()}
+
+    def code(self, numbers: Collection[int] | None = None) -> Iterator[tuple[int, Files]]:
+        libraries = library_digests(self._course)
+        for key in self._agents if numbers is None else numbers:
+            yield key, code_of(self._agents[key], libraries).files
+
+
+def sources_of(course: int) -> QuerySet[ReferenceSource]:
+    """Another course counts only while the person who included it still teaches it."""
+    teaches = Exists(_teaching().filter(course=OuterRef("earlier"), user=OuterRef("added_by")))
+    rows = ReferenceSource.objects.filter(Q(earlier=None) | Q(teaches), course=course)
+    return rows.select_related("earlier")
+
+
+def references_of(course: int) -> References:
+    return References({row.pk: (str(row), solutions_of(row)) for row in sources_of(course)})
+
+
+def solutions_of(row: ReferenceSource) -> Solutions:
+    if row.earlier_id:
+        return CourseSolutions(row.earlier_id)
+    return SolutionZip(row.sha256, partial(store.path, row.sha256))
+
+
+def includable_courses(user: User, course: Course) -> QuerySet[Course]:
+    """Return the other courses that the user teaches, except those that are included."""
+    taught = Course.objects.filter(pk__in=_teaching().filter(user=user.pk).values("course"))
+    included = [row.earlier_id for row in sources_of(course.pk) if row.earlier_id]
+    return taught.exclude(pk__in=[course.pk, *included])
+
+
+def _teaching() -> QuerySet[Enrolment]:
+    return Enrolment.objects.filter(role__in=TEACHING, has_left=False, course__deleted_at=None)

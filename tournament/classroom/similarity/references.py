@@ -1,0 +1,58 @@
+"""Reference solutions: code from outside a tournament, which is compared but never run.
+
+This module does not use the database.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Protocol
+
+from .fingerprints import Files
+
+
+class Solutions(Protocol):
+    """The solutions of one source, such as a zip file, by their numbers."""
+
+    @property
+    def version(self) -> object:
+        """A value that changes whenever the solutions' code does."""
+
+    def names(self) -> dict[int, str]: ...
+
+    def code(self, numbers: Collection[int] | None = None) -> Iterator[tuple[int, Files]]:
+        """Yield the solutions one at a time, so that they need not fit into memory together."""
+
+
+@dataclass(frozen=True)
+class References:
+    """`sources` has a title and solutions by number. A solution's key joins the two numbers."""
+
+    sources: Mapping[int, tuple[str, Solutions]]
+
+    def __bool__(self) -> bool:
+        return bool(self.sources)
+
+    @property
+    def version(self) -> list[object]:
+        return [(number, one.version) for number, (_, one) in self.sources.items()]
+
+    def names(self) -> dict[str, str]:
+        return {
+            f"{source}-{number}": f"{name} ({title})"
+            for source, (title, solutions) in self.sources.items()
+            for number, name in solutions.names().items()
+        }
+
+    def all_code(self) -> Iterator[tuple[str, Files]]:
+        for source, (_, solutions) in self.sources.items():
+            yield from ((f"{source}-{number}", files) for number, files in solutions.code())
+
+    def code_of(self, key: str) -> Files:
+        """`key` must be among the `names`."""
+        source, number = map(int, key.split("-"))
+        return dict(self.sources[source][1].code([number]))[number]
+
+
+NO_REFERENCES = References({})
