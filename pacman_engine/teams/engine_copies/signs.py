@@ -17,6 +17,7 @@ MAX_FILE_BYTES = 500_000
 MAX_CANDIDATES = 5
 _FULL_SIGHT_FROM = 128
 _NOISE_RANGE = 13
+_TEAM_SIZE = 2
 _BYPASSED = {"sight": "all", "distances": "none"}
 _FUNCTIONS = (
     *("makeObservation", "applyAction", "consume", "checkDeath"),
@@ -26,7 +27,12 @@ _FIXED = {"MIN_FOOD": MIN_FOOD, "SCARED_TIME": SCARED_TIME, "COLLISION_TOLERANCE
 _POINTS = {"KILL_POINTS": "kill_points", "CRASH_PENALTY": "forfeit_points"}
 _PLAIN = {*_FIXED, *_POINTS, "SIGHT_RANGE", "SONAR_NOISE_RANGE", "TOTAL_FOOD", "DUMP_FOOD_ON_DEATH"}
 _COMPUTED = {"SONAR_NOISE_VALUES", "DIR_SCRIPT"}
-_NUMBER = re.compile(r"[-+]?(?:[0-9][0-9_]{0,14}(?:\.[0-9]{0,15})?|\.[0-9]{1,15})")
+_NUMBER = re.compile(
+    r"[-+]?(?:[0-9][0-9_]{0,40}(?:\.[0-9]{0,15})?|\.[0-9]{1,15})(?:[eE]\+?[0-9]{1,2})?"
+)
+_UNLIMITED = re.compile(
+    r"""sys\.max(?:size|int)|\w++\.inf|float\(["']{2}\)|(?:2|10) *+\*\* *+[1-9][0-9](?: *+- *+1)?"""
+)
 _TRUTH = {"True": 1.0, "False": 0.0}
 
 # These patterns match folded code.
@@ -37,6 +43,9 @@ _CALLS_MANHATTAN = re.compile(r"manhattandistance *+\(")
 _SCORES = re.compile(r"\.scorechange *+(?:[-+]=|= *+[\w.]{1,60}\.scorechange *+[-+])")
 _CALLS_CONSUME = re.compile(r"\bconsume *+\(")
 _ASSIGNS_ROLE = re.compile(r"\.ispacman *+=(?!=)")
+_CREATES_TEAM = re.compile(r"\bcreateteam\w{0,20}+ *+\(([^()]{0,300}+)\)")
+_INDEX = re.compile(r"\[[0-9]\]")
+_COUNTS_INDICES = re.compile(r"\bindices *+=[^\n]{0,100}?\bx?range\( *+([1-9]) *+\)")
 _USES_RANDOM = re.compile(r"\brand(?:om|int|range)\b")
 
 
@@ -113,6 +122,8 @@ def _options(engine: Outline, *, is_bypassed: bool) -> dict[str, Value]:
     if missing := [name for name in _FUNCTIONS if folded(name) not in engine.functions]:
         raise _Unsupported(f"has no function {missing[0]}")
     code = engine.functions
+    if (size := _team_size(code.get("loadagents", ""))) != _TEAM_SIZE:
+        raise _Unsupported(f"creates teams of {size} instead of {_TEAM_SIZE} agents")
     food = _food(code["applyaction"], code["consume"])
     carries = food == "returned"
     if bool(values.get("DUMP_FOOD_ON_DEATH", carries)) != carries:
@@ -126,6 +137,15 @@ def _options(engine: Outline, *, is_bypassed: bool) -> dict[str, Value]:
     }
 
 
+def _team_size(load_agents: str) -> int:
+    """Count the indices that are passed to `createTeam`, or else those that are prepared."""
+    call = _CREATES_TEAM.search(load_agents)
+    if indices := _INDEX.findall(call[1]) if call else ():
+        return len(indices)
+    counted = _COUNTS_INDICES.search(load_agents)
+    return int(counted[1]) if counted else _TEAM_SIZE
+
+
 def _values(constants: Mapping[str, str]) -> dict[str, float]:
     values = {}
     for name, text in constants.items():
@@ -133,6 +153,8 @@ def _values(constants: Mapping[str, str]) -> dict[str, float]:
             continue
         if name not in _PLAIN:
             raise _Unsupported(f"has the unknown constant {name[:40]}")
+        if name == "SIGHT_RANGE" and _UNLIMITED.fullmatch(text):
+            text = str(_FULL_SIGHT_FROM)
         if text not in _TRUTH and not _NUMBER.fullmatch(text):
             raise _Unsupported(f"does not set {name} to a plain value")
         values[name] = _TRUTH[text] if text in _TRUTH else float(text.replace("_", ""))
@@ -158,6 +180,8 @@ def _view(observation: str, values: Mapping[str, float]) -> dict[str, Value]:
         _require(values, "SIGHT_RANGE", SIGHT_RANGE)
     if not _ASSIGNS_DISTANCES.search(observation):
         distances = "none"
+    elif _CALLS_NOISY.search(observation) and values.get("SONAR_NOISE_RANGE") == 1:
+        distances = "exact"  # The only possible error is 0.
     elif _CALLS_NOISY.search(observation):
         _require(values, "SONAR_NOISE_RANGE", _NOISE_RANGE)
         distances = "noisy"

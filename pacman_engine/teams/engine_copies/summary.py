@@ -23,13 +23,21 @@ class RulesNotice(NamedTuple):
     rest: str
 
 
-def rules_notice(engines: Sequence[EngineCopy | None], in_use: Rules) -> RulesNotice | None:
+def rules_notice(
+    engines: Sequence[EngineCopy | None], in_use: Rules, own: EngineCopy | None = None
+) -> RulesNotice | None:
     """Summarise the engines that contradict the rules in use. `engines` has an item per submission.
 
     An unchanged engine contradicts nothing, because a course that changes the rules here has no
     reason to hand out a changed engine. Rules that fewer engines have than the rules in use, or
-    than the standard rules, are probably a student's experiment and are not suggested.
+    than the standard rules, are probably a student's experiment and are not suggested. The
+    instructor's `own` engine outranks all others.
     """
+    if own and own.rules != CLASSIC.name and not own.may_play(in_use):
+        finding = (
+            f"The course's own files contain an engine {_description(own.rules, own.problem)}."
+        )
+        return RulesNotice(finding, None if own.problem else _suggestion(own.rules, in_use), "")
     copies = [one for one in engines if one]
     agreeing = sum(one.may_play(in_use) for one in copies)
     groups = Counter((one.rules, one.problem) for one in copies if not one.may_play(in_use))

@@ -26,6 +26,10 @@ STANDARD, FULL_SIGHT, LEGACY = map(EngineCopy, ("classic", "full-sight", "legacy
 UNSUPPORTED = EngineCopy(problem="capture.py sets MIN_FOOD to 3 instead of 2")
 
 
+def loading(body):
+    return {"if __name__": f"def loadAgents(isRed, factory):\n  {body}\n\nif __name__"}
+
+
 def changed(changes, agents=AGENTS):
     text = CAPTURE
     for old, new in changes.items():
@@ -64,6 +68,13 @@ def test_every_spelling_of_an_engine_is_recognised(encode):
         (NO_HIDING | NO_SONAR | {"\nSIGHT_RANGE = 5": "\nCRASH_PENALTY = 100"}, "mini-contest"),
         (NO_HIDING | EXACT, "exact-distances"),
         ({"\nSIGHT_RANGE = 5": "\nSIGHT_RANGE = 128"}, "classic,sight=all"),
+        *(
+            (EXACT | {"\nSIGHT_RANGE = 5": f"\nSIGHT_RANGE = {huge}"}, "exact-distances")
+            for huge in (2**63 - 1, "sys.maxsize", "float('inf')", "2 ** 63 - 1", "1e9")
+        ),
+        (NO_HIDING | {"= 13": "= 1"}, "exact-distances"),
+        ({"= 13": "= 1"}, "classic,distances=exact"),
+        (loading("return createTeamFunc(indices[0], indices[1], isRed, **args)"), "classic"),
         (NO_SONAR | {"SONAR_NOISE_RANGE = 13": ""}, "classic,distances=none"),
         (EATEN, "classic,food=eaten"),
         (EATEN | {"if mover.isP": "AgentRules.consume(mover, state)\n    if mover.isP"}, "legacy"),
@@ -87,6 +98,8 @@ def test_the_signs_give_the_options(changes, rules):
         ({"DEATH = True": "DEATH = False"}, "DUMP_FOOD_ON_DEATH"),
         ({"def agentCrash": "def crash"}, "no function agentCrash"),
         (EXACT, "makeObservation"),
+        (loading("return createTeamFunc(indices[0], indices[1], indices[2], red)"), "teams of 3"),
+        (loading("indices = [2 * n + odd for n in range(3)]; return make(*indices)"), "teams of 3"),
         (SCORE_ON_EATING, "both"),
         (NO_SCORE_AT_HOME, "neither"),
     ],

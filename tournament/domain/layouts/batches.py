@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import chain, count
@@ -16,6 +17,7 @@ from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.junk import without_junk
 from pacman_engine.teams.upload.unzip import Limits, Member, members
 from pacman_engine.teams.upload.zip_encoding import decode_names
+from tournament.core.plurals import listed
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import AnyCourse
 from tournament.domain.layouts.models import MAX_NAME
@@ -29,6 +31,8 @@ _TO_SPACES = str.maketrans(dict.fromkeys(FORBIDDEN_CHARACTERS, " "))
 @dataclass
 class Batch:
     """The outcome of adding files. `notes` are messages for the instructor, one per remark.
+
+    A remark about several files has one note, which names them.
 
     `names` has the name of each usable file's layout, whether it was `added` or already existed.
     """
@@ -50,6 +54,8 @@ def add_layouts(files: Iterable[Member], *, actor: User | None, course: AnyCours
     """Add the playable layouts in `files`, which are layout files or zip files of `.lay` files."""
     batch = Batch()
     known = {one: one.name for one in offered_layouts(retired=True, course=course)}
+    skipped: dict[str, list[str]] = defaultdict(list)
+    remarked: dict[str, list[str]] = defaultdict(list)
     for number, file in enumerate(_unpacked(files, batch.notes)):
         if number == MAX_LAYOUTS:
             batch.notes.append(f"Skipped {file.path} and all later files: the limit is {number}.")
@@ -67,10 +73,13 @@ def add_layouts(files: Iterable[Member], *, actor: User | None, course: AnyCours
                 batch.added.append(name)
                 remarks += [f"The layout is named {name}."] if name != stem else []
         except (LayoutError, ArchiveError, OSError, ValidationError) as error:
-            batch.notes.append(_skipped(file, error))
+            skipped[_reason(error)].append(file.path)
             continue
         batch.names.append(known[layout])
-        batch.notes += [f"{file.path}: {remark}" for remark in remarks]
+        for remark in remarks:
+            remarked[remark].append(file.path)
+    batch.notes += [f"Skipped {listed(paths)}: {reason}" for reason, paths in skipped.items()]
+    batch.notes += [f"{listed(paths)}: {remark}" for remark, paths in remarked.items()]
     return batch
 
 
@@ -85,7 +94,7 @@ def _unpacked(files: Iterable[Member], notes: list[str]) -> Iterator[Member]:
                 raise LayoutError("The zip file is too large.")
             inner = members(file.read(), limits, decode_names)
         except (LayoutError, ArchiveError, OSError) as error:
-            notes.append(_skipped(file, error))
+            notes.append(f"Skipped {file.path}: {_reason(error)}")
             continue
         wanted = without_junk(one.path for one in inner if is_layout_file(one.path))
         if not wanted:
@@ -104,8 +113,8 @@ def _read(file: Member) -> tuple[Layout, list[str]]:
     flaws = find_flaws(layout)
     if flaws.unplayable:
         raise LayoutError(flaws.unplayable[0])
-    listed = ", ".join(map(repr, ignored))
-    remarks = [f"Cells with {listed} are empty, as in the original contest."] if ignored else []
+    signs = ", ".join(map(repr, ignored))
+    remarks = [f"Cells with {signs} are empty, as in the original contest."] if ignored else []
     return layout, remarks + flaws.unfair
 
 
@@ -123,6 +132,5 @@ def _free_name(stem: str, course: AnyCourse) -> str:
             continue
 
 
-def _skipped(file: Member, error: Exception) -> str:
-    reason = error.messages[0] if isinstance(error, ValidationError) else str(error)
-    return f"Skipped {file.path}: {reason}"
+def _reason(error: Exception) -> str:
+    return error.messages[0] if isinstance(error, ValidationError) else str(error)

@@ -14,6 +14,7 @@ from typing import Any
 from django.conf import settings
 from django.db import transaction
 
+from pacman_engine.check.layout_selection import layouts_to_try
 from pacman_engine.check.report import Report
 from pacman_engine.errands import report_at
 from pacman_engine.layout import Layout
@@ -24,6 +25,7 @@ from tournament import __version__
 from tournament.core import lab_workers
 from tournament.core.background import work
 from tournament.core.background.transient_errors import transient_cause
+from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.core.sandbox_backends import (
@@ -59,6 +61,7 @@ Its value is the current step of the numpy runtime image build that the check is
 """
 CONDITIONS = "conditions"
 """Key in the check's report. Its value is the result of `conditions_digest` when the check ran."""
+LAYOUTS = "layouts_digest"
 GAME = "game"
 """Key in the check's report. Its value is the document of the game that the check played."""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
@@ -133,6 +136,7 @@ class CheckInputs:
         return {
             CONDITIONS: conditions_digest(self.game.document(), self.layouts),
             GAME: self.game.document(),
+            LAYOUTS: layouts_digest(self.layouts),
             "warnings": warnings,
             HAD_NUMPY: self.uses_numpy and not missing_numpy(),
             WITHOUT_NUMPY: not may_use(self.archive, "numpy"),
@@ -140,6 +144,11 @@ class CheckInputs:
 
     def run(self, on_step: Callable[[Report], None]) -> Report:
         return _run_engine_check(self.archive, self.agent, on_step, self.layouts, self.game)
+
+
+def layouts_digest(layouts: Sequence[Layout]) -> str:
+    """Return a digest of the layouts that a check would try."""
+    return repr_digest([(one.name, one.text) for one in layouts_to_try(layouts)])
 
 
 def conditions_digest(game: Mapping[str, Any], layouts: Sequence[Layout]) -> str:

@@ -19,12 +19,14 @@ from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.classroom.submission_downloads.listing import as_json
 from tournament.core.errors import Refusal
 from tournament.processes.run import output
+from tournament.processes.run.advice import rules_notes
 from tournament.processes.run.django_setup import set_up_django
 from tournament.processes.run.errors import RunError
-from tournament.processes.run.game import engine_notes, read_library
+from tournament.processes.run.game import read_library
 from tournament.processes.run.marks_check import check_marks
 from tournament.processes.run.options import Options, parse_options
 from tournament.processes.run.private_folder import claim_folders
+from tournament.processes.run.references import read_references
 from tournament.processes.run.submissions import read_submissions
 from tournament.web.static_report.folder import FolderError
 
@@ -58,7 +60,12 @@ def _dry_run(options: Options) -> int:
     download = read_submissions(options)
     check_marks(options, {team.name: team.baseline for team in download.teams})
     doubts = scheme_doubts(options.marks.scheme) if options.marks else []
-    notes = (*download.warnings, *engine_notes(download, options), *doubts)
+    notes = (
+        *download.warnings,
+        *rules_notes(download, options),
+        *doubts,
+        *read_references(options).notes,
+    )
     download = replace(download, warnings=notes)
     if options.json:
         print(json.dumps(as_json(download), indent=1))
@@ -73,12 +80,13 @@ def _run(options: Options) -> int:
         if not path.exists():  # A typo must not leave a new private folder behind.
             raise RunError(f"{path} does not exist.")
     _, library = options.rules, read_library(options)  # Both can raise RunError.
+    references = read_references(options)
     with claim_folders(options.out.resolve(), options.private_folder) as folder:
         set_up_django(options, folder)
 
         from tournament.processes.run.steps import run_tournament
 
-        return run_tournament(options, library, folder)
+        return run_tournament(options, library, folder, references)
 
 
 def _describe(error: Exception) -> str:

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any
 
 from django.conf import settings
 from django.core.management.base import CommandError
 from django.db import transaction
 
+from pacman_engine.check.layout_selection import layouts_to_try
+from pacman_engine.layout import Layout
 from pacman_engine.match.fault_text import describe_fault
 from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.numpy_image import Phase, standing
@@ -19,19 +20,24 @@ from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.native_only import imports
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import read_archive
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.library_process import read_and_try
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.classroom.teams.membership import create_empty_teams
 from tournament.core.files import store
+from tournament.core.sandbox_backends import packages_elsewhere
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
 from tournament.domain.games.libraries import load_library
-from tournament.domain.games.selectors import game_of
+from tournament.domain.games.models import CourseGame
+from tournament.domain.games.selectors import check_layouts, game_layout_names, game_of
 from tournament.pipeline.submissions import checks, uploads
 from tournament.processes.run import output
 from tournament.processes.run.background import run_tasks
+from tournament.processes.run.errors import RunError
 from tournament.processes.sandbox_images import prepare_numpy_image
 
 
@@ -56,7 +62,7 @@ def check_teams(found: Sequence[FoundTeam], workers: int) -> Entrants:
     download, never with an earlier one. The checks play the course's game.
     """
     game = game_of(FIRST)
-    keys = _store_submissions(found, game.document())
+    keys = _store_submissions(found, game)
     checking = Agent.objects.filter(pk__in=keys, state=AgentState.CHECKING)
     _prepare_numpy(checking, load_library(game.library))
     errors = run_tasks(
@@ -67,12 +73,13 @@ def check_teams(found: Sequence[FoundTeam], workers: int) -> Entrants:
     )
     agents = Agent.objects.select_related("team", "check_row").in_bulk(keys)
     ready, rejected, skipped, unchecked = [], [], [], 0
+    hints: dict[str, str] = {}
     for team, agent in zip(found, map(agents.__getitem__, keys), strict=True):
         if agent.state == AgentState.READY:
             ready.append(agent)
         elif agent.state == AgentState.REJECTED:
             rejected.append(agent)
-            skipped.append(Skipped(team.path, f"{team.name} {_rejection(agent)}"))
+            skipped.append(Skipped(team.path, f"{team.name} {_rejection(agent, hints)}"))
         else:
             unchecked += 1
             error = errors.get(agent.check_row.pk) or "numpy is still being set up."
@@ -81,7 +88,7 @@ def check_teams(found: Sequence[FoundTeam], workers: int) -> Entrants:
 
 
 @transaction.atomic
-def _store_submissions(found: Sequence[FoundTeam], game: dict[str, Any]) -> list[int]:
+def _store_submissions(found: Sequence[FoundTeam], game: CourseGame) -> list[int]:
     """Return the primary key of each team's submission, creating the missing rows."""
     known = set(Team.objects.values_list("name_key", flat=True))
     create_empty_teams(
@@ -89,14 +96,14 @@ def _store_submissions(found: Sequence[FoundTeam], game: dict[str, Any]) -> list
     )
     teams = {team.name_key: team for team in Team.objects.all()}
     latest = {agent.team_id: agent for agent in Agent.objects.order_by("version")}
-    keys = []
+    keys, layouts = [], check_layouts(game)
     for one in found:
         team = teams[same_name_key(one.name)]
         if (team.name, team.is_baseline) != (one.name, one.baseline):
             team.name, team.is_baseline = one.name, one.baseline
             team.save()
         agent = latest.get(team.pk)
-        if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent, game):
+        if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent, game, layouts):
             archive = replace(read_archive(store.path(one.sha256)), remarks=one.remarks)
             agent = uploads.add_version(
                 team=team, user=None, filename=one.path, archive=archive, quota=False
@@ -105,7 +112,7 @@ def _store_submissions(found: Sequence[FoundTeam], game: dict[str, Any]) -> list
     return keys
 
 
-def _is_check_outdated(agent: Agent, game: dict[str, Any]) -> bool:
+def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) -> bool:
     """Return True if the check had other settings, or failed only because numpy was missing."""
     if agent.state == AgentState.CHECKING:
         return False
@@ -113,8 +120,35 @@ def _is_check_outdated(agent: Agent, game: dict[str, Any]) -> bool:
     lacked_numpy = "numpy" in report["lacks"] and settings.NUMPY
     # Release 0.11.0 and earlier stored the game as `match`, and only if it was not the default.
     played = report.get(checks.GAME) or report.get("match") or DEFAULT_GAME.document()
-    is_same = (report["backend"], played) == (settings.SANDBOX, game)
+    is_same = (report["backend"], played) == (settings.SANDBOX, game.document())
+    if checks.LAYOUTS in report:
+        is_same &= report[checks.LAYOUTS] == checks.layouts_digest(layouts)
+    elif agent.state == AgentState.READY:  # The check is from release 0.20.0 or earlier.
+        is_same &= report.get("board") in {one.name for one in layouts_to_try(layouts)}
     return bool(lacked_numpy or not is_same)
+
+
+def tried_layouts() -> list[str]:
+    """Return the names of the run's layouts that a check tries, in its order."""
+    game = game_of(FIRST)
+    played = game_layout_names(game)
+    return [one.name for one in layouts_to_try(check_layouts(game)) if one.name in played]
+
+
+def try_library(library: Library, startup: float) -> list[str]:
+    """Return notes about the library's imports. Raises RunError if one fails."""
+    if settings.SANDBOX != "wasm":
+        return []
+    try:
+        # This process forks later, so it must not load an image itself.
+        return read_and_try(
+            library.to_zip(),
+            "library.zip",
+            startup=startup,
+            elsewhere=packages_elsewhere(native=False),
+        )[1]
+    except ArchiveError as error:
+        raise RunError(f"--library: {error}") from error
 
 
 def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
@@ -131,10 +165,14 @@ def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
             return
 
 
-def _rejection(agent: Agent) -> str:
+def _rejection(agent: Agent, hints: dict[str, str]) -> str:
+    """`hints` has the first team that got each hint, so that none is printed twice."""
     fault = agent.check_row.report["fault"]
     shown = {**fault, "message": readable_message(fault["message"]), "own_move": None}
     summary = describe_fault(shown).rstrip(".")
-    hint = f" Hint: {parse_hint(fault['hint'])[1]}" if fault.get("hint") else ""
+    hint = ""
+    if text := parse_hint(fault.get("hint") or "").text:
+        first = hints.setdefault(text, agent.team.name)
+        hint = f" Hint: {text}" if first == agent.team.name else f" See the hint for {first}."
     advice = " To allow other packages, use --sandbox native." if agent.native_only else ""
     return f"did not pass the check: {summary}.{hint}{advice}"

@@ -2,25 +2,20 @@
 
 from __future__ import annotations
 
-import re
-import sys
-from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
-from pacman_engine.layout import RANDOM_PREFIX
-from pacman_engine.layouts.notes import OTHER_MAZES
+from pacman_engine.layouts.maze_names import BUILT_IN, Maze, is_maze, other_maze_note
 from pacman_engine.rules.options import PRESETS
-from pacman_engine.teams.engine_copies.summary import rules_notice
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.library_upload import find_library
 from tournament.classroom.submission_downloads.contents import Download
 from tournament.core.plurals import counted
+from tournament.processes.run.advice import rules_notes
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import Options
 
-_MISSING_MODULE = re.compile(r"No module named '(\w+)")
 _MAX_MODULES = 3
 
 
@@ -36,7 +31,8 @@ def read_library(options: Options) -> Library | None:
     try:
         return find_library(options.library)
     except ArchiveError as error:
-        raise RunError(f"--library: {error}") from error
+        advice = rules_notes(Download(()), options) if error.code == "shadows_api" else []
+        raise RunError(" ".join([f"--library: {error}", *advice])) from error
 
 
 def game_lines(options: Options, settings: Mapping[str, Any], library: Library | None) -> list[str]:
@@ -51,28 +47,10 @@ def game_lines(options: Options, settings: Mapping[str, Any], library: Library |
     usual = PRESETS[rules].length if rules in PRESETS else length
     if usual != length and "length" not in options.settings:
         lines.append(f"Note: {rules} is usually played with --length {usual}.")
-    if mazes := [name for name in layouts if re.fullmatch(f"{RANDOM_PREFIX}[0-9]+", name)]:
-        lines.append(f"Note on {mazes[0]}: {OTHER_MAZES}")
+    mazes = (Maze.named(name) for name in layouts if is_maze(name))
+    if seeds := [one.seed for one in mazes if one.seed and one.dialect == BUILT_IN]:
+        option = " For the seeds in --mazes, use --maze-dialect." * bool(
+            options.settings.get("mazes")
+        )
+        lines.append(f"Note: {other_maze_note(seeds[0])}{option}")
     return lines
-
-
-def engine_notes(download: Download, options: Options) -> list[str]:
-    """Return the note about engines with other rules in the submissions, if there is one."""
-    notice = rules_notice(download.engines, options.rules)
-    if notice is None:
-        return []
-    rules = notice.suggestion
-    advice = f"Use `--rules {rules.name}` to play these rules." if rules else ""
-    return [" ".join(filter(None, (notice.finding, advice, notice.rest)))]
-
-
-def missing_module_notes(faults: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Suggest a library if several teams were rejected for lack of the same module."""
-    found = (_MISSING_MODULE.search(fault["message"]) for fault in faults)
-    names = Counter(one[1] for one in found if one)
-    return [
-        f"{count} teams need the module {name}. If your course supplies it, and it is pure Python, "
-        "put it in a folder and use --library FOLDER."
-        for name, count in names.most_common()
-        if count > 1 and name != "numpy" and name not in sys.stdlib_module_names
-    ][:1]

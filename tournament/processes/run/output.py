@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from typing import TextIO
 
@@ -56,10 +57,17 @@ def unused_lines(download: Download) -> list[str]:
     return [line for heading, lines in sections.items() if lines for line in (heading, *lines)]
 
 
-def skipped_lines(skipped: Sequence[Skipped]) -> list[str]:
-    """Return a heading and one line per skipped submission, or nothing if none was skipped."""
-    lines = [
-        " ".join(f"{listed([one.path, *one.other_paths])}: {one.reason}".split()) for one in skipped
-    ]
-    heading = f"Skipped {counted(len(lines), 'submission')}:"
+def skipped_lines(skipped: Sequence[Skipped], *, is_brief: bool = False) -> list[str]:
+    """Return a heading and one line per skipped submission, or nothing if none was skipped.
+
+    If `is_brief`, submissions with the same reason share a line.
+    """
+    groups: dict[object, list[Skipped]] = defaultdict(list)
+    for number, one in enumerate(skipped):
+        groups[one.reason if is_brief else number].append(one)
+    lines = []
+    for group in groups.values():
+        paths = (listed([one.path, *one.other_paths]) for one in group)
+        lines.append(" ".join(f"{'; '.join(paths)}: {group[0].reason}".split()))
+    heading = f"Skipped {counted(len(skipped), 'submission')}:"
     return [heading, *(f"  {line}" for line in lines)] if lines else []

@@ -25,14 +25,16 @@ from tournament.domain.tournaments.states import JobState
 from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
 from tournament.pipeline.timeout_searches import run_whole_search
 from tournament.processes.migrate import prepare_quickly
-from tournament.processes.run import game, history, matches, output
+from tournament.processes.run import advice, game, history, matches, output
 from tournament.processes.run.background import run_tasks
-from tournament.processes.run.entrants import check_teams
+from tournament.processes.run.entrants import check_teams, tried_layouts, try_library
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.marks import write_marks
 from tournament.processes.run.marks_check import check_marks, marks_lines
 from tournament.processes.run.options import Options
 from tournament.processes.run.private_folder import PrivateFolder
+from tournament.processes.run.references import NONE_GIVEN, GivenReferences
+from tournament.processes.run.similarity import write_similarity
 from tournament.processes.run.submissions import read_submissions
 from tournament.processes.run.tournament_settings import set_game, tournament_settings
 from tournament.processes.sandbox_images import prepare_image
@@ -46,33 +48,50 @@ from tournament.web.static_report.report import write_report
 INCOMPLETE = 1
 
 
-def run_tournament(options: Options, library: Library | None, folder: PrivateFolder) -> int:
+def run_tournament(
+    options: Options,
+    library: Library | None,
+    folder: PrivateFolder,
+    references: GivenReferences = NONE_GIVEN,
+) -> int:
     """Play the tournament, write the report and the private files, and return the exit code."""
     prepare_quickly(output.write)
     settings = tournament_settings(options)
     download = read_submissions(options, save=store.put)
     output.write(*output.download_lines(download), *output.team_lines(download.teams))
     output.write(*game.game_lines(options, settings, library))
-    notes = game.engine_notes(download, options)
     schedule = Schedule(*(settings[name] for name in vars(Schedule())))
     problem = _size_problem(schedule, [team.baseline for team in download.teams])
     if problem and not options.check_only:
-        _list_skipped(download.skipped, notes, folder)
+        _list_skipped(download.skipped, advice.rules_notes(download, options), folder)
         raise RunError(problem)
     check_marks(options, {team.name: team.baseline for team in download.teams})
     prepare_image(output.write)
 
+    untried = try_library(library, settings["limits"]["startup"]) if library else []
     set_game(settings, library)
     if library:
         folder.keep_library(library)
     entrants = check_teams(download.teams, options.workers)
-    notes += game.missing_module_notes(one.check_row.report["fault"] for one in entrants.rejected)
+    reports = [one.check_row.report for one in (*entrants.ready, *entrants.rejected)]
+    accepted = {one.team.name: one.check_row.report for one in entrants.ready}
+    notes = [
+        *advice.rules_notes(download, options, reports),
+        *advice.layout_notes(accepted, tried_layouts()),
+        *advice.library_notes(reports),
+        *untried,
+        *references.notes,
+    ]
     _list_skipped([*download.skipped, *entrants.skipped], notes, folder)
     write_check_reports(settings["name"], folder.teams, [*entrants.ready, *entrants.rejected])
     problem = _size_problem(schedule, [agent.team.is_baseline for agent in entrants.ready])
     if problem or options.check_only:
         output.write(f"{counted(len(entrants.ready), 'submission')} passed the check.")
         output.write(f"Code and check reports: {_short(folder.teams)}")
+    found = write_similarity(
+        settings["name"], entrants.ready, references.solutions, folder.similarity
+    )
+    output.write(f"Code similarity: {found}. See {_short(folder.similarity / 'index.html')}")
     output.write(*[] if problem else _checked_marks(options, download, entrants.ready))
     if options.check_only:
         length = settings["length"]
@@ -133,7 +152,7 @@ def _finish_marks(
 def _list_skipped(skipped: Sequence[Skipped], notes: Sequence[str], folder: PrivateFolder) -> None:
     lines = output.skipped_lines(skipped)
     write_atomically(folder.skipped, plain_text("".join(f"{line}\n" for line in lines)).encode())
-    output.write(*lines, *(f"Note: {note}" for note in notes))
+    output.write(*output.skipped_lines(skipped, is_brief=True), *(f"Note: {one}" for one in notes))
 
 
 def _size_problem(schedule: Schedule, baselines: list[bool]) -> str:

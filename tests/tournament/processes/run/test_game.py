@@ -8,7 +8,7 @@ from pacman_engine.teams.upload.archive import builtin_team
 from tests.pacman_engine.cli.cli_runner import run
 from tests.pacman_engine.teams.engine_samples import CAPTURE, FULL_SIGHT_AGENTS
 from tests.tournament.processes.run.command import Workspace
-from tournament.processes.run import game
+from tournament.processes.run import advice, game
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import parse_options
 from tournament.processes.run.submissions import read_submissions
@@ -34,11 +34,11 @@ def test_engines_count_even_if_their_submission_is_trimmed_or_rejected(files):
     files.write("teams/Broken/myTeam.py", "")
     download = read_submissions(options())
     assert len(download.skipped) == 1
-    assert game.engine_notes(download, options()) == [
+    assert advice.rules_notes(download, options()) == [
         "2 of 4 submissions contain an engine with full sight. Use `--rules full-sight` to play "
         "these rules."
     ]
-    assert game.engine_notes(download, options("--rules", "Full_Sight")) == []
+    assert advice.rules_notes(download, options("--rules", "Full_Sight")) == []
 
 
 def test_a_built_in_baseline_with_shared_code_is_read_completely(files):

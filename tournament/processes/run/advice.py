@@ -1,0 +1,138 @@
+"""What an instructor should change before the matches: the rules, the layouts or the library.
+
+Each subject gets one note at most. This module needs no database.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from pacman_engine.rules import CLASSIC, Rules
+from pacman_engine.rules.options import PRESETS
+from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
+from pacman_engine.teams.engine_copies.signs import EngineCopy, find_engine
+from pacman_engine.teams.engine_copies.summary import rules_notice
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.file_selection import normalise_paths
+from pacman_engine.teams.upload.unzip import Limits, Member, members
+from tournament.classroom.submission_downloads.contents import Download
+from tournament.core.plurals import counted, listed
+from tournament.processes.run.options import Options
+
+Report = Mapping[str, Any]
+_MISSING_MODULE = re.compile(r"No module named '(\w+)")
+_HIDDEN_OPPONENT = (HintCode.ENEMY_OUT_OF_SIGHT, HintCode.NONE_VALUE)
+_CRASHES = (
+    (_HIDDEN_OPPONENT, "an opponent was hidden", "shows all agents", {"sight": "all"}),
+    (
+        (HintCode.NO_DISTANCE_READINGS,),
+        "there were no distance readings",
+        "has exact ones",
+        {"distances": "exact"},
+    ),
+)
+"""The hints of crashes that other rules would prevent, two phrases, and the change of rules."""
+_MIN_SHARE = 0.1
+"""In any class, a few teams forget that opponents can be hidden."""
+
+
+def rules_notes(download: Download, options: Options, reports: Sequence[Report] = ()) -> list[str]:
+    """Return the note about the rules, from copies of the engine or else from the checks' crashes.
+
+    Crashes say nothing about the rules if a changed engine confirms those in use. An unchanged
+    one proves little, because students also download it from elsewhere.
+    """
+    own = download.own_engine or supplied_engine(options)
+    finding, rules, rest = rules_notice(download.engines, options.rules, own) or ("", None, "")
+    complete = (one for one in (*download.engines, own) if one and not one.is_partial)
+    if rules:
+        parts = (finding, f"Use `--rules {rules.name}` to play these rules.", rest)
+    elif any(one.may_play(options.rules) and one.rules != CLASSIC.name for one in complete):
+        parts = (finding, rest, "")
+    else:
+        parts = (finding, rest, _crash_advice(reports, options.rules))
+    return [" ".join(filter(None, parts))] if any(parts) else []
+
+
+def _crash_advice(reports: Sequence[Report], rules: Rules) -> str:
+    faults = filter(None, (one.get("fault") or one.get("layout_fault") for one in reports))
+    codes = Counter(parse_hint(fault.get("hint") or "").code for fault in faults)
+    for hints, cause, course, change in _CRASHES:
+        count = sum(codes[one] for one in hints)
+        if count >= max(2, _MIN_SHARE * len(reports)):
+            return (
+                f"{count} of {len(reports)} teams crashed, probably because {cause}. If your "
+                f"course's game {course}, use `--rules {_closest(rules, change)}`."
+            )
+    return ""
+
+
+def _closest(rules: Rules, change: Mapping[str, str]) -> str:
+    """Name the changed rules, by a preset if the rules in use are the standard ones."""
+    if rules.options == CLASSIC.options:
+        return "full-sight"
+    changed = rules.changed(change)
+    same = (name for name in PRESETS if Rules.named(name).options == changed.options)
+    return next(same, changed.name)
+
+
+def layout_notes(reports: Mapping[str, Report], tried: Sequence[str]) -> list[str]:
+    """`reports` are those of the accepted teams, and `tried` the run's layouts in their checks.
+
+    A check goes through the layouts in order, and its `board` is the first on which it passed.
+    """
+    boards = {team: report.get("board") or tried[0] for team, report in reports.items()}
+    nowhere = [team for team, board in boards.items() if board not in tried]
+    somewhere = [team for team, board in boards.items() if board in tried[1:]]
+    parts = []
+    if nowhere:
+        parts.append(
+            f"{listed(nowhere)} passed the check only on a layout that this run does not use, and "
+            f"forfeited on {listed(tried)}."
+        )
+    if somewhere:
+        parts.append(f"{listed(somewhere)} forfeited on {tried[0]}, but not on every layout.")
+    advice = "If the teams were written for your course's layouts, give those with --layouts."
+    return [" ".join([*parts, advice])] if parts else []
+
+
+def library_notes(reports: Sequence[Report]) -> list[str]:
+    """Suggest a library if several teams were rejected for lack of the same module."""
+    found = (_MISSING_MODULE.search(one["fault"]["message"]) for one in reports if one.get("fault"))
+    names = Counter(one[1] for one in found if one)
+    needs = [
+        f"{counted(count, 'team')} need the module {name}"
+        for name, count in names.most_common()
+        if count > 1 and name != "numpy" and name not in sys.stdlib_module_names
+    ]
+    advice = "Put your course's pure-Python modules in a folder, and use --library FOLDER."
+    return [f"{listed(needs)}. {advice}"] if needs else []
+
+
+def supplied_engine(options: Options) -> EngineCopy | None:
+    """Return the engine in or beside the instructor's baselines, layouts or library."""
+    texts = (*options.baselines, *options.settings.get("layouts", ()), options.library or "")
+    for path in (Path(os.path.expanduser(text)) for text in texts if text):
+        with suppress(OSError, ArchiveError):
+            for files in _files_near(path.resolve()) if path.exists() else ():
+                if engine := find_engine(files):
+                    return engine
+    return None
+
+
+def _files_near(path: Path) -> Iterator[Sequence[Member]]:
+    """Yield the files of a zip, and of the folders in which an engine keeps such a path."""
+    limits = Limits()
+    if path.suffix.lower() == ".zip" and path.stat().st_size <= limits.upload_bytes:
+        yield normalise_paths(members(path.read_bytes(), limits))
+    folders = [path, path.parent] + [path.parent.parent] * (path.suffix.lower() == ".lay")
+    for folder in filter(Path.is_dir, folders):
+        sources = filter(Path.is_file, folder.glob("capture*.py"))
+        yield [Member(one.name, one.stat().st_size, one.read_bytes) for one in sources]
