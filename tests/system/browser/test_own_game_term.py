@@ -10,12 +10,14 @@ from playwright.sync_api import expect
 
 from pacman_engine.layout import load_layout
 from tests import course_teams
+from tests.made_up_solutions import solution
 from tests.pymw_bridge.boinc.real_client import RealClient
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import TIMEOUT_MS, screenshot, sign_in
 from tests.system.browser.test_play import press, visit, write
 from tests.system.volunteers.client_helpers import attach
 from tests.system.volunteers.conftest import run_site  # noqa: F401 - a fixture
+from tests.tournament.pipeline.submissions.upload_factories import zipped
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.long]
 TIMEOUT = 600.0  # seconds; a slow computer needs minutes for the job
@@ -69,6 +71,23 @@ def run_and_submit(page, team, source):
     page.wait_for_url("**/agents/*/")
 
 
+def find_public_solution(page, file):
+    file.write_bytes(zipped({"found/myTeam.py": course_teams.MINIMAX, "b/myTeam.py": solution(1)}))
+    page.goto("/tournaments/own-game/similar/")
+    page.get_by_role("link", name="Manage reference solutions").click()
+    page.get_by_label("A .zip file").set_input_files(file)
+    press(page, "Add solutions")
+    screenshot(page, "references")
+    page.get_by_role("link", name="Show the comparison").click()
+    match = page.get_by_role("link", name="Minimax and found")
+    match.wait_for()
+    assert axe_violations(page) == []
+    screenshot(page, "references-comparison")
+    match.click()
+    expect(page.locator(".halves").first).to_contain_text("generateSuccessor")
+    screenshot(page, "references-match")
+
+
 def test_teams_for_a_courses_own_game_play_on_a_boinc_client_and_verify(run_site, tab, tmp_path):  # noqa: F811
     site = run_site()
     ada, library = site.people(), course_teams.networkx_library()
@@ -105,3 +124,4 @@ def test_teams_for_a_courses_own_game_play_on_a_boinc_client_and_verify(run_site
     digest = replay["evidence"]["evidence_digest"]
     expect(staff.locator("[data-proof]")).to_contain_text(re.compile(f"Verified: same.*{digest}"))
     screenshot(staff, "own-game-verified")
+    find_public_solution(staff, tmp_path / "public.zip")
