@@ -306,7 +306,8 @@ _TABLE = (
     ),
     Setting(
         "maze_dialect", Kind.CHOICE, Section.FORMAT, "Maze generator",
-        "If your course announces mazes such as RANDOM53, choose its original generator.",
+        "The built-in RANDOM53 is not the original contest's maze, which is usually"
+        " RANDOM53-py3-60. To play the mazes that your course announces, choose its generator.",
         default=BUILT_IN, optional=True,
         choices={
             BUILT_IN: "Built-in",
