@@ -120,6 +120,7 @@ def fill_course(course, job, *, member, rival, invitee, volunteer):
         **dict.fromkeys(("number", "first"), 1),
         "second": 2,
         "groups/key": "x",
+        "%(first)s/key": "x",
         **dict.fromkeys(("name", "token", "secret", "result", "uidb64", "step_id"), "x"),
     }
 

@@ -24,6 +24,7 @@ from tests.tournament.web.library.games import set_game
 from tournament.classroom.disputes.services import open_dispute
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.classroom.privacy.export import write_personal_data
+from tournament.classroom.similarity.services import add_zip
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.courses.models import FIRST
@@ -128,6 +129,8 @@ def used_site(
         review.answer("new" if "new" in questions[0].choices else next(iter(questions[0].choices)))
     review.confirm()
     assert Agent.objects.filter(is_imported=True).exists()
+    code = [find_team("greedy").to_zip()]
+    add_zip(course=tournament.course, filename="public.zip", chunks=code, by=ada)
     publish_app()
     submit_workunits()
     return tournament
