@@ -9,7 +9,6 @@ import sys
 from contextlib import closing
 from urllib.parse import parse_qs, urlsplit
 
-import MySQLdb
 import pytest
 
 from tests import mariadb
@@ -61,6 +60,8 @@ class Site:
         assert done.returncode == -number, done.stderr
 
     def sql(self, statement):
+        import MySQLdb  # imported late, because the fast tests do not need this driver
+
         options = {"user": "root", "database": self._name, "autocommit": True}
         with closing(MySQLdb.connect(unix_socket=self._socket, **options)) as connection:
             cursor = connection.cursor()
