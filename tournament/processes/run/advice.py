@@ -1,4 +1,4 @@
-"""What an instructor should change before the matches: the rules, the layouts or the library.
+"""Advice about the rules, the layouts and the library, given before the matches.
 
 Each subject gets one note at most. This module needs no database.
 """

@@ -1,4 +1,4 @@
-"""What the similarity pages show, on a site and in the private folder of a run."""
+"""Presenters for the similarity pages, on a site and in the private folder of a run."""
 
 from __future__ import annotations
 

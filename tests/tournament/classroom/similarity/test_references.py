@@ -153,6 +153,14 @@ def test_another_courses_starter_code_makes_no_pair_and_no_match():
     assert len(groups_of(found.widespread, found.references)) == 1
 
 
+@pytest.mark.parametrize(("limit", "total"), [(5, 10), (10, 100)])
+def test_code_in_too_many_references_is_a_group_and_no_match(limit, total):
+    for forks, expected in ((limit, (3, False)), (limit + 1, (0, True))):
+        references = ((str(n), range(300 * (n < forks))) for n in range(total))
+        found = compare({1: range(300)}, set(), references)
+        assert (len(found.matches), bool(found.widespread)) == expected
+
+
 def test_a_tiny_reference_does_not_outrank_the_real_source():
     references = {"tiny": range(20), "source": range(270), "unrelated": range(500, 900)}
     found = compare({1: range(300)}, set(), references.items())

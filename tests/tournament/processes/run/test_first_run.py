@@ -41,7 +41,8 @@ def recipe(page, start):
         (crashed(HintCode.NONE_VALUE, 2, 3), "legacy", "classic,sight=all,food=eaten-legacy"),
         (crashed(HintCode.NO_DISTANCE_READINGS, 2, 3), "full-sight", "exact-distances"),
         (crashed(HintCode.ENEMY_OUT_OF_SIGHT, 1, 3), "modern", None),
-        (crashed(HintCode.ENEMY_OUT_OF_SIGHT, 3, 100), "modern", None),
+        (crashed(HintCode.ENEMY_OUT_OF_SIGHT, 10, 100), "modern", "full-sight"),
+        (crashed(HintCode.ENEMY_OUT_OF_SIGHT, 9, 100), "modern", None),
         (crashed(HintCode.EMPTY_LIST, 3, 3), "modern", None),
     ],
 )

@@ -43,6 +43,11 @@ def test_saving_a_form_again_keeps_mazes_of_every_generator(staff, course):
     assert (sorted(game_of(course).layouts), sorted(cup.layouts), cup.rounds) == (mazes, mazes, 20)
 
 
+def test_a_game_can_have_twenty_mazes(staff, course):
+    save(staff, GAME, "preset", mazes=" ".join(map(str, range(20))))
+    assert len(game_of(course).layouts) == 20
+
+
 def test_the_next_course_keeps_the_generator(course, robotics):
     change_game(course, None, maze_dialect="py2")
     copy_game(former=course, course=robotics)
