@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from django.db import transaction
 
 from tournament.classroom.courses.members import claim_roster_entry
-from tournament.classroom.rosters.matching import name_words
 from tournament.classroom.sso import services as sso
 from tournament.classroom.sso.claims import Claims
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import Identity, User
+from tournament.domain.accounts.name_search import Likeness, NameIndex, likeness
 from tournament.domain.agents.enrolled_people import merges, unclaimed_entries
 from tournament.domain.courses.enrolment import ARCHIVED, NO_LONGER_IN, exclusion_reason, lock
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
@@ -167,12 +167,15 @@ class Visitor:
 
     def _has_namesake(self) -> bool:
         """Return True if a student of this name has signed up here, with other details."""
-        own = name_words(self.member)
         strays = self.course.enrolments.filter(
             lti_id="", role=CourseRole.STUDENT, has_left=False, user__is_active=True
         )
-        names = (name_words(one.user) for one in strays.select_related("user"))
-        return any(own and name and (own <= name or name <= own) for name in names)
+        names = NameIndex(
+            (one, name)
+            for one in strays.select_related("user")
+            for name in {one.full_name, one.user.get_full_name()}
+        )
+        return bool(names.find(self.member.name, Likeness.MORE_WORDS))
 
     def _is_email_taken(self) -> bool:
         return bool(self.member.email) and User.objects.filter(email=self.member.email).exists()
@@ -205,7 +208,7 @@ def _fits(member: Member, entry: Enrolment, field: str) -> bool:
     """
     pairs = [(getattr(member, name), getattr(entry, name)) for name in ("email", "login")]
     is_contradicted = any(all(pair) and pair[0] != pair[1] for pair in pairs)
-    shorter, longer = sorted(map(name_words, (member, entry)), key=len)
-    if not shorter:
+    if not (member.name and (name := f"{entry.first_name} {entry.last_name}".strip())):
         return field != "number" or not is_contradicted
-    return shorter <= longer if field == "number" else bool(shorter & longer) or not is_contradicted
+    found = likeness(member.name, name)
+    return found >= Likeness.MORE_WORDS if field == "number" else bool(found) or not is_contradicted

@@ -10,7 +10,8 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Any
 
-from tournament.classroom.rosters.row_parser import MAX_FIELD_LENGTH, extract_email
+from tournament.classroom.tables.identifiers import extract_email
+from tournament.domain.courses.models import MAX_TEXT
 
 CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
 _GRADES_CLAIM = "https://purl.imsglobal.org/spec/lti-ags/claim/endpoint"
@@ -42,8 +43,11 @@ class Member:
     number: str
 
     def __str__(self) -> str:
-        name = f"{self.first_name} {self.last_name}".strip()
-        return name or self.email or self.login or f"user {self.user_id}"
+        return self.name or self.email or self.login or f"user {self.user_id}"
+
+    @property
+    def name(self) -> str:
+        return f"{self.first_name} {self.last_name}".strip()
 
     @property
     def is_staff(self) -> bool:
@@ -189,7 +193,7 @@ def _strings(value: object) -> list[str]:
 
 def _text(value: object) -> str:
     text = str(value) if type(value) is int else _string(value)
-    return " ".join(text.split())[:MAX_FIELD_LENGTH]
+    return " ".join(text.split())[:MAX_TEXT]
 
 
 def _number(value: Any) -> Decimal | None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.import_plan import Sync
-from tournament.classroom.rosters.table_reader import MAX_LINES, Table
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.table_reader import MAX_LINES, Table
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import Identity
 from tournament.domain.courses.models import Course

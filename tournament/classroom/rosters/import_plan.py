@@ -7,17 +7,18 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.identifiers import IDENTIFIERS, without_leading_zeros
+from tournament.classroom.tables.import_questions import Question, Questions
+from tournament.classroom.tables.person_index import PersonIndex, people_of
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
-from .headings import Meaning
-from .import_questions import Question, Questions
 from .matching import CourseState, TeamMatcher, match_people, skip_ambiguous
 from .merged_accounts import match_merged, without_old_details
-from .person_index import PersonIndex, people_of
-from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
+from .row_parser import Line, LineAction
 from .team_grouping import team_names
 
 FIELD_LABELS = {"first_name": "given name", "last_name": "family name", **IDENTIFIERS}

@@ -8,18 +8,18 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from itertools import count
-from typing import Any
 
+from tournament.classroom.tables.identifiers import IDENTIFIERS, without_leading_zeros
+from tournament.classroom.tables.import_questions import Questions, examples
+from tournament.classroom.tables.person_index import ACCOUNT_EMAIL, Hit, PersonIndex, people_of
+from tournament.classroom.tables.team_cells import DATE, is_numbered, team_key, with_suffix
+from tournament.domain.accounts.name_search import likeness
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 
-from .headings import normalised_words
-from .import_questions import Questions, examples
-from .person_index import ACCOUNT_EMAIL, Hit, PersonIndex, people_of
-from .row_parser import IDENTIFIERS, Line, LineAction, without_leading_zeros
-from .team_cells import DATE, is_numbered, team_key
-from .team_grouping import unnamed_teams, with_suffix
+from .row_parser import Line, LineAction
+from .team_grouping import unnamed_teams
 
 
 @dataclass(frozen=True)
@@ -87,19 +87,15 @@ def _rank(person: Enrolment) -> tuple[bool, bool]:
     return person.on_roster, not person.has_left
 
 
-def name_words(person: Any) -> set[str]:
-    return set(normalised_words(f"{person.first_name} {person.last_name}"))
-
-
 def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool:
     """Return True if the roster line really describes this enrolled person.
 
     If both the name and the email address differ, the instructor is asked to confirm. Otherwise a
     mistyped or reused student number could give one person's enrolment to another.
     """
-    names = [name_words(one) for one in (line, person)]
+    name = f"{person.first_name} {person.last_name}".strip()
     is_other_address = line.email and person.email and line.email != person.email
-    if not (is_other_address and all(names) and names[0].isdisjoint(names[1])):
+    if not (is_other_address and name and line.name) or likeness(line.name, name):
         return True
     if line.email == person.user.address or (line.lti_id and line.lti_id == person.lti_id):
         return True

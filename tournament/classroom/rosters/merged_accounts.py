@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from tournament.classroom.tables.identifiers import without_leading_zeros
+from tournament.classroom.tables.person_index import ACCOUNT_EMAIL, PersonIndex, people_of
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
-from .person_index import ACCOUNT_EMAIL, PersonIndex, people_of
-from .row_parser import Line, LineAction, without_leading_zeros
+from .row_parser import Line, LineAction
 
 
 def match_merged(

@@ -11,24 +11,35 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
-from django.core.exceptions import ValidationError
-from django.core.validators import validate_email
+from tournament.classroom.tables.headings import IDENTIFYING, Meaning, is_total
+from tournament.classroom.tables.identifiers import (
+    IDENTIFIERS,
+    extract_email,
+    without_leading_zeros,
+)
+from tournament.classroom.tables.import_questions import Questions
+from tournament.classroom.tables.multi_person_rows import (
+    Person,
+    members_by_line,
+    names_in,
+    resolve_address_columns,
+    values_in,
+)
+from tournament.classroom.tables.roles import (
+    Treatment,
+    excluded_blocks,
+    excluded_by_remark,
+    treatments,
+    value_of,
+)
+from tournament.classroom.tables.table_reader import EMPTY_MARKS, SPREADSHEET_ERROR, Table
+from tournament.classroom.tables.team_cells import DATE, TeamCell, team_cells, team_key
+from tournament.domain.accounts.name_search import Likeness, likeness
+from tournament.domain.courses.models import MAX_TEXT
 
-from tournament.domain.accounts.names import clean_email
-
-from .headings import IDENTIFYING, Meaning, is_total, normalise
-from .import_questions import Questions
-from .multi_person_rows import Person, members_by_line, names_in, resolve_address_columns, values_in
-from .roles import Treatment, excluded_blocks, excluded_by_remark, treatments, value_of
-from .table_reader import SPREADSHEET_ERROR, Table
-from .team_cells import DATE, TeamCell, team_cells, team_key
 from .workbook_sheets import chosen_sheets
 
-IDENTIFIERS = {"email": "email address", "login": "login", "number": "student number"}
-"""Labels of the fields that identify a person, most reliable first. Names are never used."""
-MAX_FIELD_LENGTH = 150
 _ROUNDED = re.compile(r"\d([.,]\d+)?E\+?\d{1,2}", re.IGNORECASE)
-EMPTY_MARKS = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 _FORMULA = re.compile(r"[=+@].+|-.*[(!|].*")
 _UNSPLIT_NAME_NOTE = (
     "the name could not be split into given name and family name, so it is stored as written"
@@ -153,22 +164,6 @@ def read_lines(
     return lines
 
 
-def without_leading_zeros(identifier: str) -> str:
-    """Strip leading zeros from a number, as a spreadsheet does. Leave other text unchanged."""
-    return (identifier.lstrip("0") or "0") if identifier.isdecimal() else identifier
-
-
-def extract_email(text: str) -> str:
-    """Return the first email address in the text, or "" if there is none or it is invalid."""
-    found = re.search(r"(?:^|[<:,;]) ?([^\s<>:,;]+@[^\s<>,;]+)", clean_email(text))
-    address = found[1].strip("'\".") if found else ""
-    try:
-        validate_email(address)
-    except ValidationError:
-        return ""
-    return address if len(address) <= 254 else ""
-
-
 def _without_empty_marks(table: Table, meanings: Sequence[Meaning]) -> Table:
     """Return the table with placeholder cells such as "n/a" cleared, except in the team column.
 
@@ -217,7 +212,7 @@ def _fill_line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
             Meaning.EMAIL if "@" in given else Meaning.NUMBER if given.isdigit() else Meaning.LOGIN
         )
         cells[kind] = cells[kind] or given
-    line.first_name, line.last_name = (part[:MAX_FIELD_LENGTH] for part in _names(line, cells))
+    line.first_name, line.last_name = (part[:MAX_TEXT] for part in _names(line, cells))
     login, digits = (
         unicodedata.normalize("NFKC", cells[one]).lstrip("#'")
         for one in (Meaning.LOGIN, Meaning.NUMBER)
@@ -274,7 +269,7 @@ def _number(line: Line, text: str) -> str:
         return ""
     text = re.sub(r"^(\d{4,})[.,]00?$", r"\1", text)
     if re.fullmatch(r"\d{1,3}([ ,.'\u2019]\d{3})+", text):
-        return re.sub(r"\D", "", text)[:MAX_FIELD_LENGTH]
+        return re.sub(r"\D", "", text)[:MAX_TEXT]
     return _validated(line, "student number", r"(?=.*\d)\w[\w./-]{0,149}", text)
 
 
@@ -334,7 +329,8 @@ def _ask(line: Line, choices: dict[str, str], questions: Questions) -> str:
 def _is_same(line: Line, other: Line) -> bool:
     mine, theirs = dict(_comparable(line)), dict(_comparable(other))
     both = mine.keys() & theirs.keys()
-    named_alike = not (line.name and other.name) or normalise(line.name) == normalise(other.name)
+    is_named = line.name and other.name
+    named_alike = not is_named or likeness(line.name, other.name) == Likeness.SAME
     return all(mine[name] == theirs[name] for name in both) and (named_alike or len(both) > 1)
 
 

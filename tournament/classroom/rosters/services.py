@@ -8,6 +8,7 @@ from collections.abc import Callable
 from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
 
 from tournament.classroom.courses import invitations, members
+from tournament.classroom.tables.import_questions import PREVIEW_OUTDATED
 from tournament.classroom.teams import assignment, membership
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
@@ -19,10 +20,6 @@ from tournament.domain.courses.models import Course, CourseRole, Enrolment, Invi
 
 from .import_plan import Plan, Step
 
-PREVIEW_OUTDATED = (
-    "Nothing was imported, because the preview was out of date. Either you changed an option or"
-    " someone else changed the course. Review the new preview, then import again."
-)
 PLACEHOLDER_NAME = "invited member"
 
 

@@ -2,22 +2,21 @@
 
 from __future__ import annotations
 
-import zlib
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import groupby
 
 from django.core.exceptions import ValidationError
 
+from tournament.classroom.tables.headings import Meaning, normalise
+from tournament.classroom.tables.import_questions import Questions, examples, field_name
+from tournament.classroom.tables.team_cells import is_numbered, team_key, with_suffix
 from tournament.core.plurals import counted
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import MAX_TEAM_NAME
 from tournament.domain.courses.models import TEAM_SIZE
 
-from .headings import Meaning, normalise
-from .import_questions import Questions, examples, field_name
 from .row_parser import Line
-from .team_cells import is_numbered, team_key
 
 
 def team_names(
@@ -82,19 +81,6 @@ def unnamed_teams(lines: Sequence[Line], max_size: int = TEAM_SIZE) -> list[list
                 f"no team is created, because a team can have at most {counted(max_size, 'member')}"
             )
     return teams
-
-
-def with_suffix(name: str, suffix: str) -> str:
-    """Return "name (suffix)" as a team name.
-
-    If that name is invalid or too long, the name is shortened and a checksum replaces the suffix,
-    so that different inputs still give different names.
-    """
-    whole = f"{name} ({suffix})"
-    try:
-        return clean_title(whole, max_length=MAX_TEAM_NAME)
-    except ValidationError:
-        return f"{name[: MAX_TEAM_NAME - 9].strip()} ({zlib.crc32(whole.encode()) % 16**6:06x})"
 
 
 def _separate_sections(

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .heading_phrases import SECTION_WORDS
-from .headings import normalised_words
-from .import_questions import Questions
-from .roles import is_exclusion
-from .table_reader import Table
+from tournament.classroom.tables.heading_phrases import SECTION_WORDS
+from tournament.classroom.tables.headings import normalised_words
+from tournament.classroom.tables.import_questions import Questions
+from tournament.classroom.tables.roles import is_exclusion
+from tournament.classroom.tables.table_reader import Table
 
 
 def chosen_sheets(table: Table, questions: Questions) -> Table:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from tournament.classroom.rosters.row_parser import extract_email
+from tournament.classroom.tables.identifiers import extract_email
 from tournament.core import sso_access_rules
 from tournament.core.errors import Refusal
 from tournament.core.sso_settings import ALIASES, GIVEN_NAME, IDENTIFIERS, MAIL, SURNAME

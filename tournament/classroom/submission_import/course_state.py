@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 
-from tournament.classroom.rosters.headings import normalise
-from tournament.classroom.rosters.team_cells import team_key
 from tournament.classroom.submission_downloads.contents import FoundTeam
 from tournament.classroom.submission_downloads.formats import moodle
+from tournament.classroom.tables.headings import normalise
+from tournament.classroom.tables.team_cells import team_key
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, merges
 from tournament.domain.agents.models import Agent, ImportedSubmitter, Membership, Team

@@ -12,9 +12,9 @@ from itertools import chain, count
 
 from django.db.models import Model
 
-from tournament.classroom.rosters.import_questions import Question, Questions, examples, field_name
-from tournament.classroom.rosters.team_grouping import with_suffix
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam
+from tournament.classroom.tables.import_questions import Question, Questions, examples, field_name
+from tournament.classroom.tables.team_cells import with_suffix
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.states import AgentState

@@ -3,24 +3,22 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from tournament.classroom.rosters.headings import normalised_words
-from tournament.classroom.rosters.person_index import (
+from tournament.classroom.submission_downloads.contents import FoundTeam, Person
+from tournament.classroom.tables.identifiers import without_leading_zeros
+from tournament.classroom.tables.person_index import (
     ACCOUNT_EMAIL,
     USERNAME,
     PersonIndex,
     people_of,
 )
-from tournament.classroom.rosters.row_parser import without_leading_zeros
-from tournament.classroom.submission_downloads.contents import FoundTeam, Person
+from tournament.domain.accounts.name_search import likeness, name_words
 from tournament.domain.accounts.names import clean_email
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import CourseRole, Enrolment
 
-# Letters that Unicode does not split into a base letter and an accent.
-_PLAIN = str.maketrans({"ł": "l", "ø": "o", "đ": "d", "\u0131": "i", "æ": "ae", "œ": "oe"})
 _FIELDS = {"email": "email", "login": "login", "student ID": "number"}
 _MAX_NAME_LENGTH = 80
 _SHORT_FORM = 3  # letters that a given name shares with its short form, as in Alex and Alexander
@@ -49,12 +47,9 @@ class SubmitterMatcher:
 
     def __init__(self, people: Iterable[Enrolment], merges: Sequence[MergedAccount] = ()) -> None:
         self._index = PersonIndex(people, merges)
-        self._names = {one: _words(one.full_name) for one in self._index.people}
-        self._by_name: dict[str, list[Enrolment]] = defaultdict(list)
+        self._names = {one: name_words(one.full_name) for one in self._index.people}
         self._by_word: dict[str, list[Enrolment]] = defaultdict(list)
         for one, words in self._names.items():
-            for key in _name_keys(words) - {""}:
-                self._by_name[key].append(one)
             for word in words:
                 self._by_word[word].append(one)
 
@@ -90,8 +85,8 @@ class SubmitterMatcher:
 
     def _match(self, person: Person, has_user_ids: bool) -> PersonMatch:
         label = person.name or person.email or person.login or person.student_id or "Anonymous"
-        words = _words(person.name)
-        named = _listed(self._by_name, "".join(words), " ".join(sorted(words)))
+        words = name_words(person.name)
+        named = [one for one in self._index.named(person.name) if one.full_name]
         given = _identifiers(person.email, person.login, person.student_id)
         hits = {kind: self._get(kind, value) for kind, value in given.items()}
         hits["email"] = hits["email"] or self._accounts(ACCOUNT_EMAIL, given["email"])
@@ -99,9 +94,10 @@ class SubmitterMatcher:
             evidence = next(kind for kind, found in hits.items() if found)
             first = identified[0]
             is_other_name = bool(words and self._names[first]) and first not in named
+            is_plausible = hits["email"] or likeness(person.name, first.full_name)
             if len(identified) > 1:
                 doubt = f"The details of {label} match different people."
-            elif is_other_name and (named or not (hits["email"] or self._overlaps(first, words))):
+            elif is_other_name and (named or not is_plausible):
                 doubt = f"{label} has the {evidence} of {first}, but a different name."
             else:
                 return PersonMatch(label, (first,), evidence)
@@ -119,9 +115,6 @@ class SubmitterMatcher:
         doubt = f"The name “{label}” is only a partial match." if similar else ""
         return PersonMatch(label, tuple(similar), doubt=doubt)
 
-    def _overlaps(self, person: Enrolment, words: list[str]) -> bool:
-        return not set(words).isdisjoint(self._names[person])
-
     def _similar(self, words: list[str]) -> list[Enrolment]:
         """Return the people who share one whole name with `words`, and the start of another.
 
@@ -131,7 +124,9 @@ class SubmitterMatcher:
         parts = {text[start:end] for end in range(len(text) + 1) for start in range(end - 1)}
         return [
             one
-            for one in _listed(self._by_word, *sorted(parts))
+            for one in _distinct(
+                one for part in sorted(parts) for one in self._by_word.get(part, ())
+            )
             if text in self._names[one] or _shares_two_names(self._names[one], text)
         ]
 
@@ -178,20 +173,6 @@ def _identifiers(email: str, login: str, number: str) -> dict[str, str]:
         "login": without_leading_zeros(clean_email(login)),
         "student ID": without_leading_zeros(clean_email(number)),
     }
-
-
-def _words(name: str) -> list[str]:
-    return [word.translate(_PLAIN) for word in normalised_words(name)]
-
-
-def _name_keys(words: list[str]) -> set[str]:
-    """Return a name's sorted words, and its spellings without spaces from any starting word."""
-    rotations = ("".join(words[start:] + words[:start]) for start in range(len(words)))
-    return {" ".join(sorted(words)), *rotations}
-
-
-def _listed(index: Mapping[str, list[Enrolment]], *keys: str) -> list[Enrolment]:
-    return _distinct(one for key in keys for one in index.get(key, ()))
 
 
 def _distinct(people: Iterable[Enrolment]) -> list[Enrolment]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pacman_engine.teams.upload.archive import TeamArchive
-from tournament.classroom.rosters.services import PREVIEW_OUTDATED
+from tournament.classroom.tables.import_questions import PREVIEW_OUTDATED
 from tournament.classroom.teams import assignment, membership
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal

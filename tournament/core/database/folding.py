@@ -2,26 +2,35 @@
 
 from __future__ import annotations
 
+import re
 import unicodedata
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import Any
 
 from django.db.models import CharField, Func, QuerySet
 
 _MAX_WORDS = 5
-# Unicode does not decompose these letters.
-_LETTERS = str.maketrans(
-    {"ł": "l", "ø": "o", "đ": "d", "ð": "d", "ħ": "h", "þ": "th", "æ": "ae", "œ": "oe"}
-    | {"\N{LATIN SMALL LETTER DOTLESS I}": "i", "\N{RIGHT SINGLE QUOTATION MARK}": "'"}
+# The marks that writers leave out. In Japanese or Thai, for example, a mark makes another name.
+_ACCENTS = re.compile("[\u0300-\u036f\u0591-\u05bd\u05bf-\u05c7\u064b-\u065f\u0670]")
+_LETTERS = {"ð": "d", "þ": "th", "ŋ": "n", "ə": "e"} | dict.fromkeys(
+    "\u2018\u2019\u02bb\u02bc", "'"
 )
+# Unicode does not decompose letters such as ł, ø and æ, but their names say what they are made of.
+_LATIN = re.compile(r"LATIN SMALL \w+ (?:OPEN |DOTLESS |BARRED )?(\w\w?)(?: WITH .*| BAR)?")
 
 
 def fold(text: str) -> str:
     """Return `text` in lower case and without accents, so that "Łukasz" becomes "lukasz"."""
     if text.isascii():
         return text.lower()
-    decomposed = unicodedata.normalize("NFKD", text.casefold())
-    return "".join(one for one in decomposed if not unicodedata.combining(one)).translate(_LETTERS)
+    return "".join(map(_plain, _ACCENTS.sub("", unicodedata.normalize("NFKD", text).casefold())))
+
+
+@lru_cache(maxsize=4096)
+def _plain(letter: str) -> str:
+    found = _LATIN.fullmatch(unicodedata.name(letter, ""))
+    return found[1].lower() if found else _LETTERS.get(letter, letter)
 
 
 def search(rows: QuerySet[Any], fields: Sequence[str], text: str) -> list[int]:

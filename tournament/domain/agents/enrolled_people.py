@@ -7,6 +7,7 @@ from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, When
 from tournament.core.database import folding
 from tournament.core.database.folding import Folded
 from tournament.domain.accounts.models import User
+from tournament.domain.accounts.name_search import Likeness, NameIndex
 from tournament.domain.agents.models import Membership, MergedAccount, Team
 from tournament.domain.courses.models import AnyCourse, CourseRole, Enrolment, role_with_article
 
@@ -20,10 +21,8 @@ FILTERS = {
 }
 NOT_CLOSED = Q(user__is_active=True) | Q(user__is_placeholder=True)
 """Filter that excludes enrolments whose account has been closed."""
-SEARCH_FIELDS = (
-    *("first_name", "last_name", "email", "login", "number"),
-    *(f"user__{name}" for name in ("username", "shown_name", "email", "first_name", "last_name")),
-)
+_NAMES = ("first_name", "last_name", "user__first_name", "user__last_name")
+_DETAILS = ("email", "login", "number", "user__username", "user__shown_name", "user__email")
 
 
 def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enrolment]:
@@ -37,10 +36,18 @@ def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enro
         team_name=Subquery(own.values("team__name")), team_slug=Subquery(own.values("team__slug"))
     )
     if search:
-        found = found.filter(pk__in=folding.search(found, SEARCH_FIELDS, search))
+        found = found.filter(pk__in=matching(found, search))
     names = map(Folded, ("last_name", "first_name", "user__username"))
     found = found.order_by(Case(When(_STUDENT, then=1), default=0), *names, "pk")
     return found.filter(FILTERS[show][1]).select_related("user", "mail")
+
+
+def matching(found: QuerySet[Enrolment], text: str, *more_fields: str) -> set[int]:
+    """Return the IDs of the people whose details contain `text`, or whose name it spells."""
+    rows = found.order_by().values_list("pk", *_NAMES)
+    names = NameIndex((row[0], f"{row[at]} {row[at + 1]}".strip()) for row in rows for at in (1, 3))
+    containing = folding.search(found, (*_NAMES, *_DETAILS, *more_fields), text)
+    return {*containing, *names.find(text, Likeness.FEWER_WORDS)}
 
 
 def unclaimed_entries() -> QuerySet[Enrolment]:

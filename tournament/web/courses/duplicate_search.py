@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from tournament.core.database import folding
 from tournament.domain.agents import enrolled_people
 from tournament.domain.courses.models import CourseRole, Enrolment
 
@@ -43,7 +42,7 @@ def search_duplicates(person: Enrolment, search: str | None) -> DuplicateSearch:
     everyone = enrolled_people.people(course) | enrolled_people.people(course, "left")
     others = everyone.filter(role=CourseRole.STUDENT).exclude(pk=person.pk)
     if search:
-        others = others.filter(pk__in=folding.search(others, enrolled_people.SEARCH_FIELDS, search))
+        others = others.filter(pk__in=enrolled_people.matching(others, search))
     found = [Candidate(one, vars(one)["team_name"]) for one in others[: MAX_CANDIDATES + 1]]
     return DuplicateSearch(
         search,

@@ -12,7 +12,7 @@ from django.utils.datastructures import MultiValueDict
 from tournament.classroom.grades.gradebook.entries import MAX_MARKS
 from tournament.classroom.grades.manual import services, sheet
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.rosters.table_reader import MAX_BYTES
+from tournament.classroom.tables.table_reader import MAX_BYTES
 from tournament.core.errors import Refusal
 from tournament.web.common.number_fields import DecimalField
 

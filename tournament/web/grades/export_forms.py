@@ -15,7 +15,7 @@ from tournament.classroom.grades.platform_export.feedback import Feedback
 from tournament.classroom.grades.platform_export.fill import PERCENT
 from tournament.classroom.grades.platform_export.matching import suggest_column
 from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
-from tournament.classroom.rosters.table_reader import MAX_BYTES, Unreadable
+from tournament.classroom.tables.table_reader import MAX_BYTES, Unreadable
 from tournament.web.common.number_fields import DecimalField
 
 _SALT = "tournament.grades"

@@ -18,13 +18,14 @@ from django.http import QueryDict
 
 from tournament.classroom.lti import roster
 from tournament.classroom.lti.models import Connection
-from tournament.classroom.rosters.column_detection import duplicate_meaning, guess_meanings
-from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.import_plan import Plan, plan_import
-from tournament.classroom.rosters.import_questions import Questions
-from tournament.classroom.rosters.platform_files import reject_wrong_export
-from tournament.classroom.rosters.row_parser import extract_email, read_lines
-from tournament.classroom.rosters.table_reader import (
+from tournament.classroom.rosters.row_parser import read_lines
+from tournament.classroom.tables.column_detection import duplicate_meaning, guess_meanings
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.identifiers import extract_email
+from tournament.classroom.tables.import_questions import Questions
+from tournament.classroom.tables.platform_files import reject_wrong_export
+from tournament.classroom.tables.table_reader import (
     ENCODINGS,
     MAX_BYTES,
     TOO_LARGE,

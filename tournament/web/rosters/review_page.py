@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
 
 from django.template.defaultfilters import pluralize
 
-from tournament.classroom.rosters.column_detection import column_warnings
 from tournament.classroom.rosters.import_plan import Plan, Step
-from tournament.classroom.rosters.import_questions import Question
-from tournament.classroom.rosters.matching import name_words
 from tournament.classroom.rosters.row_parser import Line, LineAction
+from tournament.classroom.tables.column_detection import column_warnings
+from tournament.classroom.tables.import_questions import Question
+from tournament.domain.accounts.name_search import NameIndex
 from tournament.domain.courses.models import Enrolment
 from tournament.web.common.excerpt import Excerpt
 
@@ -122,13 +121,10 @@ class RosterReview:
 
     @cached_property
     def unmatched(self) -> Excerpt[Unmatched]:
-        by_name = defaultdict(list)
-        for step in self.plan.steps if self.plan.unmatched else ():
-            by_name[frozenset(name_words(step.line))].append(step.person)
-        found = []
+        steps = self.plan.steps if self.plan.unmatched else []
+        names, found = NameIndex((at, step.line.name) for at, step in enumerate(steps)), []
         for person in self.plan.unmatched:
-            words = frozenset(name_words(person) or name_words(person.user))
-            namesakes = by_name[words] if words else []
+            namesakes = [steps[at].person for at in names.find(person.full_name)]
             found.append(Unmatched(person, namesakes[0] if len(namesakes) == 1 else None))
         return Excerpt(found, MAX_LISTED)
 

@@ -11,9 +11,9 @@ from django.template.defaultfilters import pluralize
 from pacman_engine.rules import MODERN, Rules
 from pacman_engine.rules.text import title
 from pacman_engine.teams.engine_copies.summary import RulesNotice, rules_notice
-from tournament.classroom.rosters.import_questions import Question
 from tournament.classroom.submission_downloads.contents import Download
 from tournament.classroom.submission_import.import_plan import Outcome, Plan
+from tournament.classroom.tables.import_questions import Question
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 from tournament.web.common.excerpt import Excerpt

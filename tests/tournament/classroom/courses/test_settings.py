@@ -4,13 +4,13 @@ import pytest
 
 from tests.tournament.simulated_term import HOUR, utc
 from tournament.classroom.courses.lifecycle import archive, change_course
-from tournament.classroom.rosters.column_detection import guess_meanings
 from tournament.classroom.rosters.import_plan import plan_import
-from tournament.classroom.rosters.import_questions import Questions
 from tournament.classroom.rosters.row_parser import read_lines
-from tournament.classroom.rosters.table_reader import read_text
 from tournament.classroom.submission_import.course_state import CourseState
 from tournament.classroom.submission_import.destinations import Destination
+from tournament.classroom.tables.column_detection import guess_meanings
+from tournament.classroom.tables.import_questions import Questions
+from tournament.classroom.tables.table_reader import read_text
 from tournament.classroom.teams import assignment, invitations, join_links, membership
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import FIRST, Course

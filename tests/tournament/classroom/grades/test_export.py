@@ -14,7 +14,7 @@ from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.platform_export.feedback import FIRST_LINE
 from tournament.classroom.grades.platform_export.sheet import NEW
-from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
+from tournament.classroom.tables.xlsx_reader import MAX_CELL_LENGTH
 from tournament.domain.tournaments.models import AuditEvent, Entry
 
 CANVAS = "Student,ID,SIS Login ID,Section,{} (7)\n  Points Possible,,,,{}\nBob,1,bob,A,{}\n"

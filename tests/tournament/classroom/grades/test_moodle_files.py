@@ -13,12 +13,12 @@ from tests.tournament.classroom.submission_import.import_helpers import Review, 
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades.models import Grade, Grading
-from tournament.classroom.grades.platform_export import moodle
 from tournament.classroom.grades.platform_export.export import Export
 from tournament.classroom.grades.platform_export.feedback import Feedback
 from tournament.classroom.grades.platform_export.fill import fill
 from tournament.classroom.grades.platform_export.platforms import read_sheet
-from tournament.classroom.rosters.table_reader import Unreadable
+from tournament.classroom.tables import moodle
+from tournament.classroom.tables.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Enrolment

@@ -16,7 +16,7 @@ from tournament.classroom.grades.platform_export.platforms import (
     read_sheet,
 )
 from tournament.classroom.grades.platform_export.sheet import NEW
-from tournament.classroom.rosters.table_reader import Unreadable
+from tournament.classroom.tables.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Enrolment
 from tournament.web.grades.export_forms import FillForm

@@ -13,7 +13,7 @@ from tests.tournament.classroom.rosters.import_helpers import SAMPLES
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.platform_export.fill import fill
 from tournament.classroom.grades.platform_export.platforms import read_sheet
-from tournament.classroom.rosters.table_reader import Unreadable
+from tournament.classroom.tables.table_reader import Unreadable
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Enrolment
 from tournament.web.grades.export_forms import FillForm

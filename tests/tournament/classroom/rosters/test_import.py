@@ -19,7 +19,7 @@ from tests.tournament.classroom.rosters.import_helpers import (
 )
 from tests.tournament.factories import make_tournament
 from tests.tournament.threads import run_concurrently
-from tournament.classroom.rosters.services import PREVIEW_OUTDATED as PLAN_CHANGED
+from tournament.classroom.tables.import_questions import PREVIEW_OUTDATED as PLAN_CHANGED
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 import pytest
 
 from tests.tournament.classroom.rosters.import_helpers import SAMPLES
-from tournament.classroom.rosters.column_detection import duplicate_meaning, guess_meanings
-from tournament.classroom.rosters.import_questions import Question, Questions
 from tournament.classroom.rosters.row_parser import LineAction, read_lines
-from tournament.classroom.rosters.table_reader import read_file
 from tournament.classroom.rosters.team_grouping import team_names, unnamed_teams
+from tournament.classroom.tables.column_detection import duplicate_meaning, guess_meanings
+from tournament.classroom.tables.import_questions import Question, Questions
+from tournament.classroom.tables.table_reader import read_file
 
 
 @dataclass

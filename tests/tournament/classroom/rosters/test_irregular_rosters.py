@@ -6,8 +6,8 @@ import pytest
 
 from tests.tournament.classroom.rosters.test_import_questions import read
 from tests.tournament.classroom.rosters.test_parsing import workbook
-from tournament.classroom.rosters.column_detection import column_warnings, guess_meanings
-from tournament.classroom.rosters.table_reader import Unreadable, read_file, read_text
+from tournament.classroom.tables.column_detection import column_warnings, guess_meanings
+from tournament.classroom.tables.table_reader import Unreadable, read_file, read_text
 
 
 @pytest.mark.parametrize(

@@ -13,10 +13,10 @@ from hypothesis import strategies as st
 from xlsxwriter import Workbook
 
 from tests.tournament.classroom.rosters.import_helpers import SAMPLES
-from tournament.classroom.rosters.column_detection import column_warnings, guess_meanings
 from tournament.classroom.rosters.row_parser import LineAction, read_lines
-from tournament.classroom.rosters.table_reader import Unreadable, read_file, read_rows
 from tournament.classroom.rosters.team_grouping import team_names
+from tournament.classroom.tables.column_detection import column_warnings, guess_meanings
+from tournament.classroom.tables.table_reader import Unreadable, read_file, read_rows
 
 
 def rows(name):

@@ -12,11 +12,11 @@ from tests.tournament.classroom.rosters.import_helpers import (
     roster_entry,
     teams,
 )
-from tournament.classroom.rosters.column_detection import column_warnings, guess_meanings
-from tournament.classroom.rosters.import_questions import Questions
 from tournament.classroom.rosters.row_parser import LineAction, read_lines
-from tournament.classroom.rosters.table_reader import read_file
 from tournament.classroom.rosters.team_grouping import team_names
+from tournament.classroom.tables.column_detection import column_warnings, guess_meanings
+from tournament.classroom.tables.import_questions import Questions
+from tournament.classroom.tables.table_reader import read_file
 from tournament.domain.courses.models import CourseRole
 
 MOODLE = SAMPLES.parent / "moodle"

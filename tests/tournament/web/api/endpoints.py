@@ -16,8 +16,8 @@ from tests.course_teams import SMALL_LIBRARY
 from tests.tournament.permission_matrix import A, ApiEndpoint, I, M, S, T, allow
 from tournament.classroom.grades.models import Override
 from tournament.classroom.practice.models import Practice
-from tournament.classroom.rosters.table_reader import read_text
 from tournament.classroom.series.models import Series
+from tournament.classroom.tables.table_reader import read_text
 from tournament.core.database.locks import lock_rows
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.models import Course

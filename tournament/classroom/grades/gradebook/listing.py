@@ -7,8 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from tournament.classroom.grades.models import Grading
-from tournament.core.database import folding
-from tournament.domain.agents.enrolled_people import SEARCH_FIELDS
+from tournament.domain.agents.enrolled_people import matching
 from tournament.domain.courses.models import Course
 
 from .cells import Cell, Columns
@@ -75,7 +74,7 @@ def find_students(course: Course, *, has_left: bool = False, search: str = "") -
     keys = list(found.values_list("pk", flat=True))
     if not search:
         return keys
-    matches = set(folding.search(found, (*SEARCH_FIELDS, "team_name"), search))
+    matches = matching(found, search, "team_name")
     return [pk for pk in keys if pk in matches]
 
 

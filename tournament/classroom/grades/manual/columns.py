@@ -7,8 +7,8 @@ from typing import NamedTuple
 from django.utils.text import Truncator, capfirst
 
 from tournament.classroom.grades.gradebook.entries import is_entry
-from tournament.classroom.rosters.headings import PERSONAL, Meaning
-from tournament.classroom.rosters.import_questions import Questions, examples
+from tournament.classroom.tables.headings import PERSONAL, Meaning
+from tournament.classroom.tables.import_questions import Questions, examples
 
 from . import headings
 from .layout import TEAMS, MarksTable

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from decimal import Decimal
 
-from tournament.classroom.grades.platform_export.moodle import FEEDBACK
-from tournament.classroom.rosters.headings import normalise, normalised_words, word_set
+from tournament.classroom.tables.headings import normalise, normalised_words, word_set
+from tournament.classroom.tables.moodle import FEEDBACK
 from tournament.core.number_parsing import parse_number
 
 _MARKS = word_set(

@@ -14,10 +14,9 @@ from tournament.classroom.grades import overrides
 from tournament.classroom.grades.gradebook.entries import EXCUSE, Entry, is_entry, parse_entry
 from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
 from tournament.classroom.grades.rules import decide
-from tournament.classroom.rosters.headings import PERSONAL
-from tournament.classroom.rosters.import_questions import Question, Questions
-from tournament.classroom.rosters.row_parser import EMPTY_MARKS
-from tournament.classroom.rosters.table_reader import SPREADSHEET_ERROR
+from tournament.classroom.tables.headings import PERSONAL
+from tournament.classroom.tables.import_questions import Question, Questions
+from tournament.classroom.tables.table_reader import EMPTY_MARKS, SPREADSHEET_ERROR
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number, parse_score

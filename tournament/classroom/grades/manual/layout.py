@@ -12,13 +12,13 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from tournament.classroom.grades.gradebook.entries import is_entry
-from tournament.classroom.grades.platform_export import moodle
 from tournament.classroom.grades.platform_export.platforms import sheet_of
 from tournament.classroom.grades.platform_export.platforms.moodle_gradebook import MoodleGradebook
 from tournament.classroom.grades.platform_export.sheet import Sheet
-from tournament.classroom.rosters.column_detection import guess_from_headings
-from tournament.classroom.rosters.heading_phrases import parse_heading
-from tournament.classroom.rosters.headings import (
+from tournament.classroom.tables import moodle
+from tournament.classroom.tables.column_detection import guess_from_headings
+from tournament.classroom.tables.heading_phrases import parse_heading
+from tournament.classroom.tables.headings import (
     IDENTIFYING,
     NAMES,
     PERSONAL,
@@ -26,8 +26,8 @@ from tournament.classroom.rosters.headings import (
     meaning_of,
     normalise,
 )
-from tournament.classroom.rosters.multi_person_rows import names_in, values_in
-from tournament.classroom.rosters.table_reader import Rows, Unreadable, cell_text
+from tournament.classroom.tables.multi_person_rows import names_in, values_in
+from tournament.classroom.tables.table_reader import Rows, Unreadable, cell_text
 from tournament.core.number_parsing import parse_score
 
 from . import headings

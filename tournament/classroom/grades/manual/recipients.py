@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from tournament.classroom.rosters.heading_phrases import parse_heading
-from tournament.classroom.rosters.headings import PERSONAL, Meaning
-from tournament.classroom.rosters.multi_person_rows import member_columns, people_in
-from tournament.classroom.rosters.row_parser import EMPTY_MARKS
+from tournament.classroom.tables.heading_phrases import parse_heading
+from tournament.classroom.tables.headings import PERSONAL, Meaning
+from tournament.classroom.tables.multi_person_rows import member_columns, people_in
+from tournament.classroom.tables.table_reader import EMPTY_MARKS
 from tournament.domain.courses.models import Enrolment
 
 from .layout import TEAMS, MarksTable

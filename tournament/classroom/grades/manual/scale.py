@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from decimal import Decimal
 
-from tournament.classroom.rosters.headings import is_total
-from tournament.classroom.rosters.import_questions import Questions
+from tournament.classroom.tables.headings import is_total
+from tournament.classroom.tables.import_questions import Questions
 from tournament.core.number_parsing import format_number, parse_number, parse_score
 
 from . import headings

@@ -7,8 +7,8 @@ import io
 import re
 from dataclasses import dataclass, field
 
-from tournament.classroom.rosters.headings import meaning_of, normalise
-from tournament.classroom.rosters.table_reader import (
+from tournament.classroom.tables.headings import meaning_of, normalise
+from tournament.classroom.tables.table_reader import (
     MAX_LINES,
     MAX_WIDTH,
     Rows,

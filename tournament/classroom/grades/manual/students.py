@@ -6,12 +6,11 @@ from collections import defaultdict
 from functools import cached_property
 
 from tournament.classroom.grades.platform_export.matching import NOBODY, find_person
-from tournament.classroom.rosters.headings import IDENTIFYING, Meaning, normalised_words
-from tournament.classroom.rosters.multi_person_rows import Person, names_in
-from tournament.classroom.rosters.person_index import PersonIndex
-from tournament.classroom.rosters.row_parser import extract_email
-from tournament.classroom.rosters.team_cells import team_key
-from tournament.classroom.rosters.team_grouping import with_suffix
+from tournament.classroom.tables.headings import IDENTIFYING, Meaning
+from tournament.classroom.tables.identifiers import extract_email
+from tournament.classroom.tables.multi_person_rows import Person, names_in
+from tournament.classroom.tables.person_index import PersonIndex
+from tournament.classroom.tables.team_cells import team_key, with_suffix
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.enrolled_people import merges
@@ -28,9 +27,6 @@ class StudentFinder:
         self._course_id = course_id
         students = Enrolment.objects.filter(course=course_id, role=CourseRole.STUDENT)
         self._index = PersonIndex(students.select_related("user"), list(merges(course_id)))
-        self._names: defaultdict[tuple[str, ...], list[Enrolment]] = defaultdict(list)
-        for one in self._index.people:
-            self._names[_name_key(str(one))].append(one)
 
     def current_students(self) -> list[Enrolment]:
         return [one for one in self._index.people if not one.has_left]
@@ -49,10 +45,10 @@ class StudentFinder:
         # An unknown identifier beside a known name may well be another person's.
         student = self._by_identifiers(keys)
         found = [(", ".join(filter(None, [name, *keys.values()])), student, False)]
-        others = [one for one in names if student not in self._named(one)]
+        others = [one for one in names if student not in self._index.named(one)]
         if student and len(others) < len(names):
             return found + [(one, self._by_name(one), True) for one in others]
-        if student and (named := self._named(name)):
+        if student and (named := self._index.named(name)):
             raise _several([student, *named])
         return found
 
@@ -73,7 +69,7 @@ class StudentFinder:
         return find_person(self._index, {Meaning.LOGIN: text, Meaning.NUMBER: text})[1] != NOBODY
 
     def is_name(self, text: str) -> bool:
-        return bool(self._named(text))
+        return bool(self._index.named(text))
 
     def is_team(self, text: str) -> bool:
         return (1, same_name_key(text)) in self._teams or (2, team_key(text)) in self._teams
@@ -112,7 +108,7 @@ class StudentFinder:
 
     def _by_name(self, name: str) -> Enrolment | None:
         """Return the student with this full name, in any order of its words."""
-        found = self._named(name)
+        found = self._index.named(name)
         if len(found) > 1:
             raise Refusal(
                 f"{len(found)} students are called {found[0]}. Use an email address, login or"
@@ -120,14 +116,7 @@ class StudentFinder:
             )
         return found[0] if found else None
 
-    def _named(self, name: str) -> list[Enrolment]:
-        return self._names.get(key, []) if (key := _name_key(name)) else []
-
 
 def _several(people: list[Enrolment]) -> Refusal:
     names = " or ".join(sorted(map(str, people)))
     return Refusal(f"This row matches more than one person. It could be {names}.")
-
-
-def _name_key(name: str) -> tuple[str, ...]:
-    return tuple(sorted(normalised_words(name)))

@@ -14,13 +14,13 @@ from django.utils.text import Truncator
 from tournament.classroom.grades import selectors
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.marks.text import format_score, rounded
-from tournament.classroom.rosters.import_questions import examples
+from tournament.classroom.tables.cells import is_text_column
+from tournament.classroom.tables.import_questions import examples
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.courses.models import Enrolment
 
-from .cells import is_text_column
 from .earlier_feedback import EarlierExplanations
 from .feedback import Feedback, cannot_keep_comments, combine
 from .fill import NO_GRADE_NOTE, PERCENT, Row, fill

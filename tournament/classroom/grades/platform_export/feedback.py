@@ -12,10 +12,10 @@ from dataclasses import dataclass
 
 from django.db import models
 
-from tournament.classroom.rosters.xlsx_reader import MAX_CELL_LENGTH
+from tournament.classroom.tables.cells import raw_cell
+from tournament.classroom.tables.xlsx_reader import MAX_CELL_LENGTH
 from tournament.results.exports.tables import FORMULA_STARTS
 
-from .cells import raw_cell
 from .earlier_feedback import EarlierExplanations
 from .sheet import Sheet
 

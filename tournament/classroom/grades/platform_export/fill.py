@@ -10,14 +10,14 @@ from decimal import Decimal
 
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.marks.text import rounded
-from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.person_index import PersonIndex
-from tournament.classroom.rosters.table_reader import cell_text
+from tournament.classroom.tables.cells import NO_GRADE
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.person_index import PersonIndex
+from tournament.classroom.tables.table_reader import cell_text
 from tournament.core.number_parsing import format_number, parse_number
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
-from .cells import NO_GRADE
 from .earlier_feedback import EarlierExplanations
 from .feedback import ExistingFeedback, read_feedback
 from .matching import find_person

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from tournament.classroom.rosters.headings import Meaning, normalise
-from tournament.classroom.rosters.person_index import (
+from tournament.classroom.tables.headings import Meaning, normalise
+from tournament.classroom.tables.identifiers import without_number_format
+from tournament.classroom.tables.person_index import (
     ACCOUNT_EMAIL,
     USERNAME,
     Hit,
     PersonIndex,
     people_of,
-    without_number_format,
 )
 from tournament.domain.courses.models import Enrolment
 

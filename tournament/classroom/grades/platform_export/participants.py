@@ -11,14 +11,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from tournament.classroom.grades.models import Grade
-from tournament.classroom.rosters.headings import Meaning, normalise
-from tournament.classroom.rosters.table_reader import cell_text
-from tournament.classroom.rosters.team_cells import is_placeholder
 from tournament.classroom.submission_downloads.formats.moodle import ANONYMOUS, cleaned_name
+from tournament.classroom.tables import moodle
+from tournament.classroom.tables.headings import Meaning, normalise
+from tournament.classroom.tables.table_reader import cell_text
+from tournament.classroom.tables.team_cells import is_placeholder
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import ImportedSubmitter, Membership, Team
 
-from . import moodle
 from .sheet import Sheet
 
 

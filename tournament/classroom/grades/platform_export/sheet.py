@@ -17,12 +17,11 @@ from decimal import Decimal
 from functools import cached_property
 from typing import ClassVar, NamedTuple
 
-from tournament.classroom.rosters.headings import Meaning, meaning_of, normalise
-from tournament.classroom.rosters.table_reader import Rows, Unreadable
+from tournament.classroom.tables.cells import column_of, is_email_column, raw_cell, values_in
+from tournament.classroom.tables.headings import Meaning, meaning_of, normalise
+from tournament.classroom.tables.table_reader import Rows, Unreadable
 from tournament.core.number_parsing import as_thousands, format_number, parse_number
 from tournament.results.exports.tables import escape_formula
-
-from .cells import column_of, is_email_column, raw_cell, values_in
 
 NEW = -1
 """A column index that stands for a new grade column, which the platform does not have yet."""

@@ -9,11 +9,11 @@ from ninja import Field, Router, Schema
 from pydantic import Strict
 
 from tournament.classroom.rosters import services
-from tournament.classroom.rosters.column_detection import column_warnings
-from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.import_plan import Plan, Step
-from tournament.classroom.rosters.import_questions import Question
 from tournament.classroom.rosters.row_parser import LineAction
+from tournament.classroom.tables.column_detection import column_warnings
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.import_questions import Question
 from tournament.core.plurals import listed
 from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from tournament.classroom.grades.platform_export.sheet import Sheet
-from tournament.classroom.rosters.table_reader import MAX_LINES, Rows, Unreadable, read_rows
+from tournament.classroom.tables.table_reader import MAX_LINES, Rows, Unreadable, read_rows
 
 from .blackboard import Blackboard
 from .brightspace import Brightspace

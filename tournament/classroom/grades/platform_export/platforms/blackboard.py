@@ -6,7 +6,7 @@ from decimal import Decimal
 from functools import cached_property
 
 from tournament.classroom.grades.platform_export.sheet import Sheet
-from tournament.classroom.rosters.headings import Meaning, meaning_of
+from tournament.classroom.tables.headings import Meaning, meaning_of
 from tournament.core.number_parsing import as_thousands, parse_number
 
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from functools import cached_property
 
-from tournament.classroom.grades.platform_export.cells import column_of, values_in
 from tournament.classroom.grades.platform_export.sheet import IDENTIFYING, Sheet
-from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.table_reader import cell_text
+from tournament.classroom.tables.cells import column_of, values_in
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.table_reader import cell_text
 
 _END_OF_LINE = "endoflineindicator"
 

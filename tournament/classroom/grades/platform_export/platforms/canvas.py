@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from functools import cached_property
 
-from tournament.classroom.grades.platform_export.cells import is_number
 from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
-from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.table_reader import cell_text
+from tournament.classroom.tables.cells import is_number
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.table_reader import cell_text
 
 
 class Canvas(Sheet):

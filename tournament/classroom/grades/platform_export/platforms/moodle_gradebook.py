@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from decimal import Decimal
 from functools import cached_property
 
-from tournament.classroom.grades.platform_export import moodle
-from tournament.classroom.grades.platform_export.cells import is_text_column, values_in
 from tournament.classroom.grades.platform_export.sheet import NEW, MaximumQuestion, Sheet
-from tournament.classroom.rosters.headings import SUSPENDED, Meaning
-from tournament.classroom.rosters.table_reader import cell_text
+from tournament.classroom.tables import moodle
+from tournament.classroom.tables.cells import is_text_column, values_in
+from tournament.classroom.tables.headings import SUSPENDED, Meaning
+from tournament.classroom.tables.table_reader import cell_text
 from tournament.core.number_parsing import format_number
 
 _DEFAULT_MAXIMUM = Decimal(100)

@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from functools import cached_property
 
-from tournament.classroom.grades.platform_export import moodle
-from tournament.classroom.grades.platform_export.cells import NO_GRADE
 from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
-from tournament.classroom.rosters.headings import Meaning
-from tournament.classroom.rosters.table_reader import Unreadable, cell_text
+from tournament.classroom.tables import moodle
+from tournament.classroom.tables.cells import NO_GRADE
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.table_reader import Unreadable, cell_text
 from tournament.core.plurals import counted
 
 

@@ -6,7 +6,7 @@ import re
 from functools import cached_property
 
 from tournament.classroom.grades.platform_export.sheet import Sheet
-from tournament.classroom.rosters.headings import Meaning
+from tournament.classroom.tables.headings import Meaning
 
 
 class Sakai(Sheet):

@@ -8,6 +8,10 @@ from dataclasses import dataclass
 
 from tournament.core.plurals import listed
 
+PREVIEW_OUTDATED = (
+    "Nothing was imported, because the preview was out of date. Either you changed an option or"
+    " someone else changed the course. Review the new preview, then import again."
+)
 _MAX_EXAMPLES = 4
 
 

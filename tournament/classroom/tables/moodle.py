@@ -13,8 +13,6 @@ from dataclasses import dataclass
 from decimal import Decimal
 from enum import Enum, auto
 
-from tournament.classroom.rosters.headings import normalise
-from tournament.classroom.rosters.table_reader import Rows, cell_text
 from tournament.core.number_parsing import parse_number
 
 from .cells import (
@@ -25,6 +23,8 @@ from .cells import (
     raw_cell,
     values_in,
 )
+from .headings import normalise
+from .table_reader import Rows, cell_text
 
 ALLOW_UPDATING = "Allow updating records that have been modified more recently"
 """The start of an option's label on the page that uploads a worksheet."""
@@ -57,6 +57,7 @@ _TOTALS = _keys(
     "|Total de la catégorie|Total del curso|Total de categoría|Totale corso|Cursustotaal"
     "|Итоговая оценка за курс|コース合計|课程总分"
 )
+_IDENTIFIER = _keys("ID|Identifier|Identifiant|Identificador")
 _GRADE = _keys("Grade|Bewertung|Note|Calificación")
 _SCALE = _keys("Scale|Skala|Barème|Échelle|Escala|Schaal|Scala|Шкала")
 _NO = _keys(
@@ -206,14 +207,19 @@ class Worksheet:
 
 
 def is_worksheet(header: Sequence[str], rows: Rows) -> bool:
-    first = column_of(rows, 0)
-    if any(map(_KNOWN_PARTICIPANT.fullmatch, first)):
-        return True
-    words = {found and found[1] for found in map(PARTICIPANT.fullmatch, first)}
-    if len(words - {None}) != 1:
+    """Return True for a grading worksheet in any language, even if columns have been deleted."""
+    first = values_in(column_of(rows, 0))
+    found = list(filter(None, map(PARTICIPANT.fullmatch, first)))
+    if 2 * len(found) < len(first) or len({one[1] for one in found}) != 1:
         return False
-    layout = read_worksheet(header, rows)
-    return layout.grade is not None and layout.modified is not None
+    is_labelled = normalise(header[0]) in _IDENTIFIER and re.search(r".{5}[ /]", found[0][1])
+    if is_labelled or _KNOWN_PARTICIPANT.fullmatch(found[0][0]):
+        return True
+    layout, stems = read_worksheet(header, rows), [split_heading(one)[0] for one in header]
+    if layout.modified is None or found[0][1].islower() or found[0][1].isupper():  # a login
+        return False
+    # A roster is read without its empty columns, but has both of the times.
+    return layout.grade is not None or stems.count(stems[layout.modified]) > 1
 
 
 def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:

@@ -2,30 +2,13 @@
 
 from __future__ import annotations
 
-import re
-from collections import Counter
 from collections.abc import Iterator
 
 from .headings import IDENTIFYING, NAMES, Meaning, meaning_of, normalise
+from .moodle import is_worksheet
 from .table_reader import Table, Unreadable
 
-_PARTICIPANT = re.compile(r"([^\d@]{3,40})\d+")
-_ID_HEADINGS = ("id", "identifier", "identifiant", "identificador")
 _WITHOUT_PLURAL = ("グループ", "小组")  # "group" and "groups"
-
-
-def is_worksheet(table: Table) -> bool:
-    """Return True for Moodle's grading worksheet, in any language."""
-    found = [_PARTICIPANT.fullmatch(row[0]) for _, row in table.rows if row]
-    words = [one[1] for one in found if one]
-    if 2 * len(words) <= len(found) or len(set(words)) > 1:
-        return False
-    word = words[0]
-    if normalise(table.header[0]) in _ID_HEADINGS and re.search(r".{5}[ /]", word):
-        return True
-    stems = Counter(re.split("[(\uff08]", heading)[0] for heading in table.header)
-    has_times = any(count > 1 and stem and not meaning_of(stem) for stem, count in stems.items())
-    return has_times and not (word.islower() or word.isupper())
 
 
 def is_participants_table(table: Table) -> bool:
@@ -52,7 +35,9 @@ def reject_wrong_export(table: Table) -> None:
             " addresses. Upload users.csv from the same export, or the Class Roster report from"
             " Canvas's course analytics."
         )
-    if is_worksheet(table) and not {*map(meaning_of, table.header[1:])}.intersection(IDENTIFYING):
+    if is_worksheet(table.header, table.rows) and not {
+        *map(meaning_of, table.header[1:])
+    }.intersection(IDENTIFYING):
         raise Unreadable(
             "This Moodle grading worksheet has no email addresses, logins or student numbers."
             " Upload the worksheet of an assignment that is not anonymous, or a gradebook export."

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from tournament.classroom.rosters.table_reader import Rows, cell_text
 from tournament.core.number_parsing import parse_number
+
+from .table_reader import Rows, cell_text
 
 NO_GRADE = ("", "-")
 _EMAIL = re.compile(r"[^\s@]+@[^\s@]+\.[^\s@]+")

@@ -61,6 +61,7 @@ _INVISIBLE_CHARACTERS = re.compile(
 )
 _GARBLED_LETTERS = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters decoded as cp1252
 EMAIL_ADDRESS = re.compile(r"(?<![\w.+'%-])[\w.+'%-]++@[\w-]++(?:\.[\w-]++)++")
+EMPTY_MARKS = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 SPREADSHEET_ERROR = re.compile(
     r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|CALC|ERROR|BEZUG|WERT|ZAHL)!|#NAME\?|#N/A|#NV|Err:\d{3}"
     f"|{xlsx_reader.NOT_CALCULATED}"

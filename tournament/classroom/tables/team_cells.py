@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import re
+import zlib
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
+from django.core.exceptions import ValidationError
+
 from tournament.core.plurals import counted
-from tournament.domain.accounts.names import same_name_key
+from tournament.domain.accounts.names import clean_title, same_name_key
+from tournament.domain.agents.models import MAX_TEAM_NAME
 
 from .heading_phrases import SECTION_WORDS, TEAM_WORDS
 from .headings import IDENTIFYING, Meaning, is_total, normalise, normalised_words
@@ -74,6 +78,19 @@ def team_key(name: str) -> str:
     if found and (not found[1] or normalise(found[1]) in TEAM_WORDS):
         return f"{found[1] or 'team'} {found[2]}"
     return name
+
+
+def with_suffix(name: str, suffix: str) -> str:
+    """Return "name (suffix)" as a team name.
+
+    If that name is invalid or too long, the name is shortened and a checksum replaces the suffix,
+    so that different inputs still give different names.
+    """
+    whole = f"{name} ({suffix})"
+    try:
+        return clean_title(whole, max_length=MAX_TEAM_NAME)
+    except ValidationError:
+        return f"{name[: MAX_TEAM_NAME - 9].strip()} ({zlib.crc32(whole.encode()) % 16**6:06x})"
 
 
 def is_numbered(name: str) -> bool:

@@ -11,8 +11,9 @@ from tournament.domain.courses.models import TEAM_SIZE
 
 from .heading_phrases import parse_heading
 from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning, heading_priority, meaning_of, normalise
+from .moodle import is_worksheet
 from .multi_person_rows import member_columns
-from .platform_files import export_advice, is_participants_table, is_worksheet
+from .platform_files import export_advice, is_participants_table
 from .roles import MAX_VALUES, meaning_of_values
 from .table_reader import Table
 from .team_cells import has_team_word, is_numbered, team_key
@@ -39,7 +40,7 @@ def guess_meanings(table: Table) -> list[Meaning]:
         return [Meaning.EMAIL] * len(columns)
     if table.header == [""] and any("@" in cell for cell in columns[0]):
         return [Meaning.EMAIL]  # regardless of how many rows are subheadings
-    if is_worksheet(table):
+    if is_worksheet(table.header, table.rows):
         return _worksheet_meanings(table, columns)
     found = guess_from_headings(table.header, columns)
     if is_participants_table(table):

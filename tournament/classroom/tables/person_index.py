@@ -1,32 +1,24 @@
-"""Index of a course's people by email address, login and student number.
+"""Index of a course's people by email address, login, student number and name.
 
-The roster import, the submission import and the grade export share it. A search returns everyone
-who has the identifier, and the caller decides what to do if there are several.
+A search returns everyone who matches, and the caller decides what to do if there are several.
 """
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
+from functools import cached_property
 from typing import NamedTuple
 
+from tournament.domain.accounts.name_search import NameIndex
 from tournament.domain.accounts.names import clean_email
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
 
-from .row_parser import IDENTIFIERS, without_leading_zeros
+from .identifiers import IDENTIFIERS, without_number_format
 
 # Users enter these themselves, so they prove less than the roster's `IDENTIFIERS`.
 ACCOUNT_EMAIL, USERNAME = "account email", "username"
-
-_SPREADSHEET_NUMBER = re.compile(r"'?(\d+|\d{1,3}(?:[.,' ]\d{3})+)(?:[.,]00?)?")
-
-
-def without_number_format(identifier: str) -> str:
-    """Remove the separators and zeros that spreadsheets change. Leave other text unchanged."""
-    found = _SPREADSHEET_NUMBER.fullmatch(identifier)
-    return without_leading_zeros(re.sub(r"\D", "", found[1])) if found else identifier
 
 
 class Hit(NamedTuple):
@@ -63,6 +55,14 @@ class PersonIndex:
         """
         wanted, hits = simplify(clean_email(text)), self._hits.get(_key(field, text), [])
         return [hit for hit in hits if simplify(clean_email(hit.value)) == wanted]
+
+    def named(self, text: str) -> list[Enrolment]:
+        """Search the names under which staff see people. Without a name, that is an identifier."""
+        return self._names.find(text)
+
+    @cached_property
+    def _names(self) -> NameIndex[Enrolment]:
+        return NameIndex((one, str(one)) for one in self.people)
 
 
 def people_of(hits: Iterable[Hit]) -> list[Enrolment]:

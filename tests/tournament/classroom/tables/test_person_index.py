@@ -5,14 +5,14 @@ from unittest.mock import Mock
 import pytest
 
 from tournament.classroom.grades.platform_export.matching import find_person
-from tournament.classroom.rosters.headings import Meaning
 from tournament.classroom.rosters.import_plan import plan_import
-from tournament.classroom.rosters.import_questions import Questions
-from tournament.classroom.rosters.person_index import PersonIndex
 from tournament.classroom.rosters.row_parser import LineAction, read_lines
-from tournament.classroom.rosters.table_reader import read_file
 from tournament.classroom.submission_downloads.contents import FoundTeam, Person
 from tournament.classroom.submission_import.people_matching import SubmitterMatcher
+from tournament.classroom.tables.headings import Meaning
+from tournament.classroom.tables.import_questions import Questions
+from tournament.classroom.tables.person_index import PersonIndex
+from tournament.classroom.tables.table_reader import read_file
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Course
 

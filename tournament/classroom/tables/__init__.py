@@ -1,0 +1,6 @@
+"""Reading tables of people, and finding those people in a course.
+
+Rosters, marks, submissions, grade files and LTI all use this package. `table_reader` parses a file,
+`column_detection` classifies its columns, and `person_index` finds people. A search returns every
+candidate, so each import has its own policy for doubt, and asks through `import_questions`.
+"""
