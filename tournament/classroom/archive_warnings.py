@@ -36,4 +36,4 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             warnings.append(TodoItem(f"{grades} have not been released.", url))
         elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
-    return warnings + sent_grades.todo_items(course) + disputes.todo_items(course)
+    return warnings + sent_grades.todo_items(course, is_final=True) + disputes.todo_items(course)

@@ -18,6 +18,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import OuterRef, Subquery
 
 from tournament.domain.agents.models import Membership, Team
+from tournament.domain.courses.enrolment import ARCHIVED
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
 if TYPE_CHECKING:
@@ -97,6 +98,10 @@ class SignInNeeded(Exception):
     """The visitor must sign in before their permissions can be determined."""
 
 
+class CourseArchived(PermissionDenied):
+    """The user would have access if the course were not read-only."""
+
+
 Scope = Course | Team | None
 """The course or team that a permission check applies to.
 
@@ -154,6 +159,8 @@ def require(user: Person, resource: Resource, scope: Scope = None) -> None:
         return
     if not user.is_authenticated:
         raise SignInNeeded
+    if scope and not PERMISSIONS[resource].isdisjoint(audiences(user, scope)):
+        raise CourseArchived(ARCHIVED.format(_access_to(user, scope).course))
     raise PermissionDenied(f"{user} does not have access to {resource}")
 
 

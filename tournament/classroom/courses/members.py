@@ -73,6 +73,9 @@ def _claim(entry: Enrolment, user: User) -> None:
         own.override_events.update(person=person)
         own.accommodations.update(person=person)
         own.merges.update(person=person)
+        sent = list(own.sent_grades.values_list("transfer", flat=True))
+        person.sent_grades.filter(transfer__in=sent).delete()
+        own.sent_grades.update(person=person)
         person.lti_id = own.lti_id or person.lti_id
         own.delete()
     person.user = user

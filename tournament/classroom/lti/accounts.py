@@ -77,6 +77,14 @@ class Visitor:
         is_unknown = not self.entry() and (self.member.is_staff or not self.member.email)
         return is_unknown or self._has_namesake()
 
+    def may_own(self, entry: Enrolment, user: User) -> bool:
+        """Return True if an invitation seems to be the visitor's. They must still accept it."""
+        is_listed = self.course.enrolments.filter(user=user, on_roster=True).exists()
+        is_alike = likeness(self.member.name, entry.full_name) >= Likeness.MORE_WORDS
+        has_address = bool(entry.email) and entry.email in (self.member.email, user.address)
+        is_open = entry.user.is_placeholder and not is_listed
+        return entry.user == user or (is_open and (is_alike or has_address))
+
     def can_link(self, user: User) -> bool:
         """Return False if the account is known to belong to another user of the platform."""
         own = self.course.enrolments.filter(user=user).exclude(lti_id="").first()

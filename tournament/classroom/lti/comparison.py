@@ -63,7 +63,7 @@ class Comparison:
         holders = Counter(one.lti_id for one in people if one.pk in given or not one.has_left)
         rows = []
         for person in people:
-            row = self._row(person)
+            row = self.row(person)
             if person.pk in given:
                 self._assign(row, given[person.pk], holders[person.lti_id])
             elif person.pk in grades.left_out or None not in (row.old, row.stored):
@@ -81,15 +81,22 @@ class Comparison:
             return None
         return rounded(result.score * (maximum or self.maximum) / result.maximum)
 
-    def stored_for(self, person: int) -> Decimal | None:
-        sent = self.earlier.get(person)
-        if sent is None or sent.stored is None:
-            return None
-        return rounded(sent.stored * self.maximum / sent.transfer.maximum)
+    def points_of(self, person: Enrolment) -> Decimal | None:
+        """Return what the course total counts, which in Moodle is not scaled to a new maximum."""
+        result = self.results.get(person.lti_id)
+        is_raw = (
+            result and self._is_unscaled(result) and self.section.platform.product == Product.MOODLE
+        )
+        return self.grade_of(person, result.maximum if result and is_raw else None)
 
-    def _row(self, person: Enrolment) -> Row:
+    def rescaled(self, sent: SentGrade, number: Decimal | None) -> Decimal | None:
+        """Scale one of the numbers of an earlier grade to the column's present maximum."""
+        return None if number is None else rounded(number * self.maximum / sent.transfer.maximum)
+
+    def row(self, person: Enrolment) -> Row:
         result, sent = self.results.get(person.lti_id), self.earlier.get(person.pk)
-        row = Row(person, self.section, self.grade_of(person), stored=self.stored_for(person.pk))
+        stored = self.rescaled(sent, sent.stored) if sent else None
+        row = Row(person, self.section, self.grade_of(person), stored=stored)
         if result:
             row.fingerprint = f"{result.score}/{result.maximum}"
         # The maximum may have changed, so compare on the scale on which the grade was sent.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from typing import TYPE_CHECKING
@@ -12,13 +13,15 @@ from django.db.models import QuerySet
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
+from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import TEACHING, AnyCourse, Course, Enrolment
+from tournament.domain.tournaments.states import STARTED_STATES
 
 from .errors import require_library
-from .messages import Launch, Role
-from .models import Connection, Platform
+from .messages import Launch
+from .models import Connection, Platform, SectionMember
 
 if TYPE_CHECKING:
     from .remote.services import Client
@@ -28,21 +31,27 @@ REQUEST_SECONDS = 50.0
 
 
 def of_course(course: AnyCourse, *, even_disconnected: bool = False) -> list[Connection]:
-    found = Connection.objects.filter(course=course).select_related("platform").order_by("pk")
-    return list(found if even_disconnected else found.filter(is_connected=True))
+    """The disconnected sections include the removed ones."""
+    found = list(Connection.objects.filter(course=course).select_related("platform").order_by("pk"))
+    seen: Counter[str] = Counter()
+    for one in (one for one in found if not one.is_removed):
+        seen[key := same_name_key(one.name)] += 1
+        one.name += f" ({seen[key]})" * (seen[key] > 1)
+    return [one for one in found if one.is_connected or even_disconnected]
 
 
 def of_launch(launch: Launch) -> Connection | None:
-    """Return the launch's section, even if it is disconnected."""
+    """Return the launch's section, or else the newest one that was disconnected."""
     found = Connection.objects.filter(
         platform=launch.platform_id,
         deployment_id=launch.deployment_id,
         context_id=launch.context_id,
+        is_removed=False,
     )
-    return found.select_related("platform", "course").first()
+    return found.select_related("platform", "course").order_by("is_connected", "pk").last()
 
 
-def is_free(connection: Connection | None) -> bool:
+def _is_free(connection: Connection | None) -> bool:
     """Return True if a section can be connected. Platforms reuse their courses between terms."""
     return not (connection and connection.is_connected and not connection.course.archived_at)
 
@@ -64,22 +73,42 @@ def connectable(user: User, platform: Platform) -> QuerySet[Course]:
     return courses.exclude(pk__in=others.values("course")).order_by("-pk")
 
 
+def obvious_course(launch: Launch, courses: Sequence[Course]) -> Course | None:
+    """Return the only one of the connectable `courses`, unless the launch may mean a new course.
+
+    Next term's copy of a platform's course looks exactly like another section of this term's.
+    """
+    if len(courses) != 1:
+        return None
+    course, former = courses[0], of_launch(launch)
+    if former:
+        return course if former.course_id == course.pk else None
+    is_under_way = (
+        course.tournaments.filter(state__in=STARTED_STATES).exists()
+        or course.gradings.exclude(published_at=None).exists()
+    )
+    return None if is_under_way and of_course(course, even_disconnected=True) else course
+
+
 @transaction.atomic
 def connect(*, launch: Launch, course: Course, by: User) -> Connection:
     """Add a section to a course. One that was disconnected from it continues where it stopped."""
     lock_rows(Course.objects.all())
-    platform = Platform.objects.select_for_update().filter(pk=launch.platform_id).first()
+    platform = (
+        Platform.objects.registered().select_for_update().filter(pk=launch.platform_id).first()
+    )
     is_taught = platform and connectable(by, platform).filter(pk=course.pk).exists()
     if not (platform and is_taught and launch.member.is_staff):
         raise Refusal(f"You cannot connect {course}. It may have been connected in the meantime.")
     former = of_launch(launch)
-    if not is_free(former):
+    if not _is_free(former):
         raise Refusal(f"{former} has been connected in the meantime.")
-    if former and former.course_id != course.pk:
-        delete(Connection.objects.filter(pk=former.pk))
-    delete(Connection.objects.filter(course=course).exclude(platform__issuer=platform.issuer))
+    if former and former.is_connected:
+        _disconnect(former, by)  # the archived course keeps its record of grades
+    mark_removed(Connection.objects.filter(course=course).exclude(platform__issuer=platform.issuer))
     connection, _ = Connection.objects.update_or_create(
-        {"course": course, "is_connected": True, **launch.details},
+        {"is_connected": True, "is_removed": False, **launch.details},
+        course=course,
         platform=platform,
         deployment_id=launch.deployment_id,
         context_id=launch.context_id,
@@ -89,13 +118,11 @@ def connect(*, launch: Launch, course: Course, by: User) -> Connection:
 
 
 def update(connection: Connection, launch: Launch) -> None:
-    """Store a launch's title and URLs. Not every link has its own column, so that URL is kept."""
+    """Store a launch's names and URLs. Not every link has its own column, so that URL is kept."""
     details = launch.details.items()
     changes = {name: value for name, value in details if value != getattr(connection, name)}
     if not changes.get("link_column_url"):
         changes.pop("link_column_url", None)
-    if connection.link_id and launch.member.role != Role.STUDENT:
-        changes.pop("link_id", None)  # the link may be hidden from students
     if changes:
         with transaction.atomic():
             lock(connection.course_id, even_archived=True)
@@ -108,24 +135,31 @@ def disconnect(*, course: Course, by: User, section: int | None = None) -> None:
     lock(course)
     for connection in of_course(course):
         if section in (None, connection.pk):
-            Connection.objects.filter(pk=connection.pk).update(is_connected=False)
-            log(course, by, f"Disconnected the course from {connection}.")
+            _disconnect(connection, by)
+
+
+def _disconnect(connection: Connection, by: User) -> None:
+    Connection.objects.filter(pk=connection.pk).update(is_connected=False)
+    log(connection.course, by, f"Disconnected the course from {connection}.")
 
 
 @transaction.atomic
 def remove(*, course: Course, by: User, section: int) -> None:
-    """Delete a disconnected section, so that the next sync offers to remove its students."""
+    """Remove a disconnected section, so that the next sync offers to remove its students."""
     lock(course)
-    for connection in Connection.objects.filter(course=course, pk=section, is_connected=False):
-        log(course, by, f"Removed the section {connection}.")
-        delete(Connection.objects.filter(pk=section))
+    for connection in of_course(course, even_disconnected=True):
+        if connection.pk == section and not (connection.is_connected or connection.is_removed):
+            log(course, by, f"Removed the section {connection}.")
+            mark_removed(Connection.objects.filter(pk=section))
 
 
-def delete(connections: QuerySet[Connection]) -> None:
-    """Delete sections, whose courses must be locked. User IDs mean nothing without a section."""
-    courses = dict(connections.values_list("pk", "course"))
-    Connection.objects.filter(pk__in=list(courses)).delete()
-    remaining = Connection.objects.filter(course__in=list(courses.values()))
+def mark_removed(connections: QuerySet[Connection]) -> None:
+    """Remove sections, whose courses must be locked. User IDs mean nothing without a section."""
+    courses = dict(connections.filter(is_removed=False).values_list("pk", "course"))
+    SectionMember.objects.filter(connection__in=list(courses)).delete()
+    removed = Connection.objects.filter(pk__in=list(courses))
+    removed.update(is_connected=False, is_removed=True, is_closed=False)
+    remaining = Connection.objects.filter(course__in=list(courses.values()), is_removed=False)
     without = {*courses.values()} - {*remaining.values_list("course", flat=True)}
     Enrolment.objects.filter(course__in=without).update(lti_id="")
 

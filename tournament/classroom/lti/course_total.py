@@ -1,7 +1,8 @@
 """The course total that a platform will calculate from this site's columns.
 
 No tool can read that total or its settings. By default, Moodle and Canvas add up a student's points
-and the columns' maxima, and skip the columns in which the student has no grade.
+and the columns' maxima, and skip the columns in which the student has no grade. Canvas calls that
+the current score. Its final score counts those columns as 0.
 """
 
 from __future__ import annotations
@@ -14,12 +15,11 @@ from typing import NamedTuple
 from tournament.classroom.grades import released
 from tournament.classroom.grades.gradebook.totals import percent_of
 from tournament.classroom.grades.released import Values
-from tournament.classroom.marks.text import rounded
 from tournament.core.database.folding import fold
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Enrolment
 
-from .grade_plan import OtherColumn, Plan, SectionPlan
+from .grade_plan import Plan, SectionPlan
 from .models import Connection, SentGrade
 
 
@@ -43,11 +43,15 @@ class CourseTotal(NamedTuple):
         return distance if distance > Decimal("0.05") else Decimal()
 
 
-def course_totals(plan: Plan) -> list[CourseTotal]:
-    """Return the totals after sending the grades that need no tick, largest difference first.
+def is_known(plan: Plan) -> bool:
+    """Return True if every column has just been read. A teacher may have changed any other."""
+    return all(one in part.readings for part in plan.sections for one in part.others)
 
-    The other columns are not read again, so they count as they were last seen.
-    """
+
+def course_totals(plan: Plan) -> list[CourseTotal]:
+    """Return the totals after sending the grades that need no tick, largest difference first."""
+    if not is_known(plan):
+        return []
     course, own = plan.selection.course, Values()
     with suppress(Refusal):  # no column has a weight
         own = released.total_values(course, missing_as_zero=True)
@@ -55,10 +59,11 @@ def course_totals(plan: Plan) -> list[CourseTotal]:
     by_id = {one.lti_id: one for one in people}
     totals = []
     for part in plan.sections:
-        columns = list(_columns(part))
-        for user_id in part.section.members.values_list("user_id", flat=True):
-            person = by_id.get(user_id)
-            if person and (graded := [one for one in columns if person.pk in one[1]]):
+        user_ids = part.section.members.values_list("user_id", flat=True)
+        members = [by_id[one] for one in user_ids if one in by_id]
+        columns = list(_columns(part, members))
+        for person in members:
+            if graded := [one for one in columns if person.pk in one[1]]:
                 points = sum((values[person.pk] for _, values in graded), Decimal())
                 most = sum((maximum for maximum, _ in graded), Decimal())
                 here = own.grades.get(person.pk)
@@ -67,18 +72,21 @@ def course_totals(plan: Plan) -> list[CourseTotal]:
     return sorted(totals, key=lambda one: (-one.difference, fold(str(one.person)), one.person.pk))
 
 
-def _columns(part: SectionPlan) -> Iterator[tuple[Decimal, Mapping[int, Decimal]]]:
-    """Yield each column's maximum, and its grades by enrolment ID."""
-    after = ((row.person.pk, row.value if row.is_ready else row.old) for row in part.rows)
-    yield part.maximum, {pk: value for pk, value in after if value is not None}
+def _columns(
+    part: SectionPlan, people: list[Enrolment]
+) -> Iterator[tuple[Decimal, Mapping[int, Decimal]]]:
+    """Yield each column's maximum, and its grades by enrolment ID, including the queued ones."""
+    columns = [(part.comparison, {row.person.pk: row.value for row in part.rows if row.is_ready})]
     for other in part.others:
-        if other.transfer:
-            maximum = rounded(other.column.maximum or other.transfer.maximum)
-            yield maximum, dict(_sent(other, maximum / other.transfer.maximum))
-
-
-def _sent(other: OtherColumn, factor: Decimal) -> Iterator[tuple[int, Decimal]]:
-    grades = SentGrade.objects.filter(transfer=other.transfer)
-    for person, state, value, seen in grades.values_list("person", "state", "value", "seen"):
-        if (there := value if state == SentGrade.State.WAITING else seen) is not None:
-            yield person, rounded(there * factor)
+        found, transfer = part.readings[other], other.transfer
+        is_sending = transfer and not (transfer.is_over or transfer.is_superseded)
+        waiting = (one for one in found.earlier.values() if one.state == SentGrade.State.WAITING)
+        columns.append(
+            (
+                found,
+                {one.person_id: found.rescaled(one, one.value) for one in waiting if is_sending},
+            )
+        )
+    for found, coming in columns:
+        points = {one.pk: found.points_of(one) for one in people} | coming
+        yield found.maximum, {pk: value for pk, value in points.items() if value is not None}

@@ -2,29 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from tournament.classroom.grades import released
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.released import Released
+from tournament.classroom.grades.released import Released, Values
+from tournament.classroom.grades.rules import Mark
 from tournament.classroom.marks.text import rounded
 from tournament.core.database.folding import fold
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
-from . import connections
+from . import connections, status
 from .comparison import Comparison, Row
 from .messages import Column, Member, Role
 from .models import Connection, Transfer
+from .read_back import ColumnReader
 from .sections import MemberLists, Placement, explain, read_lists
 
 if TYPE_CHECKING:
     from .remote.services import Client
+
+
+TAG_PREFIX = "pacman-"
 
 
 def choice_of(section: Connection, column: Column) -> str:
@@ -51,7 +56,7 @@ class Selection:
 
     @property
     def tag_prefix(self) -> str:
-        return f"pacman-{self.course.pk}-"
+        return f"{TAG_PREFIX}{self.course.pk}-"
 
     def load(self) -> Released:
         if self.grading:
@@ -59,11 +64,11 @@ class Selection:
         return released.totals(self.course, missing_as_zero=self.missing_as_zero)
 
     def overlaps(self, other: Grading | None) -> bool:
-        """Return True if another column, or the total, has some of the same marks."""
-        if self.grading and other:
-            return self.grading == other
-        part = self.grading or other
-        return part is None or bool(part.weight)
+        """Return True if the platform's course total would be wrong with both of the columns.
+
+        That holds for the total beside any column, because the platform knows no weight of 0.
+        """
+        return self.grading == other or None in (self.grading, other)
 
 
 @dataclass(frozen=True)
@@ -85,9 +90,10 @@ class SectionPlan:
     rows: list[Row]
     last: Transfer | None
     others: list[OtherColumn]
-    overlaps: list[OtherColumn]  # the `others` that have some of the same marks
+    overlaps: list[OtherColumn]  # see `Selection.overlaps`
     abandoned: list[Column]  # those that were created for a column that has been deleted here
     deleted: list[Transfer]  # those whose column has been deleted in the platform
+    readings: dict[OtherColumn, Comparison] = field(default_factory=dict)
 
     @property
     def section(self) -> Connection:
@@ -96,6 +102,19 @@ class SectionPlan:
     @property
     def maximum(self) -> Decimal:
         return self.comparison.maximum
+
+
+class Counts(NamedTuple):
+    """Numbers of students. Their sum is the number of grades in `status.Progress`."""
+
+    current: int
+    ready: int
+    undecided: int
+    left_out: int
+
+
+def count_students(rows: Iterable[Row]) -> int:
+    return len({row.person.pk for row in rows})
 
 
 @dataclass
@@ -150,9 +169,17 @@ class Plan:
         """The rows that replace a grade that this site sent earlier."""
         return [row for row in self.ready if row.old not in (None, row.value)]
 
+    @cached_property
+    def counts(self) -> Counts:
+        """A student with several sections counts once, under the least advanced of their rows."""
+        ranks: dict[int, int] = {}
+        for row in self.rows:
+            rank = 3 if row.obstacle else 2 if row.risk else int(row.is_ready)
+            ranks[row.person.pk] = max(rank, ranks.get(row.person.pk, 0))
+        return Counts(*map([*ranks.values()].count, range(4)))
+
     @property
     def overlaps(self) -> list[str]:
-        """The names of the platform's other columns that have some of the same marks."""
         found = (other.column.label for one in self.sections for other in one.overlaps)
         return list(dict.fromkeys(found))
 
@@ -165,45 +192,54 @@ class Plan:
         )
 
 
-def preview(selection: Selection, choices: Collection[str] = ()) -> Plan:
+def preview(selection: Selection, choices: Collection[str] = (), *, reads_others: bool) -> Plan:
     """Read the grades in every section, and plan a sending. `choices` are from `choice_of`.
 
-    Raises Refusal if no section can be read.
+    This site's other columns are needed only for the course total. Raises Refusal if no section
+    can be read.
     """
     course, plan = selection.course, Plan(selection, selection.load())
-    people = list(course.enrolments.select_related("user"))
+    reader = ColumnReader(course)
     with connections.clients(connections.of_course(course)) as clients:
         lists = read_lists(clients)  # Moodle would accept the grade of a suspended student
         placement, plan.failures = Placement(course), dict(lists.failures)
+        parts = {}
         for client in (one for one in clients if one.connection not in lists.failures):
-            own = [one for one in people if client.connection in placement.sections_of(one.lti_id)]
             try:
-                plan.sections.append(_plan_section(client, plan, own, choices))
+                parts[client] = _plan_section(client, reader, plan, placement, choices)
             except Refusal as error:
                 plan.failures[client.connection] = explain(error)
+        plan.sections = list(parts.values())
+        for client, part in parts.items() if reads_others else ():
+            for other in part.others:
+                if found := reader.try_read(client, other.column, other.transfer):
+                    part.readings[other] = found
     if not plan.sections:
         raise Refusal(" ".join(dict.fromkeys(plan.failures.values())))
-    _add_everyone_else(plan, people, placement, lists)
+    _add_everyone_else(plan, list(reader.people.values()), placement, lists)
     return plan
 
 
 def _add_everyone_else(
     plan: Plan, people: Sequence[Enrolment], placement: Placement, lists: MemberLists
 ) -> None:
-    graded = {one.person_id for one in plan.grades.grades} | plan.grades.left_out.keys()
+    values = Values({one.person_id: Mark(one.value, one.most) for one in plan.grades.grades})
+    is_delivered = status.delivered(plan.selection.course, plan.selection.key, values, placement)
     for person in people:
         sections = placement.sections_of(person.lti_id)
-        if person.pk not in graded:
+        if person.pk not in values.grades and person.pk not in plan.grades.left_out:
             if person.role == CourseRole.STUDENT and not person.has_left:
                 plan.ungraded.append(person)
-        elif not (sections or person.has_left):
-            plan.unplaced.append(Row(person, obstacle=placement.obstacle(person.lti_id)))
-        else:
+        elif sections:
             plan.unplaced.extend(
-                Row(person, one, obstacle=f"“{one.title}” could not be read.")
+                Row(person, one, obstacle=f"“{one.name}” could not be read.")
                 for one in sections
                 if one in plan.failures
             )
+        elif is_delivered(person.pk):
+            plan.unplaced.append(Row(person, is_current=True))
+        elif not person.has_left:
+            plan.unplaced.append(Row(person, obstacle=placement.obstacle(person.lti_id)))
     plan.ungraded.sort(key=lambda one: fold(str(one)))
     known, plan.notes = {one.lti_id for one in people}, lists.notes
     students = (one for one in lists.everyone if one.role == Role.STUDENT)
@@ -211,32 +247,36 @@ def _add_everyone_else(
 
 
 def _plan_section(
-    client: Client, plan: Plan, people: Sequence[Enrolment], choices: Collection[str]
+    client: Client, reader: ColumnReader, plan: Plan, placement: Placement, choices: Collection[str]
 ) -> SectionPlan:
     section, selection, grades = client.connection, plan.selection, plan.grades
-    # The database is read before the platform, so that a worker's changes never look like losses.
-    transfers = list(section.transfers.select_related("grading"))
-    last = next((one for one in transfers if one.grading_id == selection.key), None)
+    transfers = list(section.transfers.select_related("grading").order_by("-is_superseded", "pk"))
+    own = {one.column_url: one for one in transfers if one.grading_id == selection.key}
+    last = next((one for one in own.values() if not one.is_superseded), None)
     columns = _choices(client, selection, grades)
+    earlier_terms = Transfer.objects.filter(connection__context_id=section.context_id)
+    taken = set(
+        earlier_terms.exclude(connection__course=selection.course).values_list(
+            "column_url", flat=True
+        )
+    )
 
     def preference(one: Column) -> tuple[bool, ...]:
-        """The requested column, then the one used last, then this site's, then a namesake."""
+        """The requested column, the one used last, this site's, a namesake, and then a new one."""
         is_last = last is not None and one.url == last.column_url
-        reasons = (is_last, one.tag == selection.tag, fold(one.label) == fold(grades.title))
+        is_namesake = fold(one.label) == fold(grades.title) and one.url not in taken
+        reasons = (is_last, one.tag == selection.tag, is_namesake)
         return (choice_of(section, one) in choices, *(bool(one.url) and why for why in reasons))
 
     column = max(columns, key=preference)
-    is_same = column.url and last and last.column_url == column.url
-    earlier = {one.person_id: one for one in last.grades.all()} if last and is_same else {}
-    comparison = Comparison(
-        section,
-        rounded(column.maximum or grades.most),
-        client.results(column.url) if column.url else {},
-        is_maximum_known=bool(column.maximum),
-        earlier=earlier,
+    comparison = reader.read(
+        client, column, own.get(column.url) if column.url else None, grades.most
     )
     existing = {one.url: one for one in columns if one.url}
+    deleted = [one for one in transfers if one.column_url and one.column_url not in existing]
+    reader.record_deleted(deleted)
     others, abandoned = _other_columns(selection, existing, transfers, column)
+    people = [one for one in reader.people.values() if section in placement.sections_of(one.lti_id)]
     return SectionPlan(
         columns,
         column,
@@ -246,7 +286,7 @@ def _plan_section(
         others,
         overlaps=[one for one in others if selection.overlaps(one.grading)],
         abandoned=abandoned,
-        deleted=[one for one in transfers if one.column_url and one.column_url not in existing],
+        deleted=deleted,
     )
 
 
@@ -271,7 +311,7 @@ def _other_columns(
     """Return this site's other columns, including queued ones, and the abandoned ones apart."""
     course = selection.course
     by_tag = {Selection(course, one).tag: one for one in (None, *course.gradings.all())}
-    by_url = {one.column_url: one for one in sorted(transfers, key=lambda one: one.pk)}
+    by_url = {one.column_url: one for one in transfers}
     others, abandoned = [], []
     for column in (one for one in existing.values() if one != chosen):
         if transfer := by_url.get(column.url):

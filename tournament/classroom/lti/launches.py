@@ -39,7 +39,7 @@ def find_platform(fields: Mapping[str, str]) -> Platform:
     """Return the platform that starts a login. The client ID is optional if it is unambiguous."""
     if not (fields.get("iss") and fields.get("login_hint")):
         raise Refusal(OPEN_LINK)
-    found = Platform.objects.filter(issuer=fields["iss"])
+    found = Platform.objects.registered().filter(issuer=fields["iss"])
     if client_id := fields.get("client_id"):
         found = found.filter(client_id=client_id)
     if len(found) != 1:
@@ -78,7 +78,7 @@ def verify(state: str, id_token: str) -> str:
     from .remote.id_tokens import verified_claims
 
     found = _STATE.fullmatch(state)
-    platform = Platform.objects.filter(pk=int(found[1])).first() if found else None
+    platform = Platform.objects.registered().filter(pk=int(found[1])).first() if found else None
     if platform is None:
         raise Refusal(EXPIRED)
     if not id_token:

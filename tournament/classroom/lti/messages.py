@@ -11,6 +11,7 @@ from enum import StrEnum
 from typing import Any
 
 from tournament.classroom.tables.identifiers import extract_email
+from tournament.core.digests import repr_digest
 from tournament.domain.courses.models import MAX_TEXT
 
 CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
@@ -64,6 +65,11 @@ class Launch:
     details: dict[str, Any]
     member: Member
 
+    @property
+    def key(self) -> str:
+        """The same for each launch of one user from one course."""
+        return repr_digest((self.platform_id, self.context_id, self.member.user_id))
+
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> Launch:
         return cls(**{**data, "member": Member(**data["member"])})
@@ -93,6 +99,7 @@ def read_launch(platform_id: int, claims: Mapping[str, Any]) -> Launch:
     context, grades = _object(claims, CLAIM + "context"), _object(claims, _GRADES_CLAIM)
     details = {
         "title": _text(context.get("title")) or _text(context.get("label")) or "Untitled course",
+        "short_name": _text(context.get("label")),
         "link_id": _text(_object(claims, CLAIM + "resource_link").get("id")),
         "members_url": _string(_object(claims, _MEMBERS_CLAIM).get("context_memberships_url")),
         "columns_url": _string(grades.get("lineitems")),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
+from functools import cached_property
 from urllib.parse import urlsplit
 
 from django.db import models
@@ -22,8 +23,13 @@ class Product(StrEnum):
     OTHER = ""
 
 
+class PlatformQuerySet(models.QuerySet["Platform"]):
+    def registered(self) -> PlatformQuerySet:
+        return self.filter(is_removed=False)
+
+
 class Platform(models.Model):
-    """One registration of this site in a learning platform."""
+    """One registration of this site in a learning platform. A removed one keeps its records."""
 
     name = models.CharField(max_length=60)
     issuer = ExactField(max_length=MAX_ISSUER)
@@ -34,6 +40,9 @@ class Platform(models.Model):
     token_audience = models.TextField(blank=True, default="")  # empty means `token_url`
     key_set_url = models.TextField()
     origins = models.JSONField(default=list)  # the only ones that the site may contact
+    is_removed = models.BooleanField(default=False, db_default=False)
+
+    objects = PlatformQuerySet.as_manager()
 
     class Meta:
         ordering = ["pk"]
@@ -67,8 +76,9 @@ class OneTimeToken(models.Model):
 class Connection(models.Model):
     """A section: one of the platform's courses, or contexts, that belongs to a course on this site.
 
-    All sections of a course have one issuer, so `Enrolment.lti_id` is valid in each of them. A
-    disconnected section keeps its members and transfers, in case it is connected again.
+    A course's sections have one issuer, apart from removed ones, so `Enrolment.lti_id` is valid in
+    each. A disconnected section keeps its members, and even a removed one keeps its transfers. A
+    context that is reused has a row for each course, of which at most one is connected.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")
@@ -76,8 +86,12 @@ class Connection(models.Model):
     deployment_id = ExactField(max_length=255)
     context_id = ExactField(max_length=255)
     is_connected = models.BooleanField(default=True, db_default=True)
+    is_removed = models.BooleanField(default=False, db_default=False)
+    # Its member list has lost all students, as when their enrolments end. It keeps its members.
+    is_closed = models.BooleanField(default=False, db_default=False)
     # The remaining fields come from the latest launch.
     title = models.CharField(max_length=150)
+    short_name = models.CharField(max_length=150, blank=True, default="", db_default="")
     link_id = ExactField(max_length=255, blank=True, default="", db_default="")
     members_url = models.TextField(blank=True)
     columns_url = models.TextField(blank=True)
@@ -87,12 +101,19 @@ class Connection(models.Model):
     class Meta:
         constraints = [
             models.UniqueConstraint(
-                fields=["platform", "deployment_id", "context_id"], name="context_connected_once"
+                fields=["platform", "deployment_id", "context_id", "course"],
+                name="context_once_per_course",
             )
         ]
 
     def __str__(self) -> str:
-        return f"“{self.title}” in {self.platform}"
+        return f"“{self.name}” in {self.platform}"
+
+    @cached_property
+    def name(self) -> str:
+        """Sections often share a title. `connections.of_course` numbers those still alike."""
+        is_new = self.short_name not in ("", self.title)
+        return f"{self.title} ({self.short_name})" if is_new else self.title
 
 
 class SectionMember(models.Model):
@@ -116,15 +137,17 @@ class SectionMember(models.Model):
 
 
 class Transfer(Work):
-    """The latest sending to a section of one column, or of the total if `grading` is None."""
+    """The latest sending to a platform's column of `grading`, or of the total if that is None."""
 
     connection = models.ForeignKey(Connection, on_delete=models.CASCADE, related_name="transfers")
     grading = models.ForeignKey(
         "grades.Grading", on_delete=models.CASCADE, null=True, related_name="+"
     )
     missing_as_zero = models.BooleanField(default=False)
-    # The instructor has confirmed that other columns with the same marks do not count twice.
+    # The instructor has confirmed that the course total counts no column too many.
     allows_overlap = models.BooleanField(default=False, db_default=False)
+    # The same marks now go to another column. The row remains as the record of what was sent.
+    is_superseded = models.BooleanField(default=False, db_default=False)
     column_url = models.TextField(blank=True)  # empty until a new column has been created
     column_label = models.CharField(max_length=150)
     maximum = models.DecimalField(max_digits=12, decimal_places=2)
@@ -158,7 +181,9 @@ class SentGrade(models.Model):
         DECLINED = "declined"  # not ticked in the preview
 
     transfer = models.ForeignKey(Transfer, on_delete=models.CASCADE, related_name="grades")
-    person = models.ForeignKey("courses.Enrolment", on_delete=models.CASCADE, related_name="+")
+    person = models.ForeignKey(
+        "courses.Enrolment", on_delete=models.CASCADE, related_name="sent_grades"
+    )
     value = models.DecimalField(max_digits=14, decimal_places=2, null=True)
     state = models.CharField(max_length=10, choices=State)
     reason = models.TextField(blank=True)

@@ -50,13 +50,17 @@ def checked_origin(url: str) -> str:
     return origin
 
 
-def launch_page(connection: Connection) -> str:
-    """Return the platform's page that is closest to a launch, which LTI lets no tool start."""
+def activity_page(connection: Connection) -> str:
+    """Return the page that starts a launch, which LTI lets no tool do. Only Moodle has one."""
+    root, is_moodle, _ = connection.platform.auth_url.partition("/mod/lti/")
+    is_known = is_moodle and connection.link_id.isdecimal()
+    return f"{root}/mod/lti/view.php?l={connection.link_id}" if is_known else ""
+
+
+def course_page(connection: Connection) -> str:
     platform = connection.platform
     if platform.product == Product.MOODLE:
         root = platform.auth_url.partition("/mod/lti/")[0]
-        if connection.link_id.isdecimal():
-            return f"{root}/mod/lti/view.php?l={connection.link_id}"
         return f"{root}/course/view.php?{urlencode({'id': connection.context_id})}"
     # Canvas has its login on a shared host, and its services on the institution's.
     url = connection.members_url or connection.columns_url
@@ -89,6 +93,8 @@ def save(
         raise Refusal(f"The issuer and the client ID must have 1 to {MAX_ISSUER} characters.")
     key = {"issuer": issuer, "client_id": client_id}
     platform = Platform.objects.select_for_update().filter(**key).first() or Platform(**key)
+    if platform.is_removed:  # none of its old addresses is trusted again
+        platform = Platform(pk=platform.pk, **key)
     for field in ENDPOINTS:
         setattr(platform, field, endpoints.get(field) or getattr(platform, field))
     known = [getattr(platform, field) for field in ENDPOINTS]
@@ -106,11 +112,11 @@ def save(
 
 @transaction.atomic
 def remove(platform: Platform) -> None:
-    """Disconnect the platform's courses. Identities stay, for a new registration of the issuer."""
+    """Remove the platform's sections. Identities stay, for a new registration of the issuer."""
     lock_rows(Course.objects.all())
     lock_rows(Platform.objects.filter(pk=platform.pk))
-    connections.delete(platform.connections.all())
-    platform.delete()
+    connections.mark_removed(platform.connections.all())
+    Platform.objects.filter(pk=platform.pk).update(is_removed=True)
 
 
 def _is_loopback(origin: str) -> bool:

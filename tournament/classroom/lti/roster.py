@@ -14,6 +14,7 @@ from tournament.domain.courses.models import Course
 
 from . import connections
 from .models import IDENTITY_PREFIX, Connection, Product
+from .read_back import ColumnReader
 from .sections import Placement, read_lists
 
 COLUMNS = {
@@ -39,7 +40,10 @@ def fetch(sections: Sequence[Connection]) -> tuple[Table, Origin]:
     """Raises Refusal if no section can be read."""
     platform = sections[0].platform
     with connections.clients(sections) as clients:
-        lists = read_lists(clients)
+        lists, reader = read_lists(clients), ColumnReader(sections[0].course)
+        for client in clients:
+            if lists.left.get(client.connection):  # their grades may have gone with them
+                reader.read_all(client)
     not_shared = (
         f"{platform} does not share this course's member list. Ask its administrator to allow"
         " “Names and Role Provisioning” for this tool. Then open the link there again."
@@ -48,13 +52,13 @@ def fetch(sections: Sequence[Connection]) -> tuple[Table, Origin]:
         one: lists.failures.get(one, not_shared) for one in sections if one not in lists.members
     }
     if not (members := lists.everyone):
-        raise Refusal(" ".join(dict.fromkeys(unread.values())))
+        raise Refusal(" ".join(dict.fromkeys([*unread.values(), *lists.notes])))
     if len(members) > MAX_LINES:
         raise Refusal(f"{platform} lists {len(members)} people. A roster can have {MAX_LINES}.")
     rows = [[getattr(one, field) for field in COLUMNS.values()] for one in members]
     table = Table([str(one.label) for one in COLUMNS], list(enumerate(rows, start=1)))
     table.notes.extend(
-        f"“{section.title}” could not be read, so this sync removes nobody. {error}"
+        f"“{section.name}” could not be read, so this sync removes nobody. {error}"
         for section, error in unread.items()
     )
     table.notes.extend(lists.notes)

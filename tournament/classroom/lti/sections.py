@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from django.db import transaction
@@ -17,12 +18,12 @@ from tournament.core.database.folding import fold
 from tournament.core.errors import Refusal
 from tournament.core.plurals import listed
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.courses.models import AnyCourse, Enrolment
+from tournament.domain.courses.models import AnyCourse, CourseRole, Enrolment
 
 from . import connections
 from .errors import PlatformError
 from .messages import Member, Role
-from .models import Connection, Product, SectionMember, SentGrade
+from .models import Connection, Platform, Product, SectionMember
 
 if TYPE_CHECKING:
     from .remote.services import Client
@@ -33,7 +34,7 @@ class Placement:
 
     def __init__(self, course: AnyCourse) -> None:
         known = {one.pk: one for one in connections.of_course(course, even_disconnected=True)}
-        self._sections = list(known.values())
+        self.sections = known
         self._of: dict[str, list[Connection]] = {}
         students = SectionMember.objects.filter(connection__in=list(known), is_staff=False)
         for user_id, section in students.order_by("connection").values_list(
@@ -43,18 +44,27 @@ class Placement:
 
     @property
     def user_ids(self) -> set[str]:
-        """The students of all sections, including the disconnected ones."""
+        """The students of all sections, including the closed and the disconnected ones."""
         return set(self._of)
 
     def sections_of(self, user_id: str) -> list[Connection]:
-        return [one for one in self._of.get(user_id, ()) if one.is_connected]
+        return [one for one in self._of.get(user_id, ()) if one.is_connected and not one.is_closed]
+
+    @cached_property
+    def platform(self) -> Platform:
+        """The course's platform, or its last one. There must be a section."""
+        sections = self.sections.values()
+        return max(
+            sections, key=lambda one: (one.is_connected, not one.is_removed, one.pk)
+        ).platform
 
     def obstacle(self, user_id: str) -> str:
-        """Return the reason why a student is in no connected section."""
-        name = self._sections[0].platform.name
+        """Return the reason why a student is in no section that can be sent grades."""
+        name = self.platform.name
         if found := self._of.get(user_id):
-            return f"This student's section, “{found[0].title}”, is disconnected."
-        if not any(one.members_url for one in self._sections):
+            state = "closed" if found[0].is_connected else "disconnected"
+            return f"This student's section, “{found[0].name}”, is {state}."
+        if not any(one.members_url for one in self.sections.values() if not one.is_removed):
             return f"This student has not opened the link in {name} yet."
         if not user_id:
             return f"This student is not matched to anyone in {name}. Sync the roster."
@@ -83,12 +93,12 @@ class MemberLists:
 
     @property
     def notes(self) -> list[str]:
-        """A sentence for each group of students who have moved or are in several sections."""
+        """Sentences on closed sections, and on students who have moved or are in several."""
         titles: defaultdict[str, list[str]] = defaultdict(list)
         for section, members in self.members.items():
             for one in members:
                 if one.role == Role.STUDENT:
-                    titles[one.user_id].append(f"“{section.title}”")
+                    titles[one.user_id].append(f"“{section.name}”")
         groups: defaultdict[str, list[str]] = defaultdict(list)
         for one in self.everyone:
             now = " and ".join(titles[one.user_id])
@@ -98,25 +108,32 @@ class MemberLists:
                 )
             for section, ids in self.left.items():
                 if now and one.user_id in ids:
-                    text = f"These students moved from “{section.title}” to {now}, where their"
+                    text = f"These students moved from “{section.name}” to {now}, where their"
                     groups[f"{text} earlier grades must be sent again"].append(str(one))
-        return [f"{text}: {listed(names)}." for text, names in groups.items()]
+        closed = [
+            f"“{one.name}” is closed, because {one.platform} no longer lists any students in it."
+            " They stay in this course, but can be sent no further grades."
+            for one in self.members
+            if one.is_closed
+        ]
+        return [*closed, *(f"{text}: {listed(names)}." for text, names in groups.items())]
 
 
 def read_lists(clients: Sequence[Client]) -> MemberLists:
     """Read and store the member lists of those sections that have one."""
     lists = MemberLists()
-    for client in clients:
+    for client in (one for one in clients if one.connection.members_url):
         section = client.connection
-        if not section.members_url:
-            continue
         try:
-            if not (members := client.members()):
+            if not ((members := client.members()) or section.members.exists()):
                 raise Refusal(f"{section.platform} lists nobody in this course.")
         except Refusal as error:
             lists.failures[section] = explain(error)
         else:
-            lists.members[section], lists.left[section] = _store(section, members)
+            lists.members[section] = members
+    students = {one.user_id for one in lists.everyone if one.role == Role.STUDENT}
+    for section, members in lists.members.items():
+        lists.members[section], lists.left[section] = _store(section, members, students)
     return lists
 
 
@@ -142,8 +159,13 @@ def forget(person: Enrolment) -> None:
     SectionMember.objects.filter(connection__in=sections, user_id=person.lti_id).delete()
 
 
-def _store(section: Connection, members: list[Member]) -> tuple[list[Member], set[str]]:
-    """Return the members with their true roles, and the IDs of the students who have left."""
+def _store(
+    section: Connection, members: list[Member], anywhere: set[str]
+) -> tuple[list[Member], set[str]]:
+    """Return the members with their true roles, and the IDs of the students who have left.
+
+    `anywhere` has the students whom any section lists. A closed section keeps all others.
+    """
     stored = dict(section.members.values_list("user_id", "is_staff"))
     hides_tutors = section.platform.product == Product.MOODLE
     wanted = {
@@ -151,28 +173,32 @@ def _store(section: Connection, members: list[Member]) -> tuple[list[Member], se
         for one in members
         if one.role == Role.STUDENT
     }
-    outdated = [user_id for user_id, is_staff in stored.items() if wanted.get(user_id) != is_staff]
-    left = {user_id for user_id in outdated if not stored[user_id]}
-    if wanted != stored:
-        with transaction.atomic():
-            if _lock(section):
-                _replace(
-                    section, outdated, [one for one in wanted if stored.get(one) != wanted[one]]
-                )
+    staff = Enrolment.objects.filter(course=section.course_id).exclude(role=CourseRole.STUDENT)
+    staff_ids = set(staff.values_list("lti_id", flat=True))
+    before, now = ({one for one in ids if not ids[one]} - staff_ids for ids in (stored, wanted))
+    is_closed = not now and bool(before - anywhere)
+    if is_closed:
+        wanted |= dict.fromkeys(before - anywhere, False)
+    if wanted != stored or is_closed != section.is_closed:
+        section.is_closed = is_closed
+        _replace(section, stored, wanted)
     tutor = Role.ASSISTANT.value
-    return [replace(one, role=tutor) if wanted.get(one.user_id) else one for one in members], left
+    members = [replace(one, role=tutor) if wanted.get(one.user_id) else one for one in members]
+    return members, before - now
 
 
-def _replace(section: Connection, old: list[str], new: list[str]) -> None:
-    """Moodle drops the grades of an unenrolled student, and does not restore them on a return."""
-    section.members.filter(user_id__in=old).delete()
-    rows = (SectionMember(connection=section, user_id=user_id) for user_id in new)
-    SectionMember.objects.bulk_create(rows, 500, ignore_conflicts=True)
-    theirs = SentGrade.objects.filter(transfer__connection=section, person__lti_id__in=old)
-    theirs.withdraw("The student was not in this section for a time. Send the grades again.")
+@transaction.atomic
+def _replace(section: Connection, stored: dict[str, bool], wanted: dict[str, bool]) -> None:
+    if _lock(section):
+        old = [user_id for user_id, _ in stored.items() - wanted.items()]
+        section.members.filter(user_id__in=old).delete()
+        new = sorted(user_id for user_id, _ in wanted.items() - stored.items())
+        rows = (SectionMember(connection=section, user_id=user_id) for user_id in new)
+        SectionMember.objects.bulk_create(rows, 500, ignore_conflicts=True)
+        Connection.objects.filter(pk=section.pk).update(is_closed=section.is_closed)
 
 
 def _lock(section: Connection) -> bool:
-    """Lock the section's course, and return False if the section has been deleted."""
+    """Lock the section's course, and return False if the section has been removed."""
     lock(section.course_id, even_archived=True)
-    return Connection.objects.filter(pk=section.pk).exists()
+    return Connection.objects.filter(pk=section.pk, is_removed=False).exists()

@@ -80,13 +80,14 @@ def _is_temporary(error: Refusal) -> bool:
 
 @transaction.atomic
 def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -> None:
-    course = Connection.objects.filter(pk=transfer.connection_id).values_list("course", flat=True)
-    lock_rows(Course.objects.filter(pk__in=list(course)))
+    sections = Connection.objects.filter(context_id=transfer.connection.context_id)
+    lock_rows(Course.objects.filter(pk__in=list(sections.values_list("course", flat=True))))
     changed = [one for one in grades if one.state != State.WAITING or one.failures]
     SentGrade.objects.bulk_update(
         changed, ["state", "reason", "stored", "seen", "failures"], batch_size=100
     )
-    _withdraw_overwritten(transfer, [one.person_id for one in changed if one.stored is not None])
+    there = (one for one in changed if one.stored is not None and one.stored == one.seen)
+    _withdraw_overwritten(transfer, sections, [one.person.lti_id for one in there])
     failures = [one.failures for one in grades if one.state == State.WAITING]
     if not failures:
         notify_if_incomplete(transfer)
@@ -98,12 +99,13 @@ def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -
     transaction.on_commit(lambda: work.wake(KIND, transfer.pk))
 
 
-def _withdraw_overwritten(transfer: Transfer, people: list[int]) -> None:
-    """A platform that lets no tool create columns has one column for everything that is sent."""
-    same = Transfer.objects.filter(
-        connection=transfer.connection_id, column_url=transfer.column_url
-    )
-    theirs = SentGrade.objects.filter(transfer__in=same.exclude(pk=transfer.pk), person__in=people)
+def _withdraw_overwritten(
+    transfer: Transfer, sections: QuerySet[Connection], user_ids: list[str]
+) -> None:
+    """A platform that lets no tool create columns has one for everything, even in the next term."""
+    same = Transfer.objects.filter(connection__in=sections, column_url=transfer.column_url)
+    others = same.exclude(pk=transfer.pk)
+    theirs = SentGrade.objects.filter(transfer__in=others, person__lti_id__in=user_ids)
     theirs.withdraw("Other grades have since been sent to the same column.")
 
 
@@ -111,6 +113,8 @@ def _send_batch(transfer: Transfer, grades: list[SentGrade]) -> None:
     section, name = transfer.connection, transfer.connection.platform.name
     if not section.is_connected:
         raise Refusal("The section was disconnected. Send the grades again.")
+    if transfer.is_superseded:
+        raise Refusal("These marks now go to another column.")
     selection = Selection(section.course, transfer.grading, transfer.missing_as_zero)
     started, released = time.monotonic(), selection.load()
     students = section.members.filter(is_staff=False).values("user_id")

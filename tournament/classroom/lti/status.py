@@ -1,18 +1,19 @@
 """Which of today's released grades are in the platform, as far as the site has seen.
 
-A grade is there if each of the student's sections has returned exactly its present value. Nothing
-is inferred from events such as a release or a change of weights.
+A grade is there if each of the student's sections has returned exactly its present value. For a
+student who is no longer in a section, any section will do. Nothing is inferred from events such as
+a release, a change of weights or the end of an enrolment.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import NamedTuple
 
-from django.db import transaction
+from django.db.models import QuerySet
 from django.urls import reverse
 
 from tournament.classroom.grades import released
@@ -23,15 +24,13 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.released import Values
 from tournament.classroom.marks.text import plain, rounded
 from tournament.core.errors import Refusal
-from tournament.core.plurals import counted
-from tournament.domain.courses.enrolment import lock
-from tournament.domain.courses.models import TEACHING, Course
+from tournament.core.plurals import counted, listed
+from tournament.domain.courses.models import TEACHING, Course, GradesSent
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.results.notices.services import Notification, notify_users
 
 from . import connections
-from .comparison import NO_GRADE, Row
-from .grade_plan import Plan
+from .comparison import NO_GRADE
 from .models import Connection, SentGrade, Transfer
 from .sections import Placement
 
@@ -46,6 +45,13 @@ class Gap(NamedTuple):
     reason: str
     is_outdated: bool = False
     is_waiting: bool = False
+    is_declined: bool = False
+
+    @property
+    def needs_action(self) -> bool:
+        """False if there is nothing to send, or the instructor has already dealt with it."""
+        has_grade = self.value is not None
+        return self.is_outdated or (has_grade and not (self.is_waiting or self.is_declined))
 
 
 @dataclass(frozen=True)
@@ -87,34 +93,38 @@ class Progress:
         return not self.gaps
 
 
+def transfers_of(course: Course) -> QuerySet[Transfer]:
+    """Return the latest transfer of each column to each section, whether connected or not."""
+    return Transfer.objects.filter(connection__course=course, is_superseded=False).order_by("pk")
+
+
 def sent_columns(course: Course) -> set[int | None]:
     """Return the IDs of the columns that have been sent, and None if the total has."""
-    found = Transfer.objects.filter(connection__course=course, connection__is_connected=True)
-    return set(found.values_list("grading", flat=True))
+    return set(transfers_of(course).values_list("grading", flat=True))
 
 
 def counted_missing_as_zero(course: Course) -> bool:
     """Return the choice of the last sending of the total."""
-    last = Transfer.objects.filter(connection__course=course, grading=None).order_by("pk").last()
+    last = transfers_of(course).filter(grading=None).last()
     return bool(last and last.missing_as_zero)
 
 
-def is_sent_in_total(grading: Grading, sent: Collection[int | None]) -> bool:
-    """Return True if the instructor has chosen to send the total instead of this column."""
-    return bool(grading.weight) and None in sent and grading.pk not in sent
+def is_sent_in_total(course: Course, grading: Grading, sent: Collection[int | None]) -> bool:
+    """Return True if the instructor has chosen the total, and never sent this column beside it."""
+    return course.grades_sent == GradesSent.TOTAL and grading.pk not in sent
 
 
 def progress(
     course: Course, keys: Collection[int | None] | None = None, book: Gradebook | None = None
 ) -> dict[int | None, Progress]:
     """Return the state of what has been sent, by the column's ID or by None for the total."""
-    found = Transfer.objects.filter(connection__course=course, connection__is_connected=True)
-    transfers: defaultdict[int | None, list[Transfer]] = defaultdict(list)
-    for one in found.select_related("connection__platform", "grading").order_by("pk"):
-        if keys is None or one.grading_id in keys:
-            transfers[one.grading_id].append(one)
-    if not transfers:
+    found = transfers_of(course).select_related("grading")
+    if not (wanted := [one for one in found if keys is None or one.grading_id in keys]):
         return {}
+    placement = Placement(course)
+    transfers: defaultdict[int | None, list[Transfer]] = defaultdict(list)
+    for one in _in_platform(wanted, placement):
+        transfers[one.grading_id].append(one)
     values: dict[int | None, Values] = {}
     if columns := list(filter(None, transfers)):
         values.update(released.column_values(course.pk, columns).items())
@@ -125,9 +135,25 @@ def progress(
             )
         except Refusal:  # the weights have been removed
             values[None] = Values()
-    placement = Placement(course)
     people = list(course.enrolments.values_list("pk", "lti_id", "has_left"))
     return {key: _progress(own, values[key], placement, people) for key, own in transfers.items()}
+
+
+def delivered(
+    course: Course, key: int | None, values: Values, placement: Placement
+) -> Callable[[int], bool]:
+    """Return a test of whether any section has a student's value, by their enrolment ID."""
+    transfers = _in_platform(transfers_of(course).filter(grading=key), placement)
+    return _Ledger(values, transfers).is_anywhere
+
+
+def _in_platform(transfers: Iterable[Transfer], placement: Placement) -> Iterator[Transfer]:
+    """Skip what went to an earlier platform, and attach the sections with their full names."""
+    for one in transfers:
+        section = placement.sections.get(one.connection_id)
+        if section and section.platform.issuer == placement.platform.issuer:
+            one.connection = section
+            yield one
 
 
 def _progress(
@@ -136,27 +162,18 @@ def _progress(
     placement: Placement,
     people: list[tuple[int, str, bool]],
 ) -> Progress:
-    numbers = map(hundredths, ("value", "stored", "seen"))
-    rows = SentGrade.objects.filter(transfer__in=transfers).values_list(
-        "transfer", "person", "state", "reason", *numbers
-    )
-    ledger = _Ledger(
-        values,
-        {one.connection_id: one for one in transfers},
-        {row[:2]: _Sent(*row[2:]) for row in rows},
-    )
-    confirmed, gaps = 0, []
+    ledger, confirmed, gaps = _Ledger(values, transfers), 0, []
     for person, user_id, has_left in people:
         sections = placement.sections_of(user_id)
         is_graded = person in values.grades
         if gap := next(filter(None, (ledger.gap(person, one) for one in sections)), None):
             gaps.append(gap)
-        elif sections:
+        elif sections or ledger.is_anywhere(person):
             confirmed += is_graded
         elif (is_graded or person in values.left_out) and not has_left:
             value = values.grades[person].value if is_graded else None
             gaps.append(Gap(person, value, placement.obstacle(user_id)))
-    return Progress(transfers, transfers[0].connection.platform.name, confirmed, gaps)
+    return Progress(transfers, placement.platform.name, confirmed, gaps)
 
 
 class _Sent(NamedTuple):
@@ -174,13 +191,19 @@ class _Sent(NamedTuple):
         return f" {section.platform} has {plain(from_hundredths(self.seen))}."
 
 
-@dataclass(frozen=True)
 class _Ledger:
     """Today's values, the transfers by section, and their rows by transfer and enrolment."""
 
-    values: Values
-    transfers: Mapping[int, Transfer]
-    rows: Mapping[tuple[int, ...], _Sent]
+    def __init__(self, values: Values, transfers: Iterable[Transfer]) -> None:
+        self.values, self.transfers = values, {one.connection_id: one for one in transfers}
+        numbers = map(hundredths, ("value", "stored", "seen"))
+        rows = SentGrade.objects.filter(transfer__in=list(self.transfers.values()))
+        found = rows.values_list("transfer", "person", "state", "reason", *numbers)
+        self.rows = {row[:2]: _Sent(*row[2:]) for row in found}
+
+    def is_anywhere(self, person: int) -> bool:
+        gaps = (self.gap(person, one.connection) for one in self.transfers.values())
+        return person in self.values.grades and None in gaps
 
     def gap(self, person: int, section: Connection) -> Gap | None:
         transfer, grade = self.transfers.get(section.pk), self.values.grades.get(person)
@@ -193,70 +216,46 @@ class _Ledger:
             return Gap(person, None, reason, is_left_over and row.value is not None)
         value = rounded(grade.value * transfer.maximum / grade.most) if transfer else grade.value
         if row.value is None:
-            return Gap(person, value, f"Not sent to “{section.title}” yet.", is_outdated=True)
+            return Gap(person, value, f"Not sent to “{section.name}” yet.", is_outdated=True)
         if from_hundredths(row.value) != value:
             reason = f"Changed since the last sending.{row.describe(section)}"
             return Gap(person, value, reason, is_outdated=True)
         if row.state == State.CONFIRMED:
             return None
-        is_waiting = row.state == State.WAITING
-        return Gap(person, value, row.reason or "Not confirmed.", is_waiting=is_waiting)
-
-
-def record_preview(plan: Plan) -> None:
-    """Store what a preview has seen, so that a changed or missing grade is no longer counted."""
-    changes: defaultdict[tuple[Decimal | None, str], list[int]] = defaultdict(list)
-    for part in plan.sections:
-        for row in part.rows:
-            sent = part.comparison.earlier.get(row.person.pk)
-            if sent and sent.transfer.is_over:
-                seen = part.comparison.grade_of(row.person, sent.transfer.maximum)
-                is_lost = sent.state == State.CONFIRMED and not row.is_intact
-                if is_lost or seen != sent.seen:
-                    changes[seen, _change(row, part.section.platform.name) * is_lost].append(
-                        sent.pk
-                    )
-    gone = [transfer for part in plan.sections for transfer in part.deleted]
-    deleted = SentGrade.objects.filter(transfer__in=gone, state=State.CONFIRMED)
-    if not (changes or deleted.exists()):
-        return
-    with transaction.atomic():
-        lock(plan.selection.course, even_archived=True)
-        deleted.withdraw(f"The column has been deleted in {plan.sections[0].section.platform}.")
-        for (seen, reason), keys in changes.items():
-            SentGrade.objects.filter(pk__in=keys).update(seen=seen)
-            if reason:
-                SentGrade.objects.filter(pk__in=keys).withdraw(reason)
-
-
-def _change(row: Row, platform: str) -> str:
-    if row.old is None:
-        return f"The grade has been removed in {platform}."
-    if row.old == row.stored:
-        return f"The column's maximum has changed in {platform}. Send the grades again."
-    return f"The grade has been changed in {platform}, to {plain(row.old)}."
+        reason, state = row.reason or "Not confirmed.", row.state
+        return Gap(person, value, reason, False, state == State.WAITING, state == State.DECLINED)
 
 
 def notify_if_incomplete(ending: Transfer) -> None:
     """Tell the instructors once the last section is done, as they may have left its page."""
     course, key = ending.connection.course, ending.grading_id
     outcome = progress(course, [key]).get(key)
-    if outcome and outcome.gaps and all(one.is_over or one == ending for one in outcome.transfers):
+    if not outcome or ending.is_superseded:
+        return
+    if outcome.gaps and all(one.is_over or one == ending for one in outcome.transfers):
         title, path = ending.column_label[:60], outcome.url.removeprefix("/")
         notice = Notification(f"transfer-{ending.pk}", title, f"{outcome}.", path, "View reasons")
         users = course.enrolments.filter(role__in=TEACHING).values_list("user", flat=True)
         notify_users(course.pk, dict.fromkeys(users, notice))
 
 
-def todo_items(course: Course) -> list[TodoItem]:
-    """Return the released grades that the platform lacks, including those that were never sent."""
+def todo_items(course: Course, *, is_final: bool = False) -> list[TodoItem]:
+    """Return the released grades that the platform lacks, including those that were never sent.
+
+    Only the final check before archiving has the ones that need no action, such as an excusal.
+    """
     if not (sections := connections.of_course(course)):
         return []
-    sent, name = progress(course), sections[0].platform
-    items = [TodoItem(f"{one.name}: {one}.", one.url) for one in sent.values() if one.gaps]
-    if None not in sent:
-        items += [
-            TodoItem(f"The “{one}” grades have not been sent to {name}.", one.get_absolute_url())
-            for one in course.gradings.exclude(published_at=None).exclude(pk__in=list(sent))
-        ]
+    sent = progress(course)
+    items = [
+        TodoItem(f"{one.name}: {one}.", one.url)
+        for one in sent.values()
+        if any(is_final or gap.needs_action for gap in one.gaps)
+    ]
+    is_covered = course.grades_sent == GradesSent.TOTAL and None in sent
+    if not is_covered and any(one.grade_scopes for one in sections):
+        unsent = course.gradings.exclude(published_at=None).exclude(pk__in=list(filter(None, sent)))
+        if names := listed([f"“{one}”" for one in unsent]):
+            text = f"The {names} grades have not been sent to {sections[0].platform}."
+            items.append(TodoItem(text, unsent[0].get_absolute_url()))
     return items

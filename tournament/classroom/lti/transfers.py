@@ -14,8 +14,9 @@ from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Course, GradesSent
 
-from . import connections
+from . import connections, status
 from .comparison import Row
 from .grade_plan import Plan, SectionPlan, Selection
 from .models import SentGrade, Transfer
@@ -23,6 +24,7 @@ from .models import SentGrade, Transfer
 KIND = "lti-grades"
 ALL, ALL_DECLINED = "all", "declined"
 State = SentGrade.State
+_NUMBERS = ("value", "stored", "seen")
 
 
 @transaction.atomic
@@ -43,28 +45,45 @@ def start(
             "Nothing was sent, because grades or sections have changed. Check and send again."
         )
     if plan.overlaps and not allows_overlap:
-        raise Refusal("Nothing was sent, because the course total would count some marks twice.")
+        raise Refusal("Nothing was sent, because the course total would be wrong.")
     queued = [(one, _grades(one, set(ticked))) for one in plan.sections]
-    if waiting := sum(grade.state == State.WAITING for _, grades in queued for grade in grades):
-        what = f"{counted(waiting, 'grade')} of “{plan.grades.title}”"
+    if waiting := {
+        one.person_id for _, grades in queued for one in grades if one.state == State.WAITING
+    }:
+        what = f"{counted(len(waiting), 'grade')} of “{plan.grades.title}”"
         connections.log(selection.course, by, f"Started sending {what} to {sections[0].platform}.")
-    _delete_replaced(plan)
+    _supersede(plan)
     for one, grades in queued:
         _queue(selection, one, grades)
+    _store_choice(selection)
 
 
-def _delete_replaced(plan: Plan) -> None:
-    selection, sections = plan.selection, [one.section for one in plan.sections]
-    replaced = Transfer.objects.filter(connection__in=sections, grading=selection.grading)
+def _store_choice(selection: Selection) -> None:
+    """A column beside the total is an exception, and one without a weight decides nothing."""
+    course, grading = selection.course, selection.grading
+    totals = status.transfers_of(course).filter(grading=None, connection__is_connected=True)
+    if grading is None:
+        Course.objects.filter(pk=course.pk).update(grades_sent=GradesSent.TOTAL)
+    elif grading.weight and not totals.exists():
+        Course.objects.filter(pk=course.pk).update(grades_sent=GradesSent.COLUMNS)
+
+
+def _supersede(plan: Plan) -> None:
+    """A transfer is deleted only if the new one takes over its column, and so its record."""
+    selection, urls = plan.selection, {one.section.pk: one.column.url for one in plan.sections}
     # Deleting columns in the platform is how an instructor changes from columns to the total.
     given_up = [
         old.pk for one in plan.sections for old in one.deleted if selection.overlaps(old.grading)
     ]
+    replaced = Transfer.objects.filter(connection__in=list(urls), grading=selection.grading)
     keys = [*replaced.values_list("pk", flat=True), *given_up]
     for last in Transfer.objects.filter(pk__in=keys).select_for_update().order_by("pk"):
         if last.state == WorkState.RUNNING and not work.is_abandoned(last):
             raise Refusal("These grades are being sent at the moment. Try again in a minute.")
-    Transfer.objects.filter(pk__in=keys).delete()
+        if last.column_url in ("", urls[last.connection_id]):
+            last.delete()
+        else:
+            Transfer.objects.filter(pk=last.pk).update(is_superseded=True)
 
 
 def _queue(selection: Selection, part: SectionPlan, grades: list[SentGrade]) -> None:
@@ -86,13 +105,14 @@ def _queue(selection: Selection, part: SectionPlan, grades: list[SentGrade]) -> 
 
 
 def _grades(part: SectionPlan, ticked: Collection[str]) -> list[SentGrade]:
-    """Students who are away keep the record of their grade, so that it is known on their return."""
-    grades = [_grade(row, ticked) for row in part.rows]
-    students = part.section.members.filter(is_staff=False).values("user_id")
-    away = part.section.course.enrolments.exclude(lti_id__in=students).values_list("pk", flat=True)
-    for person in set(away) - {one.person_id for one in grades}:
-        if (stored := part.comparison.stored_for(person)) is not None:
-            grades.append(SentGrade(person_id=person, state=State.LEFT_OUT, stored=stored))
+    """Students who are away, or have no grade now, keep the record of what they were sent."""
+    grades, column = [_grade(row, ticked) for row in part.rows], part.comparison
+    covered = {one.person_id for one in grades}
+    for person, old in column.earlier.items():
+        if person not in covered and old.stored is not None:
+            state = State.CONFIRMED if old.state == State.CONFIRMED else State.LEFT_OUT
+            numbers = {name: column.rescaled(old, getattr(old, name)) for name in _NUMBERS}
+            grades.append(SentGrade(person_id=person, state=state, reason=old.reason, **numbers))
     return grades
 
 

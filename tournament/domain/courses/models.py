@@ -40,6 +40,14 @@ class CourseRole(models.TextChoices):
 TEACHING = (CourseRole.INSTRUCTOR, CourseRole.OWNER)
 
 
+class GradesSent(models.TextChoices):
+    """What the instructor has chosen to send to the course's learning platform."""
+
+    UNDECIDED = ""
+    COLUMNS = "columns"
+    TOTAL = "total"
+
+
 def role_with_article(role: str) -> str:
     """Return the role for use in a sentence, such as "a student" or "an instructor"."""
     label = CourseRole(role).label.lower()
@@ -68,6 +76,9 @@ class Course(models.Model):
     rules = models.TextField(null=True, blank=True)  # noqa: DJ001 (Markdown; MySQL has no default)
     # Set when the first step of the checklist is saved, even with its defaults.
     is_confirmed = models.BooleanField(default=False, db_default=False, editable=False)
+    grades_sent = models.CharField(
+        max_length=10, choices=GradesSent, default="", db_default="", editable=False
+    )
     archived_at = models.DateTimeField(null=True, editable=False)
     # Set from the course's deletion until the master process has removed its rows.
     deleted_at = models.DateTimeField(null=True, editable=False)

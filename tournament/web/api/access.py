@@ -198,7 +198,8 @@ def forbidden(request: HttpRequest) -> Problem:
         return Problem(403, "results-hidden", f"The results of {tournament} are not public yet.")
     if detail := vars(request).get("unknown_result"):
         return Problem(403, "results-hidden", detail)
-    return Problem(403, "forbidden", "You do not have permission to do this.")
+    detail = vars(request).get("archived", "You do not have permission to do this.")
+    return Problem(403, "forbidden", detail)
 
 
 def _missing_scope(scope: TokenScope) -> Problem:

@@ -9,14 +9,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 from functools import cache
 from importlib import import_module
 from typing import Any
+from urllib.parse import urlsplit
 
 from django.apps import apps
 from django.conf import settings
 from django.http import Http404, HttpRequest
-from django.urls import include, path
+from django.urls import Resolver404, include, path, resolve
 
 from tournament.domain.courses.models import Course
 from tournament.domain.permissions import CourseAccess, course_access
@@ -104,6 +106,17 @@ def _course_id_of_object(request: HttpRequest) -> int | None:
     if segment not in _MODELS_BY_SEGMENT or request.resolver_match is None:
         return None
     return course_id_of(segment, request.resolver_match.kwargs)
+
+
+def course_id_at(url: str) -> int | None:
+    """Return the course that a URL's object or prefix names, without requesting the URL."""
+    slug, rest = split_course_prefix(urlsplit(url).path)
+    segment = rest.removeprefix("/").partition("/")[0]
+    if segment in _MODELS_BY_SEGMENT:
+        with suppress(Resolver404):
+            if owner := course_id_of(segment, resolve(rest, settings.ROOT_URLCONF).kwargs):
+                return owner
+    return Course.objects.filter(slug=slug).values_list("pk", flat=True).first() if slug else None
 
 
 def course_id_of(segment: str, given: Mapping[str, Any]) -> int | None:

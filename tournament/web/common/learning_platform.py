@@ -14,8 +14,14 @@ from .current_course import course_of
 
 
 def sections_of(request: HttpRequest) -> list[Connection]:
+    return [one for one in _all_sections(request) if one.is_connected]
+
+
+def _all_sections(request: HttpRequest) -> list[Connection]:
     if "_sections" not in vars(request):
-        vars(request)["_sections"] = connections.of_course(course_of(request))
+        vars(request)["_sections"] = connections.of_course(
+            course_of(request), even_disconnected=True
+        )
     found: list[Connection] = vars(request)["_sections"]
     return found
 
@@ -35,12 +41,15 @@ def sent_grades(
     request: HttpRequest, *keys: int | None, book: Gradebook | None = None
 ) -> dict[int | None, status.Progress]:
     """Return the state of the columns with these IDs, or else of everything that has been sent."""
-    return status.progress(course_of(request), keys or None, book) if sections_of(request) else {}
+    if not _all_sections(request):
+        return {}
+    return status.progress(course_of(request), keys or None, book)
 
 
 def is_sent_in_total(request: HttpRequest, grading: Grading) -> bool:
-    sent = status.sent_columns(course_of(request)) if sections_of(request) else ()
-    return status.is_sent_in_total(grading, sent)
+    course = course_of(request)
+    sent = status.sent_columns(course) if course.grades_sent else ()
+    return status.is_sent_in_total(course, grading, sent)
 
 
 def send_url(request: HttpRequest, grading: Grading) -> str:
@@ -50,4 +59,4 @@ def send_url(request: HttpRequest, grading: Grading) -> str:
 
 def platform_names() -> str:
     """Return text such as "Moodle or Canvas", or "" if no platform is registered."""
-    return " or ".join(dict.fromkeys(Platform.objects.values_list("name", flat=True)))
+    return " or ".join(dict.fromkeys(Platform.objects.registered().values_list("name", flat=True)))

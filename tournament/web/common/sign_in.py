@@ -7,12 +7,13 @@ from urllib.parse import urlsplit
 
 from django.contrib import messages
 from django.contrib.auth.views import redirect_to_login
-from django.http import HttpRequest, HttpResponse
+from django.core.exceptions import PermissionDenied
+from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import reverse
 
-from tournament.domain.permissions import SignInNeeded
+from tournament.domain.permissions import CourseArchived, SignInNeeded
+from tournament.web.common import wanted_page
 from tournament.web.common.current_course import split_course_prefix
-from tournament.web.common.platform_sign_in import remember_wanted_page
 
 MY_TEAM_PATH = "/my-team/"
 
@@ -25,10 +26,14 @@ class SignInMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         response = self.get_response(request)
-        remember_wanted_page(request, response)
+        wanted_page.update_cookie(request, response)
         return response
 
     def process_exception(self, request: HttpRequest, error: Exception) -> HttpResponse | None:
+        if isinstance(error, CourseArchived):
+            vars(request)["archived"] = str(error)  # for 403.html and the API
+        if isinstance(error, PermissionDenied | Http404):
+            return wanted_page.fall_back(request)
         return ask_to_sign_in(request) if isinstance(error, SignInNeeded) else None
 
 

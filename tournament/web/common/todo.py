@@ -5,6 +5,7 @@ from __future__ import annotations
 from tournament.classroom import undelivered_mail
 from tournament.classroom.disputes import selectors as contests
 from tournament.classroom.grades import selectors as grades
+from tournament.classroom.lti import status as sent_grades
 from tournament.core.background.backlog import Backlog
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.selectors import TodoItem, course_todos
@@ -20,6 +21,7 @@ def todo_items(course: Course, queues: list[Backlog]) -> list[TodoItem]:
         *course_todos(course),
         *contests.todo_items(course),
         *grades.todo_items(course),
+        *sent_grades.todo_items(course),
         *staff.todo_items(course),
         *(undelivered_mail.todo_items(course) if has_unsent_mail else ()),
     ]

@@ -54,13 +54,14 @@ def render_settings(
     form = form or CourseSettingsForm(course=course)
     baseline_form = baseline_form or BaselineForm()
     lines = team_rows(course.teams.filter(is_baseline=True).order_by("retired", *BY_STRENGTH))
+    sections = connections.of_course(course, even_disconnected=True)
     context: dict[str, Any] = {
         "form": form,
         "game": game_summary(game_of(course)),
         "baseline_form": baseline_form,
         "is_baseline_form_open": bool(baseline_form.errors) or not lines,
         "lines": baseline_rows(lines),
-        "sections": connections.of_course(course, even_disconnected=True),
+        "sections": [one for one in sections if not one.is_removed],
         "failing": failing_ids(one.latest for one in lines if one.latest),
     }
     if may(request, Resource.OWN_COURSE) and not course.archived_at:

@@ -14,7 +14,7 @@ from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.gradebook.totals import share_of
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.lti.status import Progress, is_sent_in_total
+from tournament.classroom.lti.status import Progress
 from tournament.core.number_parsing import format_number
 
 from .gradebook_cells import url_pattern
@@ -48,13 +48,14 @@ class TotalColumn:
 class ColumnLinks:
     """Builds the links of all columns.
 
-    `platform` names the connected learning platform, if any, and `sent` has what it has been sent.
+    `platform` names the connected learning platform, if any. `in_total` has the columns that reach
+    it as part of the total.
     """
 
     def __init__(
-        self, *, may_manage: bool, platform: str, sent: Collection[int | None] = ()
+        self, *, may_manage: bool, platform: str, in_total: Collection[Grading] = ()
     ) -> None:
-        self._may_manage, self._platform, self._sent = may_manage, platform, sent
+        self._may_manage, self._platform, self._in_total = may_manage, platform, in_total
         names = ("detail", "publish", "send", "fill", "column")
         self._urls = {name: url_pattern(f"grades:{name}") for name in names}
 
@@ -72,7 +73,7 @@ class ColumnLinks:
         def add(name: str, text: str, separator: str = " ") -> None:
             links.append(Link(self.url(name, scheme), text, f"{text}{separator}{scheme.name}"))
 
-        is_sendable = self._platform and not is_sent_in_total(scheme, self._sent)
+        is_sendable = self._platform and scheme not in self._in_total
         if self._may_manage and scheme.published_at and is_sendable:
             add("send", f"Send to {self._platform}", ": ")
         if column.cells:

@@ -13,8 +13,9 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing, weights
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.table import load_rows
-from tournament.classroom.lti.status import Progress
+from tournament.classroom.lti.status import Progress, is_sent_in_total
 from tournament.core.errors import Refusal
+from tournament.domain.courses.models import GradesSent
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
@@ -80,7 +81,7 @@ def _gradebook(
     page = Paginator(people, per_page).get_page(request.GET.get("page"))
     missing = listing.with_missing_grades(everyone, book)
     sent = sent_grades(request, book=book)
-    sends_columns = None not in sent and any(one.weight and one.pk in sent for one in schemes)
+    sends_columns = course.grades_sent == GradesSent.COLUMNS
     headings = _columns(request, summary, options, sent, refused)
     total = TotalColumn(book, options.heading(listing.TOTAL)) if book.weight_sum else None
     rows = load_rows(columns, book, list(page), has_left=has_left)
@@ -112,11 +113,12 @@ def _columns(
     sent: dict[int | None, Progress],
     refused: WeightsForm | None,
 ) -> list[Column]:
-    pending = calculated.pending_schemes(course_of(request).pk)
+    course, schemes = course_of(request), summary.book.schemes
+    pending = calculated.pending_schemes(course.pk)
     links = ColumnLinks(
         may_manage=may(request, Resource.MANAGE),
         platform=str(platform_of(request) or ""),
-        sent=sent,
+        in_total=[one for one in schemes if one.weight and is_sent_in_total(course, one, sent)],
     )
     return [
         Column(

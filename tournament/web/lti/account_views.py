@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.contrib.auth.models import AnonymousUser
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
+from django.utils.html import format_html
 from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.lti import connections, sections
@@ -14,17 +16,19 @@ from tournament.classroom.lti.messages import Launch
 from tournament.classroom.lti.models import Platform
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
-from tournament.domain.courses.models import CourseRole
-from tournament.domain.permissions import Resource, require
+from tournament.domain.permissions import Resource, course_access, require
 from tournament.web.common.access import SignedInRequest, sign_in_reason
-from tournament.web.common.current_course import urlconf_of
-from tournament.web.common.platform_sign_in import forget_wanted_page, wanted_page
 
 from .common import end_launch, keep_launch, launch_step, sign_in, sign_out, waiting_launch
+from .landing import land
 
 NOT_CONNECTED = (
     "This link is not connected to a course yet. Ask your instructor to open it once, and then try"
     " again."
+)
+REUSE = (
+    "This link leads to an archived course. If you use the same {} course for a new term, <a"
+    ' href="{}">connect the link to another course</a>.'
 )
 DISCONNECTED = (
     "This link has been disconnected from its course. Your account and your team are unchanged. Ask"
@@ -37,15 +41,12 @@ DISCONNECTED = (
 def enter(request: HttpRequest) -> HttpResponse:
     """Open the user's account, or create one. A POST answers that the user has none."""
     launch, platform = waiting_launch(request)
-    connection, owner = connections.of_launch(launch), owner_of(platform, launch.member)
-    if launch.member.is_staff and connections.is_free(connection):
-        user = request.user if isinstance(request.user, User) else owner
-        is_archived = connection and connection.is_connected
-        if not is_archived or user is None or connections.connectable(user, platform).exists():
-            return _go_to_connect(request, launch, owner)
+    owner = owner_of(platform, launch.member)
+    if launch.member.is_staff and _is_for_connecting(launch, owner or request.user):
+        return _go_to_connect(request, launch, owner)
     visitor = _visitor(launch, platform)
     if user := visitor.account():
-        return _open_course(request, visitor, user)
+        return _open_course(request, launch, visitor, user)
     if isinstance(request.user, User):
         if visitor.can_link(request.user):
             return redirect("lti:link")
@@ -54,8 +55,9 @@ def enter(request: HttpRequest) -> HttpResponse:
     has_account = visitor.has_account()
     is_unclear = has_account or visitor.may_have_account()
     if request.method == "GET" and is_unclear and not visitor.account():  # made in another tab
-        return render(request, "lti/account.html", {"visitor": visitor, "has_account": has_account})
-    return _open_course(request, visitor, visitor.create_account())
+        context = {"launch": launch, "visitor": visitor, "has_account": has_account}
+        return render(request, "lti/account.html", context)
+    return _open_course(request, launch, visitor, visitor.create_account())
 
 
 @require_http_methods(["GET", "POST"])
@@ -70,10 +72,18 @@ def link(request: SignedInRequest) -> HttpResponse:
         sign_out(request, launch)
         return redirect("lti:enter")
     if request.method == "GET":
-        context = {"visitor": visitor, "can_link": visitor.can_link(request.user)}
+        context = {"launch": launch, "visitor": visitor, "can_link": visitor.can_link(request.user)}
         return render(request, "lti/link.html", context)
     visitor.link(request.user)
-    return _open_course(request, visitor, request.user)
+    return _open_course(request, launch, visitor, request.user)
+
+
+def _is_for_connecting(launch: Launch, user: User | AnonymousUser) -> bool:
+    """An archived course's link opens that course, except for a teacher who was not in it."""
+    if not ((connection := connections.of_launch(launch)) and connection.is_connected):
+        return True
+    course = connection.course
+    return bool(course.archived_at) and not course_access(user)[course.pk].role
 
 
 def _visitor(launch: Launch, platform: Platform) -> Visitor:
@@ -93,16 +103,16 @@ def _go_to_connect(request: HttpRequest, launch: Launch, owner: User | None) -> 
     return redirect("lti:connect")
 
 
-def _open_course(request: HttpRequest, visitor: Visitor, user: User) -> HttpResponse:
-    is_new, course = user.last_login is None, visitor.course
+def _open_course(
+    request: HttpRequest, launch: Launch, visitor: Visitor, user: User
+) -> HttpResponse:
+    is_new = user.last_login is None
     sign_in(request, user)
     end_launch(request)
     person = visitor.join(user)
     if warning := visitor.warning(user, person, is_new=is_new):
         messages.warning(request, warning)
-    page = "home"
-    if person:
-        page = "agents:my_team" if person.role == CourseRole.STUDENT else "agents:instructor"
-    response = HttpResponseRedirect(wanted_page(request) or reverse(page, urlconf_of(course.slug)))
-    forget_wanted_page(response)
-    return response
+    if visitor.course.archived_at and launch.member.is_staff and user.is_instructor:
+        keep_launch(request, launch)
+        messages.warning(request, format_html(REUSE, visitor.platform, reverse("lti:connect")))
+    return land(request, visitor, person)

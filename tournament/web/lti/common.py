@@ -20,28 +20,34 @@ from tournament.classroom.lti.messages import Launch
 from tournament.classroom.lti.models import Platform
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
+from tournament.web.common.wanted_page import LAUNCH_KEY
 from tournament.web.sso.views import PENDING_TIMEOUT, RANDOM_USERNAME
 
 log = logging.getLogger(__name__)
 
-_SESSION_KEY = "lti"
 View = Callable[[Any], HttpResponse]
 
 
 def keep_launch(request: HttpRequest, launch: Launch) -> None:
-    request.session[_SESSION_KEY] = [asdict(launch), time.time() + PENDING_TIMEOUT]
+    request.session[LAUNCH_KEY] = [asdict(launch), time.time() + PENDING_TIMEOUT]
 
 
 def waiting_launch(request: HttpRequest) -> tuple[Launch, Platform]:
-    data, until = request.session.get(_SESSION_KEY, (None, 0))
-    platform = Platform.objects.filter(pk=data["platform_id"]).first() if data else None
+    """A form names its launch, because one in another tab may have replaced it."""
+    data, until = request.session.get(LAUNCH_KEY, (None, 0))
+    platform = (
+        Platform.objects.registered().filter(pk=data["platform_id"]).first() if data else None
+    )
     if platform is None or until < time.time():
         raise Refusal(launches.EXPIRED)
-    return Launch.from_json(data), platform
+    launch = Launch.from_json(data)
+    if request.POST.get("launch", launch.key) != launch.key:
+        raise Refusal(launches.EXPIRED)
+    return launch, platform
 
 
 def end_launch(request: HttpRequest) -> None:
-    request.session.pop(_SESSION_KEY, None)
+    request.session.pop(LAUNCH_KEY, None)
 
 
 def sign_in(request: HttpRequest, user: User) -> None:
@@ -96,7 +102,7 @@ def launch_step(view: View) -> View:
 
     @wraps(view)
     def guarded(request: HttpRequest) -> HttpResponse:
-        if not Platform.objects.exists():
+        if not Platform.objects.registered().exists():
             raise Http404("This page does not exist.")
         return view(request)
 

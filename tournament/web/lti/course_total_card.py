@@ -7,9 +7,9 @@ from functools import cached_property
 
 from django.urls import reverse
 
-from tournament.classroom.lti import status
-from tournament.classroom.lti.course_total import CourseTotal, course_totals
+from tournament.classroom.lti.course_total import CourseTotal, course_totals, is_known
 from tournament.classroom.lti.grade_plan import Plan
+from tournament.classroom.lti.models import Product
 from tournament.classroom.marks.text import format_score, plain
 from tournament.core.plurals import counted, listed
 from tournament.web.common.excerpt import Excerpt
@@ -49,7 +49,7 @@ class CourseTotalCard:
 
     @property
     def is_first_sending(self) -> bool:
-        return not status.sent_columns(self.plan.selection.course)
+        return not self.plan.selection.course.grades_sent
 
     @property
     def columns(self) -> str:
@@ -64,6 +64,8 @@ class CourseTotalCard:
     @property
     def example(self) -> str:
         """A sentence about the student with the largest difference, or else the most points."""
+        if not is_known(self.plan):
+            return "The result is not shown, because some of these columns could not be read now."
         totals = self.totals.items
         if not (one := max(totals, key=lambda t: (t.difference, t.points), default=None)):
             return ""
@@ -71,7 +73,7 @@ class CourseTotalCard:
             f"{one.person} will have {format_score(one.points, one.most)} ({plain(one.percent)}%)"
         )
         if one.here is not None and one.difference:
-            differing = counted(sum(bool(other.difference) for other in totals), "student")
+            differing = counted(len({t.person for t in totals if t.difference}), "student")
             return (
                 f"From these columns, {text}, against {plain(one.here)}% here. The totals will"
                 f" differ for {differing}."
@@ -86,6 +88,17 @@ class CourseTotalCard:
     @property
     def overlaps(self) -> str:
         return listed([f"“{label}”" for label in self.plan.overlaps])
+
+    @property
+    def counts_twice(self) -> bool:
+        """False if the total overlaps only with columns that have no weight."""
+        others = (one.grading for part in self.plan.sections for one in part.overlaps)
+        own = self.plan.selection.grading
+        return any(one == own or (part := one or own) is None or part.weight for one in others)
+
+    @property
+    def is_current_score(self) -> bool:
+        return self.plan.sections[0].section.platform.product == Product.CANVAS
 
     @property
     def abandoned(self) -> str:

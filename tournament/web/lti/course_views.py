@@ -14,6 +14,7 @@ from django.views.decorators.http import require_http_methods, require_POST
 from tournament.classroom.lti import connections
 from tournament.classroom.lti.accounts import Visitor
 from tournament.classroom.lti.messages import Launch
+from tournament.classroom.lti.models import Connection
 from tournament.core.errors import Refusal
 from tournament.core.plurals import listed
 from tournament.domain.courses.models import Course
@@ -29,7 +30,6 @@ from .common import end_launch, launch_step, sign_out, waiting_launch
 class CourseChoice(NamedTuple):
     course: Course
     sections: str  # those that it already has
-    is_checked: bool
 
 
 @require_http_methods(["GET", "POST"])
@@ -60,16 +60,19 @@ def connect(request: SignedInRequest) -> HttpResponse:
 
 
 def _choice_context(launch: Launch, courses: list[Course]) -> dict[str, Any]:
-    former = connections.of_launch(launch)
-    choices = [
-        CourseChoice(
-            one,
-            listed([f"“{section.title}”" for section in connections.of_course(one)]),
-            len(courses) == 1 or (former is not None and former.course_id == one.pk),
-        )
+    choices = {
+        one: CourseChoice(one, listed([f"“{part.name}”" for part in connections.of_course(one)]))
         for one in courses
-    ]
-    return {"launch": launch, "courses": courses, "choices": choices, "former": former}
+    }
+    obvious = connections.obvious_course(launch, courses)
+    return {
+        "launch": launch,
+        "name": Connection(**launch.details).name,
+        "courses": courses,
+        "choices": list(choices.values()),
+        "only": obvious and choices[obvious],
+        "former": connections.of_launch(launch),
+    }
 
 
 @require_POST

@@ -73,7 +73,7 @@ def finish(request: HttpRequest) -> HttpResponse:
 @shows_refusals("LTI is not available")
 def keys(request: HttpRequest) -> HttpResponse:
     """Serve the site's public key. A platform may ask for it before it is registered here."""
-    if not (tool_keys.key_path().exists() or Platform.objects.exists()):
+    if not (tool_keys.key_path().exists() or Platform.objects.registered().exists()):
         raise Http404("This page does not exist.")
     require_library()
     from tournament.classroom.lti.remote.services import key_set

@@ -35,9 +35,10 @@ REFRESH_SECONDS = 3
 def send(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
     given = request.POST or request.GET
     selection = _selection(request, pk, given)
+    get_platform(request)
     context = _context(selection)
     try:
-        plan = grade_plan.preview(selection, given.getlist("column"))
+        plan = grade_plan.preview(selection, given.getlist("column"), reads_others=not request.POST)
     except Refusal as refusal:
         return render(request, "lti/send.html", context | {"obstacle": str(refusal)})
     if request.method == "POST":
@@ -50,7 +51,6 @@ def send(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
                 by=request.user,
             )
             return redirect(context["sent_url"])
-    status.record_preview(plan)
     context |= {"plan": plan, "preview": SendPreview(plan), "totals": CourseTotalCard(plan)}
     code = 422 if request.POST else 200
     return render(request, "lti/send.html", context | {"obstacle": ""}, status=code)
@@ -78,7 +78,6 @@ def sent(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 def _selection(request: HttpRequest, pk: int | None, given: QueryDict) -> Selection:
     """Missing grades count as they did last time, unless the request says otherwise."""
     grading = None if pk is None else get_object_or_404(Grading, pk=pk)
-    get_platform(request)
     course = course_of(request)
     if "missing" in given:
         return Selection(course, grading, given["missing"] == "zero")

@@ -10,13 +10,29 @@ from typing import NamedTuple
 from django.template.defaultfilters import floatformat
 
 from tournament.classroom.lti.comparison import Row
-from tournament.classroom.lti.grade_plan import Plan, SectionPlan, choice_of
+from tournament.classroom.lti.grade_plan import (
+    TAG_PREFIX,
+    Plan,
+    SectionPlan,
+    choice_of,
+    count_students,
+)
+from tournament.classroom.lti.messages import Column
+from tournament.classroom.lti.models import Product
 from tournament.classroom.lti.transfers import ALL, ALL_DECLINED
 from tournament.core.plurals import listed
 from tournament.domain.courses.models import Enrolment
 from tournament.web.common.excerpt import Excerpt
 
 MAX_ROWS = 50  # for each list, which keeps the page under 150 kB
+_EMPTY_GRADES = {
+    Product.MOODLE: "By default, Moodle leaves an empty grade out of the course total. It does not"
+    " count it as 0.",
+    Product.CANVAS: "Canvas leaves an empty grade out of the current score, but counts it as 0 in"
+    " the final score.",
+    Product.OTHER: "Check whether the platform's course total skips an empty grade or counts it as"
+    " 0.",
+}
 
 
 class ColumnChoice(NamedTuple):
@@ -31,6 +47,7 @@ class Destination:
 
     part: SectionPlan
     most: Decimal
+    tag_prefix: str = TAG_PREFIX
 
     @property
     def kind(self) -> str:
@@ -53,27 +70,37 @@ class Destination:
         return [
             ColumnChoice(
                 choice_of(self.part.section, one),
-                one.label if one.url else f"New column: {one.label}",
+                self._label(one),
                 one == self.part.column,
             )
             for one in self.part.columns
         ]
+
+    def _label(self, column: Column) -> str:
+        """A platform's course that was copied or reused still has the last term's columns."""
+        is_old = column.tag.startswith(TAG_PREFIX) and not column.tag.startswith(self.tag_prefix)
+        label = column.label + " (from an earlier course)" * is_old
+        return label if column.url else f"New column: {label}"
 
 
 @dataclass(frozen=True)
 class TickList:
     """Grades that are sent only if ticked. `value` is that of the box that ticks them all."""
 
-    rows: Excerpt[Row]
+    every: list[Row]
     value: str
+
+    @cached_property
+    def rows(self) -> Excerpt[Row]:
+        return Excerpt(self.every, MAX_ROWS)
 
     @property
     def label(self) -> str:
         """The label of that box, or "" if there is only one grade."""
-        rows = self.rows
-        if rows.omitted:
-            return f"Send all {rows.total}, of which the first {len(rows)} are listed"
-        return f"Send all {rows.total}" if rows.total > 1 else ""
+        count = count_students(self.every)
+        if self.rows.omitted:
+            return f"Send all {count}, of which the first {count_students(self.rows)} are listed"
+        return f"Send all {count}" if count > 1 else ""
 
 
 @dataclass(frozen=True)
@@ -82,7 +109,8 @@ class SendPreview:
 
     @cached_property
     def destinations(self) -> list[Destination]:
-        return [Destination(one, self.plan.grades.most) for one in self.plan.sections]
+        most, prefix = self.plan.grades.most, self.plan.selection.tag_prefix
+        return [Destination(one, most, prefix) for one in self.plan.sections]
 
     @property
     def has_sections(self) -> bool:
@@ -91,7 +119,7 @@ class SendPreview:
     @property
     def warnings(self) -> list[str]:
         failures = [
-            f"“{section.title}” gets no grades this time. {error} Send the grades again later."
+            f"“{section.name}” gets no grades this time. {error} Send the grades again later."
             for section, error in self.plan.failures.items()
         ]
         return [*failures, *self.plan.notes, *self.plan.grades.warnings]
@@ -114,15 +142,23 @@ class SendPreview:
 
     @cached_property
     def risky(self) -> TickList:
-        return TickList(Excerpt(self.plan.risky, MAX_ROWS), ALL)
+        return TickList(self.plan.risky, ALL)
 
     @cached_property
     def declined(self) -> TickList:
-        return TickList(Excerpt(self.plan.declined, MAX_ROWS), ALL_DECLINED)
+        return TickList(self.plan.declined, ALL_DECLINED)
 
     @cached_property
     def updates(self) -> Excerpt[Row]:
         return Excerpt(self.plan.updates, MAX_ROWS)
+
+    @property
+    def update_count(self) -> int:
+        return count_students(self.plan.updates)
+
+    @property
+    def empty_grades(self) -> str:
+        return _EMPTY_GRADES[self.plan.sections[0].section.platform.product]
 
     @cached_property
     def left_out(self) -> Excerpt[Row]:

@@ -17,7 +17,7 @@ class TransferCard:
     def warnings(self) -> list[str]:
         transfers, warnings = self.progress.transfers, []
         for one in transfers:
-            section = f"“{one.connection.title}”: " if len(transfers) > 1 else ""
+            section = f"“{one.connection.name}”: " if len(transfers) > 1 else ""
             if one.state == WorkState.FAILED:
                 text = "An error on this site interrupted the sending. Send the grades again."
                 warnings.append(section + text)

@@ -33,7 +33,7 @@ class Book:
 
     def enter(self, column, *, is_released=True, **marks):
         for login, value in marks.items():
-            person = student(login)
+            person = student(login, course=self.course)
             seen = override_services.version_of(override_services.override_of(column, person))
             cell = {"grading": column, "person": person, "seen": seen, "actor": self.ada}
             if isinstance(value, int) and value > 20:
@@ -75,9 +75,9 @@ class Book:
         assert self.staff.post(f"{GRADEBOOK}weights/", {"seen": seen, **fields}).status_code == 302
 
 
-def student(login):
+def student(login, **filters):
     """Canvas sends no logins, but the address has it too."""
-    return Enrolment.objects.get(Q(login=login) | Q(email=f"{login}@uni.example"))
+    return Enrolment.objects.get(Q(login=login) | Q(email=f"{login}@uni.example"), **filters)
 
 
 def reasons(page):

@@ -80,6 +80,9 @@ class Canvas(Platform):
     def link_url(self, section):
         return f"{self.url}/courses/{section}/external_tools/7?"
 
+    def course_url(self, section):
+        return f"{self.url}/courses/{section}"
+
     def members_url(self, section):
         return f"{self.url}/api/lti/courses/{section}/names_and_roles"
 

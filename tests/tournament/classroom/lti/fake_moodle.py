@@ -70,7 +70,10 @@ class Moodle(Platform):
         return f"{self.url}/mod/lti/startltiadvregistration.php?{urlencode({'url': link})}"
 
     def link_url(self, section):
-        return f"{self.url}/mod/lti/view.php?l=1{section}"
+        return f"{self.url}/mod/lti/view.php?l={self.activities[section]}{section}"
+
+    def course_url(self, section):
+        return f"{self.url}/course/view.php?id={section}"
 
     def members_url(self, section):
         return f"{self.url}/mod/lti/services.php/CourseSection/{section}/bindings/7/memberships"
@@ -96,10 +99,8 @@ class Moodle(Platform):
                 del self.entries[column, user]
 
     def copy_course(self, section, copy):
-        for column in self.columns_of(section):
-            key = self.add_column(dict(self.columns[column]), copy)
-            if column in self.locked:
-                self.locked.add(key)
+        copies = super().copy_course(section, copy)
+        self.locked |= {key for column, key in copies.items() if column in self.locked}
 
     def set_maximum(self, column, maximum, *, rescales):
         """Without rescaling, results keep their old maximum but count against the new one."""
@@ -128,7 +129,7 @@ class Moodle(Platform):
         if "frame" in request.query:
             source = "view.php?" + urlencode({name: request.query[name] for name in ("l", "user")})
             return 200, f'<iframe title="Tool" src="{source}" width="800" height="400">', {}
-        return self.open_link(request, request.query["l"][1:])
+        return self.open_link(request, request.query["l"][-1])
 
     def _auth(self, request):
         if (hint := request.query["lti_message_hint"]) in self._used_hints:

@@ -53,6 +53,7 @@ class Person:
     is_suspended: bool = False
     email: str = ""
     sections: str = FIRST  # one character for each
+    ended: str = ""  # the sections in which the enrolment has ended, but the grades remain
 
     def __post_init__(self):
         self.email = self.email or f"{self.login}@uni.example"
@@ -88,6 +89,7 @@ class Platform(LTI1P3PlatformConfAbstract):
         self.columns, self.column_sections, self._last_column = {}, {}, ACTIVITY
         self.tool, self.key_name, self.clock_offset, self.audience = {}, "first", 0, ""
         self.shares_details = self.shares_members = self.manages_columns = True
+        self.titles, self.short_names, self.activities = dict(TITLES), {}, dict.fromkeys(TITLES, 1)
         self.intercept = lambda request: None
         self.lock = threading.RLock()
         self._registration = _Registration(self).set_client_id(CLIENT_ID).set_iss(self.url)
@@ -135,6 +137,22 @@ class Platform(LTI1P3PlatformConfAbstract):
         self.columns[key], self.column_sections[key] = data, section
         return key
 
+    def copy_course(self, section, copy):
+        """Return the key of each column's empty copy."""
+        columns = self.columns_of(section)
+        return {one: self.add_column(dict(self.columns[one]), copy) for one in columns}
+
+    def replace_activity(self, section, *, is_deleted):
+        """Students can open neither a hidden nor a deleted one. Deleting removes its column."""
+        self.activities[section] += 1
+        if is_deleted and ACTIVITY in self.columns_of(section):
+            self.delete_column(ACTIVITY)
+
+    def section_at(self, url):
+        """Return the section in which a student who opens this page can start a launch, or None."""
+        pages = {self.course_url(one): one for one in TITLES}
+        return (pages | {self.link_url(one): one for one in TITLES}).get(url)
+
     def delete_column(self, column):
         del self.columns[column]
 
@@ -181,8 +199,10 @@ class Platform(LTI1P3PlatformConfAbstract):
         launch = _Launch(SimpleNamespace(get_data=query), self)
         launch.set_launch_url(query["redirect_uri"]).set_id_token_expiration(60)
         launch.set_user_data(user_id, self.launch_roles[person.role])
-        launch.set_resource_link_claim(f"1{section}")
-        launch.set_launch_context_claim(section, context_title=TITLES[section])
+        launch.set_resource_link_claim(f"{self.activities[section]}{section}")
+        launch.set_launch_context_claim(
+            section, context_title=self.titles[section], context_label=self.short_names.get(section)
+        )
         own = self.column_url(ACTIVITY) if ACTIVITY in self.columns_of(section) else None
         launch.set_ags(self.columns_url(section), own, self.manages_columns)
         if self.shares_members:
@@ -271,7 +291,8 @@ class Platform(LTI1P3PlatformConfAbstract):
         return [
             {"user_id": user_id, "roles": self.listed_roles[one.role], **self.details(one)}
             for user_id, one in self.people.items()
-            if one.role in self.listed_roles and section in one.sections and not one.is_suspended
+            if one.role in self.listed_roles and section in one.sections
+            if not (one.is_suspended or section in one.ended)
         ]
 
     def is_student(self, user_id, column):

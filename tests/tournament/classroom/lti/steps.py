@@ -69,6 +69,8 @@ class _FormReader(HTMLParser):
 
     def handle_starttag(self, tag, attrs):
         found = dict(attrs)
+        if tag == "button" and found.get("name") == "course":  # connects without a further choice
+            self.values["course"] = found["value"]
         if tag == "input" and (found.get("type") == "hidden" or "checked" in found):
             own = self.values.setdefault(found["name"], [])
             if (value := found.get("value", "on")) not in own:

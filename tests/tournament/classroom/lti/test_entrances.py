@@ -1,10 +1,13 @@
 """Tests for the pages that lead a student of a connected course through the platform and back."""
 
 import re
+from datetime import timedelta
 from html import escape
+from urllib.parse import urlsplit
 
 import pytest
 from django.test import Client
+from django.utils.timezone import now
 
 from tests.seed_site import PASSWORD
 from tests.tournament.classroom.lti.book import student
@@ -22,10 +25,11 @@ from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tournament.classroom.lti.models import Connection
 from tournament.domain.accounts.models import Identity, User
 from tournament.domain.agents.enrolled_people import team_of
+from tournament.domain.agents.models import Invitation, Team
 from tournament.domain.courses.models import Course
 
 pytestmark = pytest.mark.usefixtures("connection")
-SIGN_IN = "/accounts/sign-in/"
+SIGN_IN, DAY = "/accounts/sign-in/", timedelta(days=1)
 
 
 def links(page):
@@ -54,7 +58,7 @@ def test_a_join_link_leads_through_moodle_and_back(join_link, moodle, client):
 
 @pytest.mark.slow
 def test_every_entrance_returns_to_the_wanted_page(staff, moodle):
-    import_roster(staff, "Email\nother@uni.example")
+    import_roster(staff, "Name,Email\nAnna Mueller,other@uni.example")
     invitation = f"/join/{student('other').token}/"
     Course.objects.update(is_private=True)
     for start, wanted in (
@@ -68,6 +72,67 @@ def test_every_entrance_returns_to_the_wanted_page(staff, moodle):
         page = Client().get(start, follow=True)
         assert links(page) == [moodle.link_url(FIRST)], start
         assert launch(moodle, moodle.anna, page.client).wsgi_request.get_full_path() == wanted
+
+
+@pytest.mark.slow
+def test_a_launch_ends_on_no_page_of_another_course_or_person(staff, moodle, robotics, make_user):
+    import_roster(staff, "Name,Email\nOther Person,other@uni.example\n,nameless@uni.example")
+    lin = launch(moodle, moodle.lin).client
+    lin.post("/my-team/found/", {"name": "Owls"})
+    team, user = team_of(student("lwei")), student("lwei").user
+    elsewhere = Team.objects.create(course=robotics, name="Bots", slug="bots")
+    invitee = make_user("invitee")
+
+    def invitation(**to):
+        row = Invitation.objects.create(team=team, invited_by=user, expires_at=now() + DAY, **to)
+        return urlsplit(row.link).path
+
+    own, home = invitation(email="amuller@uni.example"), "/courses/first/my-team/"
+    for start, wanted in (
+        (f"{robotics.get_absolute_url()}leaderboard/", home),
+        (elsewhere.get_absolute_url(), home),
+        (f"/join/{student('other').token}/", home),
+        (f"/join/{student('nameless').token}/", home),
+        (invitation(email="other@uni.example"), home),
+        (invitation(invitee=invitee), home),
+        ("/instructor/", home),
+        ("/tournaments/999/", home),
+        ("/no-such-page/", home),
+        (own, own),
+        ("/leaderboard/?page=1", "/courses/first/leaderboard/?page=1"),
+        ("/accounts/tokens/", "/accounts/tokens/"),
+    ):
+        page = launch(moodle, moodle.anna, Client().get(SIGN_IN, {"next": start}).client)
+        assert (page.status_code, page.wsgi_request.get_full_path()) == (200, wanted), start
+    assert page.client.get("/instructor/").status_code == 403
+
+
+@pytest.mark.slow
+def test_the_next_user_of_a_browser_does_not_inherit_a_page(join_link, moodle, client, bob):
+    submit(client.get(SIGN_IN, {"next": join_link}), username="bob", password=PASSWORD)
+    assert (
+        path_of(submit(launch(moodle, moodle.lin, client), other="")) == "/courses/first/my-team/"
+    )
+
+
+@pytest.mark.slow
+def test_the_button_follows_the_activity_and_the_course_page_is_offered_too(staff, moodle, client):
+    moodle.replace_activity(FIRST, is_deleted=True)
+    assert escape(moodle.course_url(FIRST)) in client.get(SIGN_IN).text
+    launch(moodle, moodle.tess)
+    assert links(client.get(SIGN_IN)) == [moodle.link_url(FIRST)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("short_names", [("AI-1", "AI-2"), ("AI", "AI"), (None, None)])
+def test_sections_with_one_title_can_be_told_apart(short_names, platform, connect, client):
+    platform.titles[SECOND] = platform.titles[FIRST]
+    platform.short_names = dict(zip((FIRST, SECOND), short_names, strict=True))
+    launch(platform, platform.anna)
+    connect(SECOND)
+    labels = [one.label for one in client.get(SIGN_IN).context["platform"].links]
+    assert len(set(labels)) == 2
+    assert all((name or "") in label for name, label in zip(short_names, labels, strict=True))
 
 
 @pytest.mark.slow
@@ -105,7 +170,7 @@ def stray(staff, make_user):
     """An account that Anna made with her private address."""
     sync(staff)
     user = make_user("anna77", email="anna@private.example")
-    User.objects.filter(pk=user.pk).update(first_name="Anna", last_name="Muller")
+    User.objects.filter(pk=user.pk).update(first_name="Anna", last_name="Mueller")
     return user
 
 
@@ -119,6 +184,16 @@ def test_a_launch_asks_before_it_gives_a_namesake_a_second_account(stray, moodle
     page = submit(submit(form, username="anna77", password=PASSWORD))
     assert (path_of(page), student("amuller").user) == ("/play/", stray)
     assert signed_in(launch(moodle, moodle.lin))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("given", "family"), [("Soren", "Dordevic"), ("Djordjevic", "SOEREN A.")])
+def test_a_name_that_was_typed_without_its_letters_gets_the_question_too(
+    given, family, stray, staff, moodle
+):
+    User.objects.filter(pk=stray.pk).update(first_name=given, last_name=family)
+    page = launch(moodle, moodle.add("Søren", "Đorđević", "sd"))
+    assert (signed_in(page), path_of(page)) == (None, "/lti/account/")
 
 
 @pytest.mark.slow

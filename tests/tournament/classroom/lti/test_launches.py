@@ -140,8 +140,9 @@ def test_a_reused_course_moves_from_the_archived_course_to_the_next(staff, moodl
     assert signed_in(launch(moodle, moodle.anna)) == anna
     assert "archived" in launch(moodle, moodle.lin).text
     following = create_course(name="Next term", owner=ada)
-    submit(launch(moodle, moodle.tess, staff))
-    assert Connection.objects.get().course == following
+    assert path_of(submit(launch(moodle, moodle.tess, staff))) == "/courses/first/instructor/"
+    submit(staff.get("/lti/connect/"), course=following.pk)
+    assert Connection.objects.get(is_connected=True).course == following
     assert path_of(launch(moodle, moodle.anna)) == "/courses/next-term/my-team/"
 
 

@@ -128,7 +128,8 @@ def test_removing_a_platform_disconnects_courses_but_keeps_accounts(connect, moo
     platform = connect().platform
     anna = signed_in(launch(moodle, moodle.anna))
     assert "1 course" in lti("remove", str(platform.pk))
-    assert not (Connection.objects.exists())
+    assert not Connection.objects.filter(is_removed=False).exists()
+    assert "No platform" in lti()
     assert not (Enrolment.objects.exclude(lti_id="").exists())
     platforms.save(issuer=moodle.url, client_id=CLIENT_ID, deployment_ids="7", **moodle.endpoints())
     connect()

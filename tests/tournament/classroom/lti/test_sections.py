@@ -27,6 +27,7 @@ from tests.tournament.classroom.lti.steps import (
 from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tournament.classroom.lti import platforms, sender
 from tournament.classroom.lti.models import Connection, Transfer
+from tournament.classroom.lti.remote.services import key_set
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.courses.models import Enrolment
@@ -73,15 +74,16 @@ def test_teams_mix_sections_and_each_grade_goes_to_its_own(book, report, platfor
 
 def test_a_sync_removes_only_students_who_are_known_to_have_left(book, evening, platform):
     import_roster(book.staff, "Email\nnot-yet-connected@uni.example")
+    platform.add("Stays", "On", "stays")
     platform.move(platform.lin, SECOND)
     platform.intercept = fail_in(SECOND)
     assert "removes nobody" in book.staff.get(SYNC).text
     sync(book.staff, remove="on")
-    assert enrolled() == {"amuller", "lwei", "blund", "not-yet-connected"}
+    assert enrolled() == {"amuller", "lwei", "blund", "stays", "not-yet-connected"}
     platform.intercept = lambda request: None
     platform.move(platform.anna, "")
     sync(book.staff, remove="on")
-    assert enrolled() == {"lwei", "blund", "not-yet-connected"}
+    assert enrolled() == {"lwei", "blund", "stays", "not-yet-connected"}
 
 
 @in_both
@@ -90,6 +92,7 @@ def test_a_student_in_two_sections_has_one_account_and_a_grade_in_each(book, rep
     users = {signed_in(launch(platform, platform.anna, section=one)) for one in (FIRST, SECOND)}
     assert len(users) == 1
     assert "get their grades in each: Anna Müller" in book.staff.get(SYNC).text
+    assert book.preview(report).context["plan"].counts == (0, 3, 0, 0)
     assert "3 of 3 grades" in book.send(report).text
     assert [platform.grades_in(one, "Report")["amuller"] for one in (FIRST, SECOND)] == [17, 17]
     book.clock.shift(2)
@@ -97,6 +100,7 @@ def test_a_student_in_two_sections_has_one_account_and_a_grade_in_each(book, rep
         platform.edit(column, platform.anna, 5)
     first, _ = book.preview(report).context["plan"].risky
     assert "2 of 3 grades" in book.send(report, tick=first.key).text
+    assert book.preview(report).context["plan"].counts == (2, 0, 1, 0)
     assert [platform.grades_in(one, "Report")["amuller"] for one in (FIRST, SECOND)] == [17, 5]
 
 
@@ -184,6 +188,13 @@ def test_a_section_that_is_connected_again_continues_where_it_stopped(
     assert (len(platform.columns), len(platform.scores), User.objects.count()) == (2, 4, accounts)
 
 
+def test_the_last_student_of_a_section_can_move_and_then_drop_out(book, evening, platform):
+    platform.move(platform.berta, FIRST)
+    assert "is closed" not in book.staff.get(SYNC).text
+    platform.move(platform.berta, "")
+    assert book.staff.get(SYNC).context["plan"].missing == [student("blund")]
+
+
 def test_removing_a_wrong_section_lets_a_sync_remove_its_students(book, evening, people):
     assert people["assistant"].post(DISCONNECT, {"section": evening.pk}).status_code == 403
     for fields in ({"remove": evening.pk}, {"section": "x"}, {"section": "9" * 30}):
@@ -220,12 +231,13 @@ def test_user_ids_of_two_platforms_never_meet_in_one_course(book, course):
     with Moodle() as other:
         ids = {"client_id": CLIENT_ID, "deployment_ids": [DEPLOYMENT_ID]}
         platforms.save(issuer=other.url, **ids, **other.endpoints())
+        other.get_registration().set_tool_key_set(key_set())
         teacher = other.add("Tess", "Hartmann", "teacher", role="teacher")
         page = submit(launch(other, teacher, book.staff), course=course.pk)
         assert (page.context["courses"], Connection.objects.count()) == ([], 1)
         book.staff.post(DISCONNECT)
         submit(launch(other, teacher, book.staff))
-    assert Connection.objects.get().platform.issuer == other.url
+    assert Connection.objects.get(is_removed=False).platform.issuer == other.url
     assert student("amuller").lti_id == ""
 
 

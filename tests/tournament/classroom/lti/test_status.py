@@ -8,6 +8,7 @@ from tests.tournament.classroom.lti.steps import in_both, launch, path_of, submi
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.classroom.grades import schemes
 from tournament.classroom.grades.comparison.preview import NO_TEAM
+from tournament.classroom.lti import read_back
 from tournament.classroom.people.merge_plan import plan_merge
 from tournament.classroom.people.merging import merge
 from tournament.domain.courses.models import Enrolment
@@ -15,7 +16,12 @@ from tournament.domain.courses.models import Enrolment
 SENT_TOTAL = f"{GRADEBOOK}sent/"
 
 
+def dashboard(book):
+    return [one.sentence for one in book.staff.get("/instructor/").context["needs"]]
+
+
 def end_of_term(book):
+    book.course.refresh_from_db()
     return [one.sentence for one in archive_warnings(book.course)]
 
 
@@ -109,13 +115,58 @@ def test_the_preview_predicts_each_course_total(book, report, platform):
     assert ("Olive Absent" in page.text, "Nora New" in page.text) == (True, True)
     book.send(report)
     platform.edit(CREATED, platform.lin, 6)
-    book.preview(report)
     page = book.preview(quiz)
     assert "Olive Absent will have 20 of 20 (100%), against 25% here" in page.text
+    assert ("final score" in book.preview(report).text) == (platform.name == "Canvas")
     predicted = {one.person.lti_id: one[2:4] for one in page.context["totals"].totals}
     book.finish(submit(page))
     assert len(predicted) == 3
     assert predicted == {user_id: platform.course_total(user_id) for user_id in predicted}
+
+
+@pytest.mark.slow
+def test_the_prediction_has_every_grade_that_moodle_counts(book, report, moodle):
+    quiz, oral = book.add("Quiz", amuller=5), book.add("Oral", lwei=2)
+    book.send(report)
+    book.send(quiz)
+    moodle.set_maximum(CREATED, 50, rescales=False)
+    moodle.edit(CREATED + 1, moodle.lin, 7)  # who has no such grade here
+    submit(book.preview(oral))
+    page = book.preview(quiz)
+    predicted = {one.person.lti_id: one[2:4] for one in page.context["totals"].totals}
+    book.finish(page)
+    assert predicted == {one: moodle.course_total(one) for one in (moodle.anna, moodle.lin)}
+    assert "0 of 2" in book.staff.get(f"/gradings/{report.pk}/sent/").text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_slow", [False, True])
+def test_no_total_is_predicted_without_all_columns(is_slow, book, report, moodle, monkeypatch):
+    book.send(report)
+    if is_slow:
+        monkeypatch.setattr(read_back, "OPTIONAL_SECONDS", 0)
+    else:
+        moodle.intercept = lambda request: f"/{CREATED}/" in request.path and (503, "", {})
+    page = book.preview(book.add("Quiz", amuller=5))
+    assert (len(page.context["totals"].totals), "will have" in page.text) == (0, False)
+    assert "1 of 1" in book.finish(submit(page)).text
+
+
+@pytest.mark.slow
+def test_the_dashboard_mentions_grades_until_nothing_is_left_to_do(book, report, moodle):
+    assert dashboard(book) == ["The “Report” grades have not been sent to Moodle."]
+    moodle.locked.add((CREATED, moodle.lin))
+    page = submit(book.preview(report))
+    assert dashboard(book) == []
+    book.finish(page)
+    assert dashboard(book) == ["Report: 1 of 2 grades are in Moodle."]
+    book.enter(report, lwei="EX")
+    book.clock.shift(2)
+    moodle.edit(CREATED, moodle.anna, 3)
+    book.send(report)
+    assert (dashboard(book), len(end_of_term(book))) == ([], 1)
+    book.enter(report, amuller=4)
+    assert dashboard(book) == ["Report: 0 of 2 grades are in Moodle."]
 
 
 def test_the_total_is_not_sent_on_top_of_its_columns(book, report, moodle):
@@ -134,11 +185,8 @@ def test_the_total_is_not_sent_on_top_of_its_columns(book, report, moodle):
 
 
 @pytest.mark.slow
-def test_an_overlap_is_confirmed_once_and_only_where_marks_repeat(book, report, moodle):
-    practice = book.add("Practice", amuller=1)
-    book.weigh({report: 1, practice: 0})
+def test_an_overlap_is_confirmed_once_for_each_column(book, report, moodle):
     submit(book.preview(None))  # the total's column does not exist yet
-    assert book.preview(practice).context["plan"].overlaps == []
     assert book.preview(report).context["plan"].overlaps == ["Term grade"]
     book.send(report, overlap="on")
     book.enter(report, amuller=2)

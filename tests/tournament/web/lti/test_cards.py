@@ -22,7 +22,8 @@ def test_a_different_maximum_is_explained():
     [(1, ""), (50, "Send all 50"), (51, "Send all 51, of which the first 50 are listed")],
 )
 def test_several_risky_grades_can_be_ticked_at_once(count, label):
-    assert SendPreview(SimpleNamespace(risky=[object()] * count)).risky.label == label
+    rows = [SimpleNamespace(person=SimpleNamespace(pk=pk)) for pk in range(count)]
+    assert SendPreview(SimpleNamespace(risky=rows)).risky.label == label
 
 
 @pytest.mark.parametrize(

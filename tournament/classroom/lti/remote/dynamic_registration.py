@@ -139,7 +139,7 @@ class _Registration(DynamicRegistration):
             "issuer": identifier(openid_configuration["issuer"]),
             "client_id": identifier(openid_registration["client_id"]),
         }
-        if Platform.objects.filter(**key).exists():
+        if Platform.objects.registered().filter(**key).exists():
             raise Refusal("This site already has a registration with that client ID.")
         found = openid_registration[_TOOL].get("deployment_id")
         found = found or openid_registration.get("deployment_id")  # where Canvas puts it

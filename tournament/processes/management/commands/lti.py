@@ -65,7 +65,7 @@ class Command(BaseCommand):
             f"Public keyset URL:     {site_url('keys')}\n"
             f"Public key, for a platform that cannot fetch the keyset:\n{keys.public_key()}\n"
         )
-        found = [_describe(one) for one in Platform.objects.all()]
+        found = [_describe(one) for one in Platform.objects.registered()]
         self.stdout.write("\n".join(found) or "No platform is registered.")
 
     def _link(self, options: dict[str, Any]) -> None:
@@ -83,7 +83,7 @@ class Command(BaseCommand):
         self.stdout.write(_describe(added))
 
     def _remove(self, options: dict[str, Any]) -> None:
-        if not (platform := Platform.objects.filter(pk=options["number"]).first()):
+        if not (platform := Platform.objects.registered().filter(pk=options["number"]).first()):
             raise Refusal("No platform has this number. Run `manage.py lti` for the list.")
         courses = counted(len(_courses(platform)), "course")
         platforms.remove(platform)
