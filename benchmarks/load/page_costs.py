@@ -134,8 +134,12 @@ def connected_costs(staff: str) -> dict[str, float]:
     costs = {}
     for sent in ("columns", "total"):
         sent_grades.create(Course.objects.get(), sends_total=sent == "total")
-        for name, url in (("gradebook", "gradebook"), ("course settings", "course")):
-            costs[f"{name}, {sent} sent"] = ratio(staff, f"/instructor/{url}/")
+        for name, url in (
+            ("dashboard", ""),
+            ("gradebook", "gradebook/"),
+            ("course settings", "course/"),
+        ):
+            costs[f"{name}, {sent} sent"] = ratio(staff, f"/instructor/{url}")
     return costs
 
 

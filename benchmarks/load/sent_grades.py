@@ -11,7 +11,7 @@ from tournament.classroom.grades import released
 from tournament.classroom.lti.models import Connection, Platform, SectionMember, SentGrade
 from tournament.classroom.marks.text import rounded
 from tournament.core.database.fields import ExactField
-from tournament.domain.courses.models import Course
+from tournament.domain.courses.models import Course, GradesSent
 
 MAXIMUM = Decimal(100)
 
@@ -20,6 +20,7 @@ MAXIMUM = Decimal(100)
 def create(course: Course, *, sends_total: bool) -> None:
     """Replace the course's sections. They get either each released column, or the total."""
     Connection.objects.all().delete()
+    Course.objects.update(grades_sent=GradesSent.TOTAL if sends_total else GradesSent.COLUMNS)
     platform, _ = Platform.objects.get_or_create(name="Moodle")
     course.enrolments.update(lti_id=Cast("pk", ExactField(max_length=20)))
     people = list(course.enrolments.values_list("pk", flat=True))

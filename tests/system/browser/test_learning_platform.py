@@ -95,7 +95,7 @@ def connect_and_sync(page, platform):
             follow(page, "Sign in")
         expect(page.get_by_role("heading", name="Connect a course")).to_be_visible()
         check(page, "connect")
-        follow(page, "Connect course")
+        follow(page, "Connect course" + " as another section" * (section != FIRST))
         expect(page.locator("#roster-sums")).to_contain_text("100 new")
         screenshot(page, f"lti-roster-{platform.name}")
         follow(page, f"Import {100 * number + 1} people")
@@ -124,7 +124,7 @@ def join_from_another_section(page, platform, link):
     page.context.add_cookies([{"name": "user", "value": platform.ids["s008"], "url": platform.url}])
     page.goto(urlsplit(link).path)
     check(page, "join")
-    page.get_by_role("link", name=TITLES[SECTIONS["s008"]]).click()
+    page.get_by_role("link", name=f"{platform.name}: {TITLES[SECTIONS['s008']]}").click()
     if isinstance(platform, Canvas):
         page.get_by_role("link", name="Pacman Tournament").click()
     page.wait_for_url(f"**{urlsplit(link).path}")
@@ -183,6 +183,31 @@ def kill_the_worker_while_it_sends(site, platform):
     return killed
 
 
+def reuse_the_first_section(page, platform):
+    for person in platform.people.values():
+        person.ended = FIRST * (person.role == "student")
+    page.goto("/instructor/people/sync/")
+    expect(page.locator("main")).to_contain_text("is closed")
+    page.goto("/instructor/course/")
+    page.locator("summary", has_text="Archive").click()
+    with page.expect_navigation():
+        page.get_by_role("dialog").get_by_role("button", name="Archive course").click()
+    page.goto("/new-course/")
+    page.get_by_label("Name").first.fill("Next term")
+    follow(page, "Create course")
+    page.goto(f"{platform.link_url(FIRST)}&user={platform.teacher}")
+    page.wait_for_url("**/courses/first/instructor/")
+    check(page, "archived")
+    follow(page, "connect the link to another course", "link")
+    check(page, "move")
+    page.get_by_label("Next term").check()
+    follow(page, "Connect course")
+    expect(page.locator("main")).to_contain_text("Next term is now connected")
+    page.goto("/courses/first/instructor/gradebook/")
+    page.locator("summary", has_text="Columns and weights").click()
+    expect(page.locator("main")).to_contain_text("299 of 300 grades")
+
+
 def test_a_term_without_files(new_page, site, platform):
     teacher, name = new_page(), platform.name
     register(new_page(), site, platform)
@@ -217,8 +242,8 @@ def test_a_term_without_files(new_page, site, platform):
     teacher.locator("summary", has_text="course total").click()
     check(teacher, "overwrite")
     follow(teacher, "Send grades")
-    expect(teacher.get_by_role("heading", level=1)).to_have_text(f"298 of 300 grades are in {name}")
-    expect(teacher.get_by_role("row", name="Müller-s001")).to_contain_text("not an active student")
+    expect(teacher.get_by_role("heading", level=1)).to_have_text(f"299 of 300 grades are in {name}")
+    expect(teacher.get_by_role("row", name="Müller-s299")).to_contain_text("Not ticked")
     check(teacher, "sent")
     follow(teacher, "Send again", "link")
     follow(teacher, "Only the total", "link")
@@ -228,6 +253,7 @@ def test_a_term_without_files(new_page, site, platform):
     check(teacher, "settings")
     student.goto("/my-team/grades/")
     expect(student.locator("main")).to_contain_text("3.5 of 20")
+    reuse_the_first_section(teacher, platform)
     log = site.log()
     assert "eyJ" not in log  # the start of every token
     assert (site.var / "lti.key").read_text().splitlines()[1] not in log

@@ -1,4 +1,4 @@
 """The page where instructors import a course roster from a file or pasted text.
 
-Parsing and importing are in `tournament.classroom.rosters`. Start with `views.py`.
+Parsing and importing are in `classroom.tables` and `classroom.rosters`. Start with `views.py`.
 """
