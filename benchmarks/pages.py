@@ -29,7 +29,10 @@ STUDENTS = os.environ.get("TERM_STUDENTS", "500")
 MAX_STAFF_COST = 25.0
 """Maximum cost of a staff page in a large course, in guide pages."""
 MAX_DASHBOARD_COST = 10.0
-"""The dashboard's limit is lower, because staff open it most often."""
+"""The dashboard's limit is lower, because staff open it most often.
+
+In a connected course it compares every grade, as the gradebook does, and so has the general limit.
+"""
 MAX_GROWTH = 2.0
 """Maximum factor by which a page may get slower between one tournament and a whole term.
 

@@ -17,7 +17,6 @@ from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import TEACHING, AnyCourse, Course, Enrolment
-from tournament.domain.tournaments.states import STARTED_STATES
 
 from .errors import require_library
 from .messages import Launch
@@ -83,11 +82,13 @@ def obvious_course(launch: Launch, courses: Sequence[Course]) -> Course | None:
     course, former = courses[0], of_launch(launch)
     if former:
         return course if former.course_id == course.pk else None
+    sections = of_course(course, even_disconnected=True)
     is_under_way = (
-        course.tournaments.filter(state__in=STARTED_STATES).exists()
+        any(one.is_closed for one in sections)
+        or course.teams.filter(is_baseline=False).exists()
         or course.gradings.exclude(published_at=None).exists()
     )
-    return None if is_under_way and of_course(course, even_disconnected=True) else course
+    return None if sections and is_under_way else course
 
 
 @transaction.atomic

@@ -254,12 +254,9 @@ def _plan_section(
     own = {one.column_url: one for one in transfers if one.grading_id == selection.key}
     last = next((one for one in own.values() if not one.is_superseded), None)
     columns = _choices(client, selection, grades)
-    earlier_terms = Transfer.objects.filter(connection__context_id=section.context_id)
-    taken = set(
-        earlier_terms.exclude(connection__course=selection.course).values_list(
-            "column_url", flat=True
-        )
-    )
+    # A name does not identify a column. It may have other marks, or those of an earlier term.
+    used = Transfer.objects.filter(connection__context_id=section.context_id)
+    taken = set(used.values_list("column_url", flat=True)) - own.keys()
 
     def preference(one: Column) -> tuple[bool, ...]:
         """The requested column, the one used last, this site's, a namesake, and then a new one."""

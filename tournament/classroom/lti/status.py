@@ -188,7 +188,7 @@ class _Sent(NamedTuple):
     def describe(self, section: Connection) -> str:
         if self.seen is None:
             return ""
-        return f" {section.platform} has {plain(from_hundredths(self.seen))}."
+        return f" {section.platform} had {plain(from_hundredths(self.seen))} when it was last read."
 
 
 class _Ledger:

@@ -36,7 +36,9 @@ def _in_course(url: str, course: Course) -> str:
     if named := course_id_at(url):
         return url if named == course.pk else ""
     parts = urlsplit(url)
-    own = course.get_absolute_url() + split_course_prefix(parts.path)[1].removeprefix("/")
+    if split_course_prefix(parts.path)[0]:  # a course that has been deleted
+        return ""
+    own = course.get_absolute_url() + parts.path.removeprefix("/")
     with suppress(Resolver404):  # a page of the whole site
         if resolve(own, urlconf_of(course.slug)) and Course.objects.count() > 1:
             return parts._replace(scheme="", netloc="", path=own).geturl()

@@ -21,7 +21,6 @@ from tests.tournament.classroom.lti.steps import (
     verified_launch,
 )
 from tests.tournament.classroom.rosters.import_helpers import import_roster
-from tests.tournament.factories import make_played_tournament
 from tournament.classroom.courses.lifecycle import archive, create_course
 from tournament.classroom.grades.comparison.preview import NO_TEAM
 from tournament.classroom.lti import connections, platforms
@@ -42,12 +41,22 @@ def end_enrolments(platform, *people):
         platform.people[one].ended = FIRST
 
 
+def close(book, platform):
+    end_enrolments(platform, platform.anna, platform.lin)
+    book.staff.get(SYNC)
+
+
 @pytest.mark.parametrize(
-    "begin", [lambda book: book.add(amuller=1), lambda _: make_played_tournament(2)]
+    "begin",
+    [
+        lambda book, _: book.add(amuller=1),
+        lambda book, _: import_roster(book.staff, "Email,Team\nlwei@uni.example,Owls"),
+        close,
+    ],
 )
 def test_a_course_that_is_under_way_is_not_offered_for_a_new_link(begin, book, moodle):
     assert launch(moodle, moodle.tess, book.staff, SECOND).context["only"].course == book.course
-    begin(book)
+    begin(book, moodle)
     page = launch(moodle, moodle.tess, book.staff, SECOND)
     assert (path_of(submit(page)), Connection.objects.count()) == ("/lti/connect/", 1)
     submit(page, course=book.course.pk)

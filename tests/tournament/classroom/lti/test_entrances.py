@@ -98,6 +98,7 @@ def test_a_launch_ends_on_no_page_of_another_course_or_person(staff, moodle, rob
         ("/instructor/", home),
         ("/tournaments/999/", home),
         ("/no-such-page/", home),
+        ("/courses/deleted/leaderboard/", home),
         (own, own),
         ("/leaderboard/?page=1", "/courses/first/leaderboard/?page=1"),
         ("/accounts/tokens/", "/accounts/tokens/"),

@@ -161,6 +161,15 @@ def test_the_chosen_column_is_remembered_and_a_new_maximum_rescales(book, report
 
 
 @pytest.mark.slow
+def test_two_columns_with_one_name_do_not_share_a_destination(book, report, moodle):
+    book.send(report)
+    quiz = book.add("Quiz", amuller=5)
+    Grading.objects.update(name="Report")
+    book.send(quiz)
+    assert [moodle.grades(one)["amuller"] for one in moodle.columns] == [17.5, 5]
+
+
+@pytest.mark.slow
 def test_a_platform_that_hides_its_columns_scales_the_grades_itself(book, report, moodle):
     moodle.add_activity_column()
     launch(moodle, moodle.anna)
