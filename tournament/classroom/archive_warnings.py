@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.selectors import preview_of
+from tournament.classroom.grades.selectors import preview_of, released_columns
 from tournament.classroom.lti import status as sent_grades
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
@@ -36,4 +36,5 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             warnings.append(TodoItem(f"{grades} have not been released.", url))
         elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
-    return warnings + sent_grades.todo_items(course, is_final=True) + disputes.todo_items(course)
+    unsent = sent_grades.todo_items(course, released_columns(course), is_final=True)
+    return warnings + unsent + disputes.todo_items(course)

@@ -291,10 +291,16 @@ def hidden(course: int) -> set[tuple[int, int]]:
     return {(scheme, person) for scheme, person, *facts in rows if reveals(scheme, *facts)}
 
 
-def todo_items(course: Course) -> list[TodoItem]:
+def released_columns(course: Course) -> list[Grading]:
+    return list(course.gradings.exclude(published_at=None))
+
+
+def todo_items(course: Course, released: list[Grading] | None = None) -> list[TodoItem]:
+    """Pass the `released_columns` if you have them."""
     return [
         TodoItem(f"{one}: some grades have not been released", one.get_absolute_url())
-        for one in course.gradings.filter(has_unpublished_changes=True).exclude(published_at=None)
+        for one in (released_columns(course) if released is None else released)
+        if one.has_unpublished_changes
     ]
 
 

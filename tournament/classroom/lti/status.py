@@ -239,12 +239,12 @@ def notify_if_incomplete(ending: Transfer) -> None:
         notify_users(course.pk, dict.fromkeys(users, notice))
 
 
-def todo_items(course: Course, *, is_final: bool = False) -> list[TodoItem]:
-    """Return the released grades that the platform lacks, including those that were never sent.
+def todo_items(course: Course, columns: list[Grading], *, is_final: bool = False) -> list[TodoItem]:
+    """Return what the platform lacks of the released `columns`, even if they were never sent.
 
     Only the final check before archiving has the ones that need no action, such as an excusal.
     """
-    if not (sections := connections.of_course(course)):
+    if not (columns and (sections := connections.of_course(course))):
         return []
     sent = progress(course)
     items = [
@@ -254,7 +254,7 @@ def todo_items(course: Course, *, is_final: bool = False) -> list[TodoItem]:
     ]
     is_covered = course.grades_sent == GradesSent.TOTAL and None in sent
     if not is_covered and any(one.grade_scopes for one in sections):
-        unsent = course.gradings.exclude(published_at=None).exclude(pk__in=list(filter(None, sent)))
+        unsent = [one for one in columns if one.pk not in sent]
         if names := listed([f"“{one}”" for one in unsent]):
             text = f"The {names} grades have not been sent to {sections[0].platform}."
             items.append(TodoItem(text, unsent[0].get_absolute_url()))

@@ -16,12 +16,13 @@ from tournament.web.volunteers.queries import staff
 def todo_items(course: Course, queues: list[Backlog]) -> list[TodoItem]:
     """Return the course's to-do items. `queues` is the result of `backlog.unfinished`."""
     has_unsent_mail = any(queue.is_email for queue in queues)
+    released = grades.released_columns(course)
     return [
         *report.course_stalls(course, queues),
         *course_todos(course),
         *contests.todo_items(course),
-        *grades.todo_items(course),
-        *sent_grades.todo_items(course),
+        *grades.todo_items(course, released),
+        *sent_grades.todo_items(course, released),
         *staff.todo_items(course),
         *(undelivered_mail.todo_items(course) if has_unsent_mail else ()),
     ]

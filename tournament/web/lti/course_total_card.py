@@ -90,15 +90,24 @@ class CourseTotalCard:
         return listed([f"“{label}”" for label in self.plan.overlaps])
 
     @property
-    def counts_twice(self) -> bool:
-        """False if the total overlaps only with columns that have no weight."""
+    def overlap_warning(self) -> tuple[str, str]:
+        """A warning and its reason, which the names of the `overlaps` complete."""
         others = (one.grading for part in self.plan.sections for one in part.overlaps)
         own = self.plan.selection.grading
-        return any(one == own or (part := one or own) is None or part.weight for one in others)
+        if any(one == own or (part := one or own) is None or part.weight for one in others):
+            return "Some marks would count twice,", "because they are also in"
+        return "Marks without a weight would count,", "because these grades are added to"
 
     @property
-    def is_current_score(self) -> bool:
-        return self.plan.sections[0].section.platform.product == Product.CANVAS
+    def rule(self) -> str:
+        """The way in which the platform adds up its columns, as far as that is known."""
+        platform = self.plan.sections[0].section.platform
+        start = {
+            Product.MOODLE: f"By default, {platform} adds up",
+            Product.CANVAS: f"By default, the current score in {platform} adds up",
+            Product.OTHER: f"{platform} probably adds up",
+        }
+        return f"{start[platform.product]} the points in"
 
     @property
     def abandoned(self) -> str:
