@@ -67,7 +67,7 @@ class Launch:
 
     @property
     def key(self) -> str:
-        """The same for each launch of one user from one course."""
+        """Identifies the user and the platform's course, but not the single launch."""
         return repr_digest((self.platform_id, self.context_id, self.member.user_id))
 
     @classmethod

@@ -41,7 +41,7 @@ TEACHING = (CourseRole.INSTRUCTOR, CourseRole.OWNER)
 
 
 class GradesSent(models.TextChoices):
-    """What the instructor has chosen to send to the course's learning platform."""
+    """The instructor's choice of the grades that the course's learning platform receives."""
 
     UNDECIDED = ""
     COLUMNS = "columns"
