@@ -106,6 +106,8 @@ def staff_pages() -> dict[str, str]:
         "tournaments": "/tournaments/",
         "new tournament": "/tournaments/new/?preset=graded-league",
         "people": "/instructor/people/",
+        "people, changing a team": f"/instructor/people/?q={student.login}&change={student.pk}",
+        "game": "/instructor/game/",
         "a student": student.get_absolute_url(),
         "a student's grade": f"{runs.get_absolute_url()}students/{student.pk}/",
         "gradebook": "/instructor/gradebook/",
@@ -120,7 +122,7 @@ def staff_pages() -> dict[str, str]:
         "league: season": f"{series}season/?column={runs.pk}",
         "league: season by rank": f"{series}season/?column=ranks&sort=best",
         "league: a cell": f"{series}season/{single.tournament.night}/{Team.objects.first().pk}/",
-        **{f"league: {tab[:-1]}": series + tab for tab in ("teams/", *tabs)},
+        **{f"league: {tab[:-1]}": series + tab for tab in tabs},
         "league: release of all runs": f"{runs.get_absolute_url()}publish/",
         "league: marks": f"{runs.get_absolute_url()}edit/",
     }

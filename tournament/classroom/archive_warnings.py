@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from tournament.classroom.disputes import selectors as disputes
-from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.selectors import preview_of, released_columns
+from tournament.classroom.grades.selectors import preview_of
 from tournament.classroom.lti import status as sent_grades
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
@@ -29,12 +28,13 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             " cannot be entered while the course is archived."
         )
         warnings.append(TodoItem(message, f"{extension.tournament.get_absolute_url()}extensions/"))
-    for grading in Grading.objects.filter(course=course).select_related("tournament", "series"):
+    columns = list(course.gradings.select_related("tournament", "series"))
+    for grading in columns:
         source = f" for {grading.source_name}" if grading.source_name else ""
         grades, url = f"The “{grading}” grades{source}", grading.get_absolute_url()
         if not grading.published_at:
             warnings.append(TodoItem(f"{grades} have not been released.", url))
         elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
-    unsent = sent_grades.todo_items(course, released_columns(course), is_final=True)
+    unsent = sent_grades.todo_items(course, columns, is_final=True)
     return warnings + unsent + disputes.todo_items(course)

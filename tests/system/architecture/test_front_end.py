@@ -15,9 +15,9 @@ from tests.template_variables import unknown_variables
 
 CONDITION = re.compile(r"{% (?:el)?if ")
 MAX_CONDITIONS, MAX_CONDITIONS_ON_A_LINE = 10, 2
-WITH_DECISIONS = {"grades/form.html", "series/_months.html"}
-"""The marks form and the form's calendar, which still decide in their templates."""
-MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 445, 37
+WITH_DECISIONS = {"grades/form.html"}
+"""The marks form, which still decides in its template."""
+MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 442, 37
 """Lower these when you shorten the list. Never raise them."""
 
 

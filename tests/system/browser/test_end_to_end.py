@@ -113,8 +113,7 @@ def test_a_student_signs_up_submits_and_appears_on_the_leaderboard(
 def make_tournament(page: Page, name: str) -> None:
     page.goto("/tournaments/new/")
     page.get_by_label("Name").first.fill(name)
-    page.locator("#advanced > summary").click()
-    page.locator("#format > summary").click()
+    page.get_by_role("button", name="Use another game").click()
     page.get_by_label("Moves per match").fill("120")
     layouts = page.locator("input[name=layouts]")
     for number in range(2):

@@ -43,7 +43,10 @@ def tab(browser):
 
 def set_game(page, library_file):
     page.goto("/instructor/game/")
-    page.get_by_label("Full sight: ").check()
+    page.locator("[name=preset]").select_option("full-sight")
+    page.get_by_role("button", name="Tick all or none").click()
+    for fold in ("Random mazes", "Library"):
+        page.locator("summary", has_text=fold).click()
     page.get_by_label("Moves per match").fill("160")
     page.get_by_label("Random mazes").fill("53")
     page.get_by_label("Maze generator").select_option("py3-60")

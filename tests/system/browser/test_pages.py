@@ -11,12 +11,9 @@ from playwright.sync_api import Page, expect
 
 from pacman_engine.client import token_format
 from pacman_engine.layout import load_layout
-from pacman_engine.teams.limits import TimeLimits
 from tests.live_site import Site
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import OpenPage, screenshot, sign_in
-from tournament.domain.tournaments.formats import Schedule, System
-from tournament.pipeline.planning.worst_case import WorstCase
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
@@ -56,6 +53,7 @@ PAGES = {
     "announcements": ("bob", "/announcements/"),
     "new-announcement": ("ada", "/announcements/new/"),
     "people": ("ada", "/instructor/people/"),
+    "change-team": ("ada", "/instructor/people/?change=2"),
     "person": ("ada", "/people/2/"),
     "find-duplicate": ("ada", "/people/2/?q="),
     "merge": ("ada", "/people/2/merge/3/"),
@@ -278,29 +276,14 @@ def test_a_dropped_roster_is_previewed_and_follows_the_column_choices(open_page:
 def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
     page = open_page("ada")
     visit(page, "/tournaments/new/")
-    page.locator("#advanced > summary").click()
     page.locator("#format > summary").click()
-    page.locator("#time-limits summary").click()
-    estimate = page.locator("[data-worst-case]")
-    estimate.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
-    typed = ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5), (4, 400, 3))
-    with_rounds = [one for one in System if one != System.KNOCKOUT]
-    for system, (rounds, length, move) in zip(with_rounds, typed, strict=True):
-        page.locator(f"[name=system][value={system}]").check()
-        for name, value in (("rounds", rounds), ("length", length), ("move", move)):
-            page.locator(f"[name={name}]").fill(str(value))
-        limits = TimeLimits(move=move).document()
-        worst = WorstCase.of(
-            jobs=Schedule(system, rounds).jobs(23, 2), length=length, limits=limits
-        )
-        expect(estimate.locator("[data-hours]")).to_have_text(worst.hours_text)
-        expect(estimate.locator("[data-jobs]")).to_have_text(str(worst.jobs))
-    page.locator("[name=system][value=knockout]").check()
-    for top, third_place in ((None, False), (8, True), (3, True)):
-        page.locator("[name=top]").fill(str(top or ""))
-        page.locator("[name=third_place]").set_checked(third_place)
-        jobs = Schedule(System.KNOCKOUT, top=top, third_place=third_place).jobs(23, 2)
-        expect(estimate.locator("[data-jobs]")).to_have_text(str(jobs))
+    estimate = page.locator("#worst-case")
+    jobs = int(re.search(r"for (\d+) pairings", estimate.inner_text())[1])
+    page.get_by_label("Rounds").fill("7")
+    expect(estimate).to_contain_text(f"for {7 * jobs} pairings")
+    assert jobs
+    page.locator("[name=system][value=swiss]").check()
+    expect(page.get_by_label("Rounds")).to_have_value("3")
 
 
 def test_the_countdown_ignores_the_visitors_clock(fresh_page: Page):

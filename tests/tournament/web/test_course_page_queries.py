@@ -60,7 +60,7 @@ def add_rows(course, series, ada, make_team, make_user):
         "/instructor/course/",
         "/tournaments/",
         "/tournaments/new/?preset=graded-league",
-        *(f"/series/{{series}}/{tab}/" for tab in ("season", "teams", "settings", "release")),
+        *(f"/series/{{series}}/{tab}/" for tab in ("season", "settings", "release")),
         "/announcements/",
         "/announcements/{announcement}/",
     ],

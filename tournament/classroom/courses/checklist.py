@@ -42,7 +42,7 @@ def checklist(course: Course) -> Checklist:
     baselines = course.teams.filter(is_baseline=True, retired=False).order_by(*BY_STRENGTH)
     return Checklist(
         access=access,
-        is_named=course.is_confirmed or not is_untouched,
+        is_named=course.is_confirmed or (bool(course.time_zone) and not is_untouched),
         students=course.enrolments.filter(role=CourseRole.STUDENT, has_left=False).count(),
         baselines=list(baselines.values_list("name", flat=True)),
         game=game_summary(game_of(course)),
@@ -50,7 +50,9 @@ def checklist(course: Course) -> Checklist:
 
 
 @transaction.atomic
-def confirm_name_and_access(*, course: Course, name: str, access: Access, by: User) -> None:
-    """Save both. The step counts as done even if neither has changed."""
-    change_course(course=course, by=by, name=name, **access.course_fields())
+def confirm_name_and_access(
+    *, course: Course, name: str, access: Access, time_zone: str, by: User
+) -> None:
+    """The step counts as done even if nothing has changed."""
+    change_course(course=course, by=by, name=name, time_zone=time_zone, **access.course_fields())
     Course.objects.filter(pk=course.pk).update(is_confirmed=True)

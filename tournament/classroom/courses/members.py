@@ -5,7 +5,7 @@ An imported roster entry belongs to a placeholder account until a real user clai
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from django.db import connection
 from django.db.models import Exists, ManyToOneRel, OuterRef
@@ -21,8 +21,8 @@ from tournament.core.sentences import (
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of, unclaimed_entries
-from tournament.domain.agents.models import CourseEvent, Membership
-from tournament.domain.courses.enrolment import check_role_change, lock, sync_user_role
+from tournament.domain.agents.models import CourseEvent, Membership, Team
+from tournament.domain.courses.enrolment import appoint, check_role_change, lock, sync_user_role
 from tournament.domain.courses.models import Course, CourseRole, Enrolment, InvitationMail
 from tournament.domain.tournaments.models import AuditEvent, Participant
 
@@ -122,20 +122,37 @@ def remove(*, person: Enrolment, by: User) -> None:
         course = lock(person.course_id)
         for fresh in course.enrolments.filter(pk=person.pk):
             check_role_change(fresh, CourseRole.STUDENT, by)
-            assignment.apply_moves(course, {fresh.user: None})
-            mark_left([fresh])
+            mark_left([fresh], assignment.apply_moves(course, {fresh.user: None}))
 
     atomically(change)
 
 
-def mark_left(people: Sequence[Enrolment]) -> None:
+def add_back(*, person: Enrolment, team: Team | None, by: User) -> None:
+    """Let a student who has left return to `team`, or do nothing. Raises Refusal.
+
+    Their results and grades belong to the enrolment, which was kept.
+    """
+
+    def change() -> None:
+        course = lock(person.course_id)
+        for fresh in course.enrolments.filter(pk=person.pk, has_left=True):
+            assignment.apply_moves(course, {fresh.user: team})
+            appoint(course=course, user=fresh.user, role=CourseRole.STUDENT, by=by)
+
+    atomically(change)
+
+
+def mark_left(people: Sequence[Enrolment], teams: Mapping[int, int] | None = None) -> None:
     """Mark enrolments as having left the course. The people must already be out of their teams.
 
-    A roster entry that was never claimed is deleted instead, if the site has no record about it.
+    `teams` is the result of those moves. A roster entry that was never claimed is deleted instead,
+    if the site has no record about it.
     """
     rows = Enrolment.objects.filter(pk__in=[one.pk for one in people])
     rows.update(has_left=True, role=CourseRole.STUDENT)
     for one in people:
+        if teams and one.user_id in teams:
+            Enrolment.objects.filter(pk=one.pk).update(last_team=teams[one.user_id])
         if one.user.is_instructor:
             sync_user_role(one.user)
     unclaimed = rows.filter(*_without_records(), user__is_placeholder=True)

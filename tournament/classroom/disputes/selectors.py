@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.urls import reverse
 
 from tournament.domain.courses.models import Course
@@ -24,9 +24,10 @@ def open_disputes() -> QuerySet[Contest]:
     return found.annotate(match=Subquery(same.values("pk")[:1])).filter(match__isnull=False)
 
 
-def todo_items(course: Course) -> list[TodoItem]:
-    """Return an instructor's to-do item for each open dispute in the course."""
-    found = open_disputes().filter(team__course=course).select_related("team")
+def todo_items(course: Course, series: int | None = None) -> list[TodoItem]:
+    """Return an instructor's to-do item for each open dispute in the course, or in one series."""
+    among = Q(job__tournament__series=series) if series else Q()
+    found = open_disputes().filter(among, team__course=course).select_related("team")
     return [
         TodoItem(
             f"{one.team} has disputed a match. {one.answer}",

@@ -48,9 +48,18 @@ class Basis(NamedTuple):
         values = {run: facts.value(most) for run, facts in self.runs.items()}
         return best_runs(values, values, self.best)[0] if values else ZERO
 
+    def played(self, most: Decimal) -> dict[int, Decimal]:
+        return {run: one.value(most) for run, one in self.runs.items() if one.entry}
+
+    def counted(self, most: Decimal) -> set[int]:
+        """Return the runs that the grade averages. Of equal runs, the later ones count."""
+        return (
+            best_runs(reversed(self.runs), self.played(most), self.best)[1] if self.runs else set()
+        )
+
     def run_marks(self, most: Decimal) -> dict[str, str]:
         """Return the value of `Grade.run_marks`."""
-        return {str(run): plain(one.value(most)) for run, one in self.runs.items() if one.entry}
+        return {str(run): plain(value) for run, value in self.played(most).items()}
 
     def dumps(self) -> str:
         rows = [(run, *facts) for run, facts in self.runs.items()]

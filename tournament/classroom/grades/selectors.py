@@ -21,7 +21,6 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
-from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.visibility import withholding
 
@@ -289,19 +288,6 @@ def hidden(course: int) -> set[tuple[int, int]]:
         "grading", "person", "entry__tournament", *release
     )
     return {(scheme, person) for scheme, person, *facts in rows if reveals(scheme, *facts)}
-
-
-def released_columns(course: Course) -> list[Grading]:
-    return list(course.gradings.exclude(published_at=None))
-
-
-def todo_items(course: Course, released: list[Grading] | None = None) -> list[TodoItem]:
-    """Pass the `released_columns` if you have them."""
-    return [
-        TodoItem(f"{one}: some grades have not been released", one.get_absolute_url())
-        for one in (released_columns(course) if released is None else released)
-        if one.has_unpublished_changes
-    ]
 
 
 def _withheld(course: int) -> dict[int, int | None]:

@@ -85,6 +85,10 @@ class Progress:
         return sum(one.is_outdated for one in self.gaps)
 
     @property
+    def needs_action(self) -> bool:
+        return any(gap.needs_action for gap in self.gaps)
+
+    @property
     def is_over(self) -> bool:
         return all(one.is_over for one in self.transfers)
 
@@ -239,23 +243,38 @@ def notify_if_incomplete(ending: Transfer) -> None:
         notify_users(course.pk, dict.fromkeys(users, notice))
 
 
-def todo_items(course: Course, columns: list[Grading], *, is_final: bool = False) -> list[TodoItem]:
+def todo_items(
+    course: Course,
+    columns: list[Grading],
+    sent: dict[int | None, Progress] | None = None,
+    *,
+    is_final: bool = False,
+) -> list[TodoItem]:
     """Return what the platform lacks of the released `columns`, even if they were never sent.
 
-    Only the final check before archiving has the ones that need no action, such as an excusal.
+    Pass the course's `progress` as `sent` if you have it. Only the final check before archiving has
+    the grades that need no action, such as an excusal.
     """
+    columns = [one for one in columns if one.published_at]
     if not (columns and (sections := connections.of_course(course))):
         return []
-    sent = progress(course)
+    sent, link = progress(course) if sent is None else sent, f"Send to {sections[0].platform}"
     items = [
-        TodoItem(f"{one.name}: {one}.", one.url)
+        TodoItem(
+            f"“{one.name}” needs to be sent again: {one}."
+            if one.outdated
+            else f"{one.name}: {one}.",
+            one.url,
+            link=link,
+        )
         for one in sent.values()
-        if any(is_final or gap.needs_action for gap in one.gaps)
+        if one.needs_action or (is_final and one.gaps)
     ]
     is_covered = course.grades_sent == GradesSent.TOTAL and None in sent
     if not is_covered and any(one.grade_scopes for one in sections):
         unsent = [one for one in columns if one.pk not in sent]
         if names := listed([f"“{one}”" for one in unsent]):
             text = f"The {names} grades have not been sent to {sections[0].platform}."
-            items.append(TodoItem(text, unsent[0].get_absolute_url()))
+            key = [] if is_sent_in_total(course, unsent[0], sent) else [unsent[0].pk]
+            items.append(TodoItem(text, reverse("grades:send", args=key), link=link))
     return items

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 from itertools import groupby
@@ -9,6 +10,7 @@ from typing import NamedTuple
 
 from django.db.models import QuerySet
 
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -56,6 +58,25 @@ def played(person: Enrolment) -> list[Played]:
         groups.setdefault(_group(one), []).append(one)
     by_night = (sorted(group, key=lambda one: one.night or date.min) for group in groups.values())
     return [one for group in by_night for one in group]
+
+
+def last_teams(people: Sequence[Enrolment]) -> dict[int, Team]:
+    """Return the teams that these people were in when they left the course, by the user's ID.
+
+    Earlier releases did not store that, so the team for which they last played stands in.
+    """
+    keys = {one.user_id: one.last_team for one in people if one.last_team or one.has_left}
+    if not keys:
+        return {}
+    played = Participant.objects.filter(
+        user__in=[user for user, team in keys.items() if not team],
+        entry__team__course=people[0].course_id,
+    )
+    keys |= dict(
+        played.order_by("entry__tournament__started_at").values_list("user", "entry__team")
+    )
+    teams = Team.objects.in_bulk(set(keys.values()) - {None})
+    return {user: teams[team] for user, team in keys.items() if team in teams}
 
 
 def stretches(tournaments: list[Played]) -> list[Stretch]:

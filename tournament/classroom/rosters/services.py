@@ -66,11 +66,11 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
         for user, step in everybody
         if "roster_team" in step.changes
     }
-    assignment.apply_moves(course, moves | {one.user: None for one in leaving})
+    before = assignment.apply_moves(course, moves | {one.user: None for one in leaving})
     Enrolment.objects.bulk_create(
         (_new_enrolment(course, user, step, by) for user, step in new), 500
     )
-    members.mark_left(leaving)  # locks users, which come before invitations
+    members.mark_left(leaving, before)  # locks users, which come before invitations
     for step in plan.steps:
         if step.person and step.description:
             _update_enrolment(step.person, step.changes)

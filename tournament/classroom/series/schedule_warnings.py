@@ -18,8 +18,8 @@ from .schedule_changes import ScheduleChange
 def warnings_about(change: ScheduleChange, before: Series, after: Series) -> Iterator[str]:
     for day in change.repeats:
         yield (
-            f"{_day(day)} was added to the skip dates, because that week has already had its run."
-            " To play again on that day, remove it from the skip dates."
+            f"{_day(day)} was added to the holidays, because that week has already had its run."
+            " To play again on that day, remove it from the holidays."
         )
     for day in change.stays:
         yield (

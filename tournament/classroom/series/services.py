@@ -94,7 +94,7 @@ def apply_edit(
 
 
 def _settle_dates(before: Series, series: Series, now: datetime) -> ScheduleChange:
-    """Add the skip dates and extra dates with which the current week keeps its number of runs."""
+    """Add the holidays and extra dates with which the current week keeps its number of runs."""
     lock_rows(series.open_drafts)
     drafts = {one.night for one in series.open_drafts.only("night", "series") if one.night}
     existing = set(filter(None, series.nights.values_list("night", flat=True)))

@@ -1,6 +1,6 @@
 """Moving, skipping and restoring one future run of a series.
 
-Each function edits the skip dates and extra dates, and returns warnings for staff. It raises
+Each function edits the holidays and extra dates, and returns warnings for staff. It raises
 Refusal, and changes nothing, if the run is no longer as the caller saw it.
 """
 
@@ -82,11 +82,11 @@ def _take_draft(series: Series, day: date, verb: str) -> Tournament | None:
     if run.is_cancelled:
         raise Refusal(f"{name} was cancelled, so it cannot be {verb}.")
     if not run.is_movable and series.next_at is None and run.is_upcoming:
-        raise Refusal("The schedule has ended. Change or cancel this run on its own page.")
+        raise Refusal("The schedule has ended. Change or cancel this run under its settings.")
     if not run.is_movable:
         raise Refusal(
             f"{name} has started or is past its deadline, so it cannot be {verb}. You can give"
-            " teams extra time, or cancel the run on its page."
+            " teams extra time, or cancel the run under its settings."
         )
     series.nights.filter(night=day).update(submissions_close_at=series.moment(day))
     return run.tournament

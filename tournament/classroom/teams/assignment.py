@@ -29,12 +29,12 @@ from tournament.volunteers.services.conflicts_of_interest import exclude_from_te
 from . import membership
 
 
-def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> None:
+def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> dict[int, int]:
     """Move several users between teams at once. A team of None removes the user from their team.
 
     The caller must hold the lock on the course. This function also locks the course's tournaments,
     so that none can start with only some of the moves applied. Raises Refusal if a team would
-    become too large.
+    become too large. Returns the IDs of the users' earlier teams.
     """
     current = Membership.objects.filter(course=course, user__in=list(moves))
     before = dict(current.values_list("user", "team"))
@@ -60,6 +60,7 @@ def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> None:
     membership.assign_missing_leads(touched)
     registered = [user.pk for user in leaving if not user.is_placeholder]
     membership.revoke_known_invitations(teams={before[pk] for pk in registered}, users=registered)
+    return before
 
 
 def move(*, course: Course, user: User, to: Team | str | None) -> None:

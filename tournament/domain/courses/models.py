@@ -145,6 +145,8 @@ class Enrolment(models.Model):
     lti_id = ExactField(max_length=255, blank=True, default="", db_default="")
     # The team named in the last roster import. The next import moves the person only if it changes.
     roster_team = models.CharField(max_length=MAX_TEXT, blank=True)
+    # The ID of the team that the person was in when they left the course.
+    last_team = models.PositiveBigIntegerField(null=True, editable=False)
     token = ExactField(max_length=32, blank=True, db_index=True)
     invited_by = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.fields.json import KT
@@ -121,13 +121,14 @@ class TodoItem:
     """An item that needs an instructor's attention.
 
     `sentence` describes the problem, and `advice` suggests a fix. `url` is an optional page to
-    visit, and `link` is its label.
+    visit, and `link` is its label. An item that `can_wait` is never the next thing to do.
     """
 
     sentence: str
     url: str = ""
     advice: str = ""
     link: str = "Open"
+    can_wait: bool = False
 
 
 def tournament_todos(tournament: Tournament, found: Progress) -> list[TodoItem]:
@@ -164,7 +165,7 @@ def _undecided(tournament: Tournament, jobs: int) -> list[TodoItem]:
         return []
     subject = "1 pairing needs" if jobs == 1 else f"{jobs} pairings need"
     url = f"{tournament.get_absolute_url()}jobs/?state={JobState.UNDECIDED}"
-    return [TodoItem(f"{subject} your decision.", url)]
+    return [TodoItem(f"{subject} your decision.", url, link="Decide pairings")]
 
 
 def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
@@ -185,8 +186,8 @@ def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, s
     return [(t, t.last_sentence) for t in found.annotate(**last).filter(paused | given_up)]
 
 
-def course_todos(course: AnyCourse) -> list[TodoItem]:
-    """Return the instructor's to-do items for all tournaments in a course.
+def course_todos(course: AnyCourse, series: int | None = None) -> list[TodoItem]:
+    """Return the instructor's to-do items for a course's tournaments, or for one series.
 
     Runs a fixed number of queries, plus at most three for each tournament that is waiting to start.
     """
@@ -194,7 +195,7 @@ def course_todos(course: AnyCourse) -> list[TodoItem]:
     undecided = Job.objects.filter(state=JobState.UNDECIDED).order_by()
     mine = undecided.filter(tournament=OuterRef("pk")).values("tournament")
     number = Subquery(mine.annotate(number=Count("pk")).values("number"))
-    tournaments = Tournament.objects.filter(course=course)
+    tournaments = Tournament.objects.filter(Q(series=series) if series else Q(), course=course)
     found = (
         tournaments.exclude(state=TournamentState.CANCELLED)
         .filter(Q(pk__in=undecided.values("tournament")) | Q(state=TournamentState.STARTING))
@@ -202,12 +203,12 @@ def course_todos(course: AnyCourse) -> list[TodoItem]:
         .order_by("-started_at")
     )
     needs = [
-        TodoItem(f"{t.name}: {need.sentence}", need.url)
+        replace(need, sentence=f"{t.name}: {need.sentence}")
         for t in found
         for need in _undecided(t, t.undecided) + _start_todos(t)
     ]
     needs += [
-        TodoItem(f"{t.name}: {sentence}", t.get_absolute_url())
+        TodoItem(f"{t.name}: {sentence}", t.get_absolute_url(), link="Open tournament")
         for t, sentence in _auto_stopped(tournaments)
     ]
     return needs

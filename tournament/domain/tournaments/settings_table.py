@@ -84,12 +84,15 @@ class Kind(Enum):
 class Section(StrEnum):
     """The part of the form that shows a setting. `Tournament.limits` stores those in `LIMITS`."""
 
+    MAIN = auto()
+    KNOCKOUT = auto()
+    FORMAT = auto()
+    POINTS = auto()
     TEAMS = auto()
     SCHEDULE = auto()
-    VISIBILITY = auto()
-    FORMAT = auto()
-    KNOCKOUT = auto()
+    RESULTS = auto()
     COMPUTING = auto()
+    GAME = auto()
     LIMITS = auto()
 
 
@@ -145,12 +148,12 @@ class Setting:
 _LIMITS = TimeLimits()
 _TABLE = (
     Setting(
-        "name", Kind.TEXT, Section.TEAMS, "Name",
+        "name", Kind.TEXT, Section.MAIN, "Name",
         api=ApiKey("name", "Must be unique in the course."),
         flag=Flag("name", "title of the report"),
     ),
     Setting(
-        "submissions_close_at", Kind.DEADLINE, Section.SCHEDULE, "Deadline",
+        "submissions_close_at", Kind.DEADLINE, Section.MAIN, "Deadline",
         "Leave blank to start the tournament yourself.",
         api=ApiKey(
             "deadline",
@@ -159,7 +162,7 @@ _TABLE = (
         ),
     ),
     Setting(
-        "late_hours", Kind.INTEGER, Section.SCHEDULE, "Late window (hours)",
+        "late_hours", Kind.INTEGER, Section.MAIN, "Late window (hours)",
         "Leave blank for none.",
         range=(0, MAX_EXTRA_HOURS), optional=True,
         api=ApiKey(
@@ -243,14 +246,14 @@ _TABLE = (
         flag=Flag("ranked_by", "points for each pairing or each match, or the average score"),
     ),
     Setting(
-        "win_points", Kind.POINTS, Section.FORMAT, "Points for a win",
-        default=WIN_POINTS, range=(0.01, MAX_POINTS), optional=True, css_class="of-points",
+        "win_points", Kind.POINTS, Section.POINTS, "Points for a win",
+        default=WIN_POINTS, range=(0.01, MAX_POINTS), optional=True,
         api=ApiKey("win_points", "Points for a win."),
         flag=Flag("win_points", "points for a win", "N"),
     ),
     Setting(
-        "draw_points", Kind.POINTS, Section.FORMAT, "Points for a draw",
-        default=DRAW_POINTS, range=(0, MAX_POINTS), optional=True, css_class="of-points",
+        "draw_points", Kind.POINTS, Section.POINTS, "Points for a draw",
+        default=DRAW_POINTS, range=(0, MAX_POINTS), optional=True,
         api=ApiKey("draw_points", "Points for a draw."),
         flag=Flag("draw_points", "points for a draw", "N"),
     ),
@@ -277,7 +280,7 @@ _TABLE = (
         flag=Flag("third_place", "the losers of the semi-finals play for third place"),
     ),
     Setting(
-        "rules", Kind.RULES, Section.FORMAT, "Rules",
+        "rules", Kind.RULES, Section.GAME, "Rules",
         default=MODERN.name,
         api=ApiKey(
             "rules",
@@ -292,20 +295,20 @@ _TABLE = (
         ),
     ),
     Setting(
-        "layouts", Kind.LAYOUT_NAMES, Section.FORMAT, "Layouts",
+        "layouts", Kind.LAYOUT_NAMES, Section.GAME, "Layouts",
         "Each pairing uses up to two of these layouts, picked at random. Against baselines only,"
         " all teams get the same ones in each round.",
         api=ApiKey("layouts", "Names of layouts or mazes, such as `RANDOM53-py3-60`."),
         flag=Flag("layouts", "built-in layouts, .lay files, folders or zips", "LIST"),
     ),
     Setting(
-        "mazes", Kind.SEEDS, Section.FORMAT, "Random mazes",
+        "mazes", Kind.SEEDS, Section.GAME, "Random mazes",
         "Seeds, such as 7, 42. Each generates one extra layout.",
         api=ApiKey("maze_seeds", "Each seed generates one extra layout, in the `maze_dialect`."),
         flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS"),
     ),
     Setting(
-        "maze_dialect", Kind.CHOICE, Section.FORMAT, "Maze generator",
+        "maze_dialect", Kind.CHOICE, Section.GAME, "Maze generator",
         "The built-in RANDOM53 is not the original contest's maze, which is usually"
         " RANDOM53-py3-60. To play the mazes that your course announces, choose its generator.",
         default=BUILT_IN, optional=True,
@@ -321,7 +324,7 @@ _TABLE = (
         flag=Flag("maze_dialect", "the generator for --mazes: ours, or a version of Berkeley's"),
     ),
     Setting(
-        "length", Kind.INTEGER, Section.FORMAT, "Moves per match",
+        "length", Kind.INTEGER, Section.GAME, "Moves per match",
         "The total number of moves, counting all four agents.",
         default=DEFAULT_LENGTH, range=(MIN_LENGTH, MAX_LENGTH),
         api=ApiKey("length", "Moves per match, counting all four agents."),
@@ -363,7 +366,7 @@ _TABLE = (
         flag=Flag("total_limit", "time for all moves of a match", "SECONDS"),
     ),
     Setting(
-        "results", Kind.CHOICE, Section.VISIBILITY, "Results",
+        "results", Kind.CHOICE, Section.MAIN, "Results",
         default="public", optional=True,
         choices={
             "public": "Public: everyone sees results as they come in",
@@ -376,16 +379,16 @@ _TABLE = (
         ),
     ),
     Setting(
-        "frozen_at", Kind.TIME, Section.VISIBILITY, "Freeze at",
+        "frozen_at", Kind.TIME, Section.MAIN, "Freeze at",
         "Leave blank to freeze the results now.",
         api=ApiKey("frozen_at", "When frozen results stop being updated. The default is now."),
     ),
     Setting(
-        "public_at", Kind.TIME, Section.VISIBILITY, "Release at",
+        "public_at", Kind.TIME, Section.MAIN, "Release at",
         api=ApiKey("public_at", "When hidden or frozen results become public automatically."),
     ),
     Setting(
-        "counts", Kind.SWITCH, Section.VISIBILITY, "Count towards the leaderboard",
+        "counts", Kind.SWITCH, Section.RESULTS, "Count towards the leaderboard",
         "Untick this for an unrated tournament.",
         default=True,
         api=ApiKey("is_rated", "Whether the results count for the leaderboard."),
@@ -423,9 +426,10 @@ _TABLE = (
 SETTINGS = {setting.name: setting for setting in _TABLE}
 SETTING_OPTIONS = {one.flag.option: one for one in _TABLE if one.flag}
 """The settings that `run` and a course file have, by the name of the option."""
-KNOCKOUT = tuple(setting.name for setting in _TABLE if setting.section is Section.KNOCKOUT)
-SCORING = ("ranked_by", "win_points", "draw_points")
-LIMITS = tuple(setting.name for setting in _TABLE if setting.is_limit)
+IN_SECTION = {part: tuple(one.name for one in _TABLE if one.section is part) for part in Section}
+KNOCKOUT = IN_SECTION[Section.KNOCKOUT]
+SCORING = ("ranked_by", *IN_SECTION[Section.POINTS])
+LIMITS = IN_SECTION[Section.LIMITS]
 GAME = ("rules", "length", *LIMITS, "layouts", "mazes", "maze_dialect")
 """The settings that a course's game has too. Their defaults come from the game."""
 

@@ -76,8 +76,8 @@ def enter(
         record_participants([entry])
         return (
             mention(agent.team)
-            + f" joined the tournament with v{agent.version}. Only its own pairings will"
-            f" be played.{others_stand}"
+            + f" joined the tournament with v{agent.version}. Only its own pairings are"
+            f" played.{others_stand}"
         )
     if entry.one_sided:
         _set_aside(entry, before)
@@ -101,8 +101,7 @@ def enter(
     entry.save(update_fields=["agent", "secret", "image", "byes", "one_sided", "joined_late"])
     record_participants([entry], joined_after=tournament.started_at)
     return (
-        mention(agent.team)
-        + f" entered v{agent.version}. The team's pairings will be played again."
+        mention(agent.team) + f" entered v{agent.version}, whose pairings replace the earlier ones."
         f"{others_stand}"
     )
 

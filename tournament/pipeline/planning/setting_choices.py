@@ -55,8 +55,6 @@ class SettingChoices:
     def offered(self) -> dict[str, Mapping[Any, str]]:
         """The label of each choice, by the name of the setting."""
         backends = SETTINGS["backend"].choices
-        named = [*as_settings(vars(self.game))["layouts"], *self.earlier.get("layouts", ())]
-        layouts = [*self._layouts, *map(load_layout, filter(is_maze, named))]
         rules = [*PRESETS, self.game.rules, self.earlier.get("rules") or self.game.rules]
         return {
             **{name: one.choices for name, one in SETTINGS.items() if one.choices},
@@ -64,10 +62,15 @@ class SettingChoices:
             "teams": {key: name for key, name, _ in self._teams},
             "baselines": {key: name for key, name, is_baseline in self._teams if is_baseline},
             "seeded_from": {"": "The leaderboard", **self._seeding_sources},
-            "layouts": {layout.name: _layout_label(layout) for layout in layouts},
+            "layouts": {layout.name: _layout_label(layout) for layout in self.layouts},
             "backend": {one.name: backends[one.name] for one in self.backends if _is_usable(one)},
             "computed_by": computed_by_choices(),
         }
+
+    @cached_property
+    def layouts(self) -> list[Layout]:
+        named = [*as_settings(vars(self.game))["layouts"], *self.earlier.get("layouts", ())]
+        return [*self._layouts, *map(load_layout, dict.fromkeys(filter(is_maze, named)))]
 
     @property
     def unavailable(self) -> set[str]:

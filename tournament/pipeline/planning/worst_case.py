@@ -27,8 +27,7 @@ class WorstCase:
         """Compute the CPU time of `jobs` jobs in which every agent uses all of its allowed time.
 
         Every match is assumed to last the full `length` moves, shared equally among its four
-        agents. `limits` holds an agent's time limits in seconds. `worst-case.js` implements the
-        same formula.
+        agents. `limits` holds an agent's time limits in seconds.
         """
         moves = min(limits["total"], length / AGENTS * limits["move"])
         seconds = jobs * MATCHES_PER_JOB * AGENTS * (limits["startup"] + moves)

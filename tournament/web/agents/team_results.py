@@ -31,6 +31,18 @@ class MatchResult:
     is_forfeit: bool
 
     @property
+    def score(self) -> str:
+        """The score from the team's side, or "" if a ruling has replaced it."""
+        score = self.match.score if self.side == "red" else -self.match.score
+        return (
+            ""
+            if self.match.ruling
+            else f"{score:+}".replace("-", "\N{MINUS SIGN}")
+            if score
+            else "0"
+        )
+
+    @property
     def tag(self) -> str:
         if self.match.ruling:
             return "Ruling"

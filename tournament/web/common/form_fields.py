@@ -18,6 +18,13 @@ from tournament.domain.tournaments.deadlines import MAX_YEARS
 from tournament.domain.tournaments.models import HIDDEN, MAX_REASON
 
 
+def posted_texts(field: forms.BoundField) -> list[str]:
+    """Return the values that a browser would post for a field that nobody has touched."""
+    value = field.value()
+    text = str(value or "") if isinstance(value, bool) else field.field.widget.format_value(value)
+    return text if isinstance(text, list) else [text or ""]
+
+
 class FastCheckboxSelect(forms.CheckboxSelectMultiple):
     """A checkbox list that builds its HTML directly, so that hundreds of options render quickly.
 

@@ -41,6 +41,11 @@ class NameAndAccessForm(forms.Form):
         label="Course name", max_length=200, help_text="Include the term, as in “AI, winter 2027”."
     )
     access = forms.TypedChoiceField(choices=Access.choices, coerce=Access, widget=forms.RadioSelect)
+    time_zone = forms.CharField(
+        help_text="For deadlines: a zone or city, such as Europe/Berlin or New York. The default is"
+        f" {settings.TIME_ZONE}.",
+        required=False,
+    )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -53,27 +58,22 @@ class NameAndAccessForm(forms.Form):
     def clean_name(self) -> str:
         return clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
 
+    def clean_time_zone(self) -> str:
+        name = "_".join(self.cleaned_data["time_zone"].lower().split())
+        if name and name not in _zones():
+            raise forms.ValidationError("Unknown time zone. Enter a name such as Europe/Berlin.")
+        return _zones()[name] if name else ""
+
 
 class CourseForm(NameAndAccessForm):
     ADVANCED: tuple[str, ...] = ()
 
-    time_zone = forms.CharField(
-        help_text="For deadlines: a zone or city, such as Europe/Berlin or New York. The default is"
-        f" {settings.TIME_ZONE}.",
-        required=False,
-    )
     students_choose_teams = forms.BooleanField(
         label="Students can create, join and leave teams",
         help_text="If this is off, teams come from the roster or are assigned by staff.",
         required=False,
         initial=True,
     )
-
-    def clean_time_zone(self) -> str:
-        name = "_".join(self.cleaned_data["time_zone"].lower().split())
-        if name and name not in _zones():
-            raise forms.ValidationError("Unknown time zone. Enter a name such as Europe/Berlin.")
-        return _zones()[name] if name else ""
 
     def advanced(self) -> list[forms.BoundField]:
         return [self[name] for name in self.ADVANCED]

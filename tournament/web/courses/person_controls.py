@@ -44,8 +44,8 @@ class PersonControls:
         return self.may_manage and self.person.role == CourseRole.STUDENT and not self.is_merged
 
     @property
-    def is_role_form_open(self) -> bool:
-        return self.person.has_left and not self.is_merged
+    def can_return(self) -> bool:
+        return self.may_manage and self.person.has_left and not self.is_merged
 
     @property
     def can_remove(self) -> bool:

@@ -11,8 +11,9 @@ from django.http import QueryDict
 from tournament.classroom.people.participation import Played
 from tournament.core.database.folding import Folded
 from tournament.domain.accounts.names import clean_title
+from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import MAX_TEAM_NAME, Team
-from tournament.domain.courses.models import CourseRole
+from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.web.common.form_fields import FastSelect
 
 Options = Sequence[tuple[int, str]]
@@ -40,7 +41,9 @@ class AddPersonForm(RoleForm):
 
 
 class ChangeTeamForm(forms.Form):
-    team = forms.ModelChoiceField(Team.objects.all(), required=False, widget=FastSelect)
+    team = forms.ModelChoiceField(
+        Team.objects.all(), required=False, widget=FastSelect({"size": 8})
+    )
     name = forms.CharField(label="Or enter a name for a new team", required=False, max_length=200)
 
     def __init__(self, *args: Any, course: int, teams: Options = (), **kwargs: Any) -> None:
@@ -48,6 +51,11 @@ class ChangeTeamForm(forms.Form):
         field = cast("forms.ModelChoiceField[Team]", self.fields["team"])
         field.queryset = Team.objects.filter(course=course, is_baseline=False)
         field.widget.choices = [("", "No team"), *teams]
+
+    @classmethod
+    def of(cls, person: Enrolment) -> ChangeTeamForm:
+        course, team = person.course_id, team_of(person)
+        return cls(course=course, teams=team_options(course), initial={"team": team and team.pk})
 
     def clean_name(self) -> str:
         name = self.cleaned_data["name"]

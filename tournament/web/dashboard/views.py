@@ -21,8 +21,8 @@ from tournament.domain.permissions import Resource
 from tournament.pipeline.submissions import checks
 from tournament.web.agents.forms import RandomTeamsForm
 from tournament.web.common.access import may, requires
+from tournament.web.common.agenda import Agenda, first_step
 from tournament.web.common.current_course import course_of
-from tournament.web.common.todo import todo_items
 from tournament.web.courses.forms import NameAndAccessForm
 from tournament.web.extensions.rows import rows_of_course
 from tournament.web.stalls.report import course_stalls
@@ -32,7 +32,6 @@ from .checklist_card import ChecklistCard
 from .filters import ALL, ALONE, EXTENDED, FILTERS
 from .list_card import ListCard
 from .progress import CourseProgress, TeamStatus, course_progress
-from .schedule_card import LastTournament, NextDeadline
 
 PER_PAGE = 12
 MAX_FAILED_CHECKS = 20
@@ -46,8 +45,6 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     alone, absent = rows.count_people(course)
     context = {
         "progress": progress,
-        "next_deadline": progress.upcoming and NextDeadline(progress.upcoming),
-        "last_tournament": progress.last and LastTournament(progress.last),
         "absent": absent,
         "tab": "overview",
         "steps": None,
@@ -57,9 +54,10 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     has_tournament = progress.upcoming or progress.last
     if not has_tournament and may(request, Resource.MANAGE) and is_being_set_up(course):
         steps = checklist(course)
-        initial = {"name": course.name, "access": steps.access}
+        initial = {"name": course.name, "access": steps.access, "time_zone": course.time_zone}
         context |= {
             "steps": steps,
+            "step": None,
             "checklist_card": ChecklistCard(course, steps),
             "form": NameAndAccessForm(initial=initial),
         }
@@ -113,9 +111,15 @@ def _attention_context(request: HttpRequest) -> dict[str, Any]:
     course, queues = course_of(request), unfinished()
     failing = [one for one in queues if one.failed and not one.is_email]
     has_failed_checks = any(one.kind == checks.KIND for one in failing)
-    collect = todo_items if may(request, Resource.MANAGE) else course_stalls
+    agenda = Agenda(request) if may(request, Resource.MANAGE) else None
+    needs = agenda.todo_items(queues) if agenda else course_stalls(course, queues)
+    step = first_step(needs)
+    idle_step = agenda.idle_step if agenda and not step else None
     return {
-        "needs": collect(course, queues),
+        "needs": needs,
+        "step": step,
+        "idle_step": idle_step,
+        "is_idle": bool(agenda) and not (step or idle_step or (agenda and agenda.unsettled)),
         "backlogs": failing,
         "failed": failed_checks(course)[:MAX_FAILED_CHECKS] if has_failed_checks else [],
     }

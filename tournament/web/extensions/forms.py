@@ -10,7 +10,6 @@ from django import forms
 from django.http import QueryDict
 from django.utils import timezone
 
-from tournament.classroom.series.models import Series
 from tournament.classroom.series.planned_deadlines import FutureRun, future_runs
 from tournament.core.database.folding import Folded
 from tournament.domain.agents.enrolled_people import team_of
@@ -77,7 +76,7 @@ class ExtensionForm(forms.Form):
 class ExtraTimeForm(ExtensionForm):
     """Extra time: for whom, for what and for how long.
 
-    `source` limits the choice of tournaments. With `student`, the form has no `team` field: extra
+    `source` fixes the tournament. With `student`, the form has no `team` field: extra
     time for every deadline is then the student's own, and any other is that of their team. With
     `team`, the form is for that team in `source`, and replaces only the extra time that it showed.
     """
@@ -89,11 +88,11 @@ class ExtraTimeForm(ExtensionForm):
         data: QueryDict | None,
         *,
         course: Course,
-        source: Target | Series | None = None,
+        source: Target | None = None,
         student: Enrolment | None = None,
         team: Team | None = None,
     ) -> None:
-        if data is not None and isinstance(source, Target) and (team or "tournament" not in data):
+        if data is not None and source and (team or "tournament" not in data):
             data = data.copy()
             data["tournament"] = _target_key(source)
         super().__init__(data, course=course, auto_id="extra-%s")
@@ -117,7 +116,6 @@ class ExtraTimeForm(ExtensionForm):
         self.fields["tournament"] = forms.ChoiceField(
             label="For",
             choices=[every, *choices] if student else [*choices, every],
-            initial=None if student else _nearest(self._targets),
             widget=forms.HiddenInput if team else FastSelect,
             error_messages={"invalid_choice": "This tournament is no longer scheduled."},
         )
@@ -133,12 +131,6 @@ class ExtraTimeForm(ExtensionForm):
             return False
         chosen = self._source.extensions.filter(GRANTED, outcome="", counts_for_all=True)
         return chosen.filter(team__is_baseline=False, is_on_time=False).exists()
-
-    @property
-    def started_targets(self) -> list[tuple[str, Target]]:
-        """The options to which a team can be added, newest first."""
-        targets = self._targets.items()
-        return [(key, one) for key, one in targets if getattr(one, "started_at", None)]
 
     def show_current(self, granted: Extension | PlannedExtension | None) -> None:
         """Record the one-off extra time that the page shows beside the form."""
@@ -202,24 +194,16 @@ class ExtraTimeForm(ExtensionForm):
             self.add_error("hours", "Enter the extra hours.")
 
 
-def _targets(course: Course, source: Target | Series | None) -> dict[str, list[Target]]:
+def _targets(course: Course, source: Target | None) -> dict[str, list[Target]]:
     """Return the tournaments on offer by group, the one with the next deadline first."""
-    if isinstance(source, Target):
+    if source:
         return {"": [source]}
-    tournaments = (source.nights if source else course.tournaments).filter(incremental=False)
+    tournaments = course.tournaments.filter(incremental=False)
     upcoming = tournaments.filter(state__in=UPCOMING_STATES).order_by("submissions_close_at")
-    later = [run for run in future_runs(course) if source in (None, run.series)]
     return {
-        "Upcoming": [*upcoming, *later],
+        "Upcoming": [*upcoming, *future_runs(course)],
         "Started": list(tournaments.filter(state__in=STARTED_STATES).order_by("-started_at")),
     }
-
-
-def _nearest(targets: dict[str, Target]) -> str | None:
-    """Return the option whose deadline is closest to now, before or after."""
-    now = timezone.now()
-    distances = {key: abs(due - now) for key, one in targets.items() if (due := _deadline(one))}
-    return min(distances, key=distances.__getitem__, default=None)
 
 
 def _deadline(target: Target) -> datetime | None:

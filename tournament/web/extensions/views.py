@@ -5,7 +5,6 @@ from __future__ import annotations
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
-from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.series import run_extensions
@@ -16,6 +15,7 @@ from tournament.web.common import earlier_posts
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
+from tournament.web.common.return_page import redirect_back
 from tournament.web.extensions.forms import EVERY_DEADLINE, ExtraTimeForm
 from tournament.web.extensions.granting import grant
 
@@ -24,7 +24,7 @@ _REVOKED = "Extra time revoked."
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def give(request: SignedInRequest) -> HttpResponse:
+def give(request: SignedInRequest, back: str = "") -> HttpResponse:
     """Give extra time in any of the course's tournaments, to a team or to a `student`."""
     if request.method != "POST":
         return redirect(_teams_with_extra_time())
@@ -34,7 +34,7 @@ def give(request: SignedInRequest) -> HttpResponse:
         key = key if key.isdecimal() and len(key) < 10 else "0"
         student = get_object_or_404(course.enrolments.select_related("user"), pk=key)
     form = ExtraTimeForm(data, course=course, student=student)
-    back = student.get_absolute_url() if student else _teams_with_extra_time()
+    back = student.get_absolute_url() if student else back or _teams_with_extra_time()
     return grant(request, form, back) or render(
         request, "extensions/give.html", {"form": form, "back": back}, status=422
     )
@@ -82,6 +82,4 @@ def _teams_with_extra_time() -> str:
 
 
 def _back(request: HttpRequest) -> HttpResponse:
-    url = request.POST.get("next", "")
-    is_safe = url.startswith("/") and url_has_allowed_host_and_scheme(url, allowed_hosts=None)
-    return redirect(url if is_safe else _teams_with_extra_time())
+    return redirect_back(request, _teams_with_extra_time())

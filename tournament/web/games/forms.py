@@ -25,13 +25,14 @@ from tournament.core.sandbox_backends import packages_elsewhere
 from tournament.domain.courses.models import Course
 from tournament.domain.games.labels import rules_label
 from tournament.domain.games.models import CourseGame
+from tournament.domain.games.selectors import game_layout_names
 from tournament.domain.tournaments.settings_table import GAME, SETTINGS
 from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
 from tournament.pipeline.planning.setting_validation import validate_game
 from tournament.web.common import number_fields
 from tournament.web.tournaments.setting_fields import form_field
 
-_FROM_PRESET = "As in the preset"
+_FROM_PRESET = "As in the rules"
 _OPTION_LABELS = {
     "sight": "Sight",
     "distances": "Distance readings",
@@ -82,6 +83,8 @@ class GameForm(forms.Form):
 
     # The `version_of` the game that the page showed.
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
+    # The number of layouts that the page showed. In earlier releases, none ticked meant all.
+    shown = forms.IntegerField(required=False, widget=forms.HiddenInput)
     library = forms.FileField(required=False, max_length=1000)
     remove_library = forms.BooleanField(label="Remove the library", required=False)
 
@@ -98,19 +101,16 @@ class GameForm(forms.Form):
         self.library_notes: list[str] = []
         super().__init__(data, files, initial=_initial(self.game))
         self.fields["preset"] = forms.ChoiceField(
-            label="Preset",
-            choices={name: self._preset_label(name) for name in PRESETS},
-            widget=forms.RadioSelect,
+            label="Rules", choices={name: self._preset_label(name) for name in PRESETS}
         )
         self.fields |= {name: _option_field(name) for name in _OPTION_LABELS}
         self.fields |= {name: form_field(SETTINGS[name]) for name in GAME if name != "rules"}
         layouts = self.fields["layouts"]
         assert isinstance(layouts, forms.ChoiceField)  # noqa: S101 - the kind of the setting
         layouts.choices = self.choices.offered["layouts"]
-        layouts.help_text = (
-            "With no layout ticked and no random maze, the game uses every layout that the course"
-            " offers, including those that you add later."
-        )
+        self.initial["shown"] = len(self.choices.offered["layouts"])
+        if not self.game.layouts:
+            self.initial["layouts"] = list(self.choices.offered["layouts"])
         library = self.fields["library"]
         library.label = "Replace the library" if self.game.library else "Upload a library"
         library.help_text = (
@@ -134,6 +134,11 @@ class GameForm(forms.Form):
         data = self.cleaned_data
         if data.get("library") and data.get("remove_library"):
             self.add_error("remove_library", "Either upload a library or remove it, not both.")
+        if data.get("shown") and data.get("mazes") == [] and "layouts" in data:
+            if not data["layouts"]:
+                self.add_error("layouts", "Tick at least one layout, or enter a random maze.")
+            elif len(data["layouts"]) == data["shown"] and self._may_follow(data["layouts"]):
+                data["layouts"] = []
         changes = {name: data[name] for name in OPTIONS if data.get(name) not in (None, "")}
         rules = Rules.named(data.get("preset", self.game.rules)).changed(changes)
         try:
@@ -142,6 +147,11 @@ class GameForm(forms.Form):
         except ValidationError as error:
             self.add_error(None, error)
         return data
+
+    def _may_follow(self, ticked: list[str]) -> bool:
+        """Return True if all these layouts can be stored as "all", which includes later ones."""
+        is_offered = set(ticked) <= {*game_layout_names(CourseGame(course_id=self.game.course_id))}
+        return is_offered and set(ticked) != set(self.game.layouts)
 
     def values(self) -> dict[str, Any]:
         """Return a valid form's keyword arguments for `change_game`."""

@@ -9,7 +9,6 @@ from django.forms import BoundField
 
 from pacman_engine.match.fault_text import describe_fault
 from pacman_engine.rules.options import OPTIONS
-from pacman_engine.rules.text import title
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.library import Library
 from tournament.core.files import store
@@ -19,10 +18,12 @@ from tournament.domain.games.libraries import load_library
 from tournament.domain.games.models import Recheck
 from tournament.domain.tournaments.settings_table import LIMITS
 from tournament.pipeline.submissions.rechecks import RecheckStatus
+from tournament.web.layouts.svg import Drawing
 
 from .forms import GameForm
 
 MAX_MODULES = 30
+MAX_PICTURES = 24  # keeps the page under 150 kB
 
 
 @dataclass(frozen=True)
@@ -30,21 +31,35 @@ class GamePage:
     form: GameForm
 
     @property
-    def rules(self) -> str:
-        return title(self.form.game.rule_set)
-
-    @property
     def options(self) -> list[BoundField]:
         return [field for field in self.form if field.name in OPTIONS]
 
     @property
-    def shows_options(self) -> bool:
-        """An option that replaces the preset's value is never folded away."""
-        return any(field.value() not in (None, "") for field in self.options)
-
-    @property
     def limits(self) -> list[BoundField]:
         return [self.form[name] for name in LIMITS]
+
+    @property
+    def has_limit_errors(self) -> bool:
+        return any(field.errors for field in self.limits)
+
+    @property
+    def shows_mazes(self) -> bool:
+        return bool(
+            self.form["mazes"].value() or self.form.errors.keys() & {"mazes", "maze_dialect"}
+        )
+
+    @property
+    def layouts(self) -> list[tuple[str, bool, Drawing | None]]:
+        """Each layout's name, whether it is ticked, and its picture."""
+        ticked = set(self.form["layouts"].value() or ())
+        return [
+            (
+                one.name,
+                one.name in ticked,
+                Drawing(one.text, has_food=False) if at < MAX_PICTURES else None,
+            )
+            for at, one in enumerate(self.form.choices.layouts)
+        ]
 
     @property
     def has_field_errors(self) -> bool:

@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import Any
 
 from django.http import HttpRequest
+from django.urls import reverse
 
 from tournament.classroom.grades import selectors
 from tournament.classroom.grades.comparison.overview import Overview
@@ -16,6 +17,7 @@ from tournament.domain.tournaments.models import AuditEvent
 from tournament.web.common.learning_platform import is_sent_in_total, sent_grades
 
 MAX_NAMED, MAX_CAUSES = 30, 10
+_RELEASED = "Released."
 
 
 @dataclass(frozen=True)
@@ -27,7 +29,7 @@ class ColumnStatus:
         """A label, and the sentences that explain it."""
         label, sentence = self._release
         if hidden := selectors.hidden_runs_note(self.overview.grading):
-            return label, hidden
+            return "Hidden results." if label == _RELEASED else label, hidden
         if self.overview.is_provisional:
             end = (
                 "the last graded run" if self.overview.grading.series_id else "the late window ends"
@@ -71,7 +73,7 @@ class ColumnStatus:
             return label, lacking if missing else earlier
         if grading.has_unpublished_changes:
             return "Only explanations would change.", earlier
-        return "Released.", "Students can see these grades."
+        return _RELEASED, "Students can see these grades."
 
 
 def status_context(request: HttpRequest, overview: Overview) -> dict[str, Any]:
@@ -85,6 +87,7 @@ def status_context(request: HttpRequest, overview: Overview) -> dict[str, Any]:
         "status": ColumnStatus(overview),
         "sent": sent_grades(request, key).get(key),
         "is_sent_in_total": key is None,
+        "send_url": reverse("grades:send", args=[key] if key else []),
         "ungraded": len(ungraded),
         "named": named,
     }

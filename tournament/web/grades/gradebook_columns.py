@@ -56,7 +56,7 @@ class ColumnLinks:
         self, *, may_manage: bool, platform: str, in_total: Collection[Grading] = ()
     ) -> None:
         self._may_manage, self._platform, self._in_total = may_manage, platform, in_total
-        names = ("detail", "publish", "send", "fill", "column")
+        names = ("detail", "publish", "send", "column")
         self._urls = {name: url_pattern(f"grades:{name}") for name in names}
 
     def url(self, name: str, scheme: Grading) -> str:
@@ -76,8 +76,6 @@ class ColumnLinks:
         is_sendable = self._platform and scheme not in self._in_total
         if self._may_manage and scheme.published_at and is_sendable:
             add("send", f"Send to {self._platform}", ": ")
-        if column.cells:
-            add("fill", "Export")
         if self._may_manage and scheme.is_manual:
             add("column", "Edit or import")
         return links

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
@@ -13,11 +15,12 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing, weights
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.table import load_rows
-from tournament.classroom.lti.status import Progress, is_sent_in_total
+from tournament.classroom.lti.status import Progress, is_sent_in_total, todo_items
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import GradesSent
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.agenda import Agenda, first_step
 from tournament.web.common.current_course import course_of
 from tournament.web.common.learning_platform import platform_of, sent_grades
 
@@ -61,7 +64,7 @@ def _gradebook(
     course = course_of(request)
     columns = Columns.of(course)
     if not (schemes := columns.schemes):
-        empty = {"columns": (), "total": None, "can_send_total": False, "is_editable": False}
+        empty = dict.fromkeys(("columns", "is_editable", "step"))
         return render(request, "grades/gradebook.html", empty)
     everyone = people = listing.find_students(course)
     summary = listing.summary_of(columns, everyone)
@@ -91,7 +94,7 @@ def _gradebook(
         "name_heading": options.heading(listing.NAME),
         "total": total,
         "can_send_total": bool(total and platform_of(request) and not sends_columns),
-        "outdated": [one for one in sent.values() if one.outdated],
+        **_next_step(request, sent),
         "columns": headings,
         "sent": sent.get(None),
         "rows": rows,
@@ -104,6 +107,15 @@ def _gradebook(
         "chart": chart_of(summary, options.chart, everyone),
     }
     return render(request, "grades/gradebook.html", context, status=422 if refused else 200)
+
+
+def _next_step(request: HttpRequest, sent: dict[int | None, Progress]) -> dict[str, Any]:
+    if not may(request, Resource.MANAGE):
+        return {"step": None, "is_export_due": False, "unsent": ()}
+    agenda = Agenda(request)
+    unsent = todo_items(course_of(request), agenda.columns, sent) if platform_of(request) else []
+    step = first_step([*agenda.decisions(), *agenda.releases, *unsent, *agenda.missing_grades])
+    return {"step": step, "is_export_due": not step and agenda.is_export_due, "unsent": unsent}
 
 
 def _columns(

@@ -15,6 +15,7 @@ from tournament.classroom.marks.doubts import scheme_doubts
 from tournament.classroom.marks.problems import Plan
 from tournament.classroom.marks.scheme import MAX_BEST_RUNS
 from tournament.core.plurals import counted
+from tournament.domain.tournaments.formats import System
 from tournament.web.common.number_fields import IntegerField
 
 from .late_rate_form import RATE_FIELDS, LateRateFields, is_edited_with_window
@@ -100,6 +101,8 @@ class MarksForm(PartsForm, LateRateFields):
         self.find_places: Callable[[], list[int]] | None = None
         self.initial["late_penalty"] = self.initial["late_penalty"] or None
         # Only a scheme that already has one of these options offers it.
+        if grading.is_shown_to_students:
+            self.fields["is_shown_to_students"].widget = forms.HiddenInput()
         for name, is_used in (("confidence", grading.confidence), ("nights", grading.nights > 1)):
             if not (is_used or self.was_posted(name)):
                 del self.fields[name]
@@ -109,9 +112,15 @@ class MarksForm(PartsForm, LateRateFields):
         return MarksPreview(self)
 
     @property
+    def offers_penalty(self) -> bool:
+        """A knockout has no late window."""
+        return bool(self.grading.late_penalty) or self.plan.system != System.KNOCKOUT
+
+    @property
     def has_rate_fields(self) -> bool:
         """A page of an earlier release may have posted them, with an error to correct."""
-        return not is_edited_with_window(self.grading) or any(map(self.was_posted, RATE_FIELDS))
+        is_here = self.offers_penalty and not is_edited_with_window(self.grading)
+        return is_here or any(map(self.was_posted, RATE_FIELDS))
 
     @property
     def doubts(self) -> list[str]:
@@ -125,16 +134,18 @@ class MarksForm(PartsForm, LateRateFields):
     def has_advanced_values(self) -> bool:
         """Whether *Advanced* must be open, because it has an error or a value that was chosen."""
         unseen = {"is_shown_to_students", *(() if self.has_rate_fields else RATE_FIELDS)}
-        fields = [self[name] for name in self.fields.keys() & {*_ADVANCED} - unseen]
-        return any(
-            field.errors or str(field.value() or "") not in ("", str(_BLANK_MEANS.get(field.name)))
-            for field in fields
-        )
+        return any(map(self._is_chosen, self.fields.keys() & {*_ADVANCED} - unseen))
 
     @property
-    def has_advanced_errors(self) -> bool:
-        """For the tournament form, which has the late penalty beside the deadline."""
-        return bool(self.errors.keys() & {*_ADVANCED} - {*RATE_FIELDS})
+    def chosen_options(self) -> list[forms.BoundField]:
+        """The options for a new tournament. A rare one appears only if a course file has set it."""
+        names = [name for name in _ADVANCED if name in self.fields and name not in RATE_FIELDS]
+        usual = ("absent_get_zero", "is_shown_to_students")
+        return [self[name] for name in names if name in usual or self._is_chosen(name)]
+
+    def _is_chosen(self, name: str) -> bool:
+        blank = ("", str(_BLANK_MEANS.get(name)))
+        return bool(self[name].errors) or str(self[name].value() or "") not in blank
 
     def uses_runs(self) -> bool:
         return self.run_days is not None

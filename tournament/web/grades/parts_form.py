@@ -116,6 +116,7 @@ class PartsForm(forms.Form):
             key: one.name
             for key, one in templates.TEMPLATES.items()
             if self.offers_baselines or not one.needs_baselines
+            if key != "points" or self.plan.system != System.KNOCKOUT
         }
 
     @property
@@ -123,6 +124,7 @@ class PartsForm(forms.Form):
         used = {one.measure for one in self.part_fields}
         hidden = {Measure.BASELINES_BEATEN} | used & {Measure.BASELINES, Measure.PARTICIPATION}
         hidden |= set() if self.offers_baselines else {Measure.BASELINES}
+        hidden |= {Measure.POINTS} if self.plan.system == System.KNOCKOUT else set()
         has_space = len(self.part_fields) < MAX_PARTS
         return {one.value: LABELS[one] for one in Measure if has_space and one not in hidden}
 

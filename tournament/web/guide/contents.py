@@ -35,8 +35,12 @@ PAGES = {
     Reader.INSTRUCTOR: (
         "course-setup",
         "tournaments",
-        "results",
+        "people",
+        "final",
         "grading",
+        "next-term",
+        "instructor-reference",
+        "results",
         "learning-platforms",
         "run",
         "rest-api",

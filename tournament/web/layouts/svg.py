@@ -15,13 +15,13 @@ _PILLAR = "m-2-2h4v4h-4z"
 class Drawing:
     """The SVG path data of a possibly incomplete or invalid layout, for `_drawing.html`."""
 
-    def __init__(self, text: str) -> None:
+    def __init__(self, text: str, *, has_food: bool = True) -> None:
         rows = [line.strip()[:MAX_SIDE] for line in text.strip().splitlines()[:MAX_SIDE]]
         columns = max(map(len, rows), default=0)
         self._rows = [row.ljust(columns) for row in rows]
         self.width, self.height = columns * CELL, len(rows) * CELL
         self.middle = columns // 2 * CELL
-        self.dots, self.capsules = self._points("."), self._points("oO")
+        self.dots, self.capsules = self._points("." if has_food else ""), self._points("oO")
         self.red, self.blue = self._points("13"), self._points("24")
         self.unknown = self._points(set("".join(rows)) - set("% .oO1234"), _CROSS)
 

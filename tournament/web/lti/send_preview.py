@@ -74,6 +74,7 @@ class Destination:
                 one == self.part.column,
             )
             for one in self.part.columns
+            if all(one != other.column for other in self.part.others)
         ]
 
     def _label(self, column: Column) -> str:
@@ -137,7 +138,7 @@ class SendPreview:
         """The label of the form that changes the preview, or "" if there is nothing to choose."""
         if self.is_total:
             return "Options"
-        has_choice = any(len(one.columns) > 1 for one in self.plan.sections)
+        has_choice = any(len(one.choices) > 1 for one in self.destinations)
         return "Choose another column" if has_choice else ""
 
     @cached_property

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from datetime import date
+
+from tournament.classroom.grades.basis import Basis
 from tournament.classroom.grades.comparison.causes import causes_of
 from tournament.classroom.grades.comparison.preview import Change
 from tournament.classroom.grades.comparison.steps import Step
 from tournament.classroom.grades.rules import ZERO
+from tournament.classroom.marks.text import plain
+from tournament.core.plurals import listed
 
 MAX_STEPS = 12  # keeps the page under 150 kB
 
@@ -14,7 +19,13 @@ def reasons_of(row: Change) -> list[Step]:
     """Return nothing if a release changes nothing about the grade."""
     old, new = row.old, row.new
     if not old:
-        return [Step("First release")]
+        runs = Basis.loads(new.basis).runs.values() if new and new.basis else ()
+        marks = [
+            f"{date.fromisoformat(one.day):%-d %b} {plain(one.value(new.most))}"
+            for one in runs
+            if new and one.day and one.entry
+        ]
+        return [Step("First release" + (f": {listed(marks, MAX_STEPS)}" if marks else ""))]
     steps = shortened(causes_of(row))
     if row.is_kept:
         return [*steps, Step("Kept, although it would fall.")]

@@ -9,7 +9,7 @@ from django.http import QueryDict
 from django.urls import reverse
 
 from tournament.classroom import release
-from tournament.classroom.grades import calculated, selectors
+from tournament.classroom.grades import calculated, disqualifications, selectors
 from tournament.classroom.grades.calculation import graded_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts import missing_baselines
@@ -47,11 +47,8 @@ def review_context(
     context: dict[str, Any] = {
         "source": source or grading,
         "what": what,
-        "choices": [
-            {"url": f"?what={one}", "word": _LABELS[one], "current": one == what}
-            for one in offered
-            if len(offered) > 1
-        ],
+        "choices": [(f"?what={one}", _LABELS[one]) for one in offered if one != what],
+        "choose": "choose" in query,
         "runs": runs,
         "button": f"Release {_LABELS[what].lower().removesuffix(' only')}",
         "action": "",
@@ -113,12 +110,12 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
         selection.warning,
         *missing_baselines.warnings(grading),
         selectors.hidden_runs_note(grading),
-        *selectors.grade_warnings(grading.course_id, preview.marks),
+        disqualifications.warning(grading.course_id, preview.marks),
     ]
     return {
         "grading": grading,
         "preview": preview,
         "warnings": list(filter(None, warnings)),
-        "table": GradeTable(grading, preview, groups, selection),
+        "table": GradeTable(grading, preview, groups, selection, has_all_boxes="choose" in query),
         "sends": not posted or "send" in posted,
     }

@@ -39,7 +39,7 @@ class Box(NamedTuple):
 
 @dataclass(frozen=True)
 class Line:
-    """A team's line, which has a `box`, or the line of a student below it.
+    """A team's line, which may have a `box`, or the line of a student below it.
 
     `trend` is "up", "down", "kept", "same" or "", and is part of a CSS class.
     """
@@ -60,11 +60,21 @@ class Line:
 
 
 class GradeTable:
-    """One page of lines. The selection on all other pages is in `other_only` and `other_lower`."""
+    """One page of lines. The selection that has no box here is in `other_only` and `other_lower`.
+
+    Unless `has_all_boxes`, only a team that has an issue or is left out has a box.
+    """
 
     def __init__(
-        self, grading: Grading, preview: Preview, groups: list[Group], selection: Selection
+        self,
+        grading: Grading,
+        preview: Preview,
+        groups: list[Group],
+        selection: Selection,
+        *,
+        has_all_boxes: bool = False,
     ) -> None:
+        self._has_all_boxes = has_all_boxes
         self._most, self._selection = rounded(grading.most), selection
         teams = team_grades(grading, sorted(groups, key=_order))
         places = [(team, other) for team in teams for other in team.others or _NO_OTHERS]
@@ -77,17 +87,20 @@ class GradeTable:
         shown = {team.group.key for team, _ in self.page}
         boxes = [line.lower for lines in self.teams for line in lines if line.lower]
         only = selection.only - shown
+        boxed = {lines[0].box.value for lines in self.teams if lines[0].box}
         lower = selection.lower - {key for box in boxes for key in box.value.split()}
-        self.other_only, self.other_lower = " ".join(sorted(only)), " ".join(sorted(lower))
+        self.other_only, self.other_lower = (
+            " ".join(sorted(one)) for one in (selection.only - boxed, lower)
+        )
         self.other_pages = (
-            f"Ticked on other pages: {len(only):,} of {counted(len(groups) - len(shown), 'team')}"
+            f"Included on other pages: {len(only):,} of {counted(len(groups) - len(shown), 'team')}"
             + (f", and {counted(len(lower), 'grade')} to lower." if lower else ".")
         )
         self.most, self.summary = format_number(self._most), _summary(preview)
         self.lower_all = None
         has_kept_elsewhere = preview.kept and self.page.has_other_pages()
         if len(boxes) > 1 or has_kept_elsewhere or selection.lowers_all:
-            label = "Lower all kept grades in the ticked teams"
+            label = "Lower all kept grades that are released now"
             self.lower_all = Box("all", label, "checked" if selection.lowers_all else "")
 
     def _team_line(self, team: TeamGrades) -> Line:
@@ -96,7 +109,10 @@ class GradeTable:
         state = "disabled" if group.is_blocked else "checked" if is_ticked else ""
         name = group.team.name if group.team else "Students without a team"
         issues = " ".join(f"{issue.label.capitalize()}." for issue in group.issues)
-        return self._line(name, team.shared, box=Box(group.key, name, state), issues=issues)
+        box = (
+            Box(group.key, name, state) if self._has_all_boxes or issues or not is_ticked else None
+        )
+        return self._line(name, team.shared, box=box, issues=issues)
 
     def _student_line(self, row: Change, tag: str) -> Line:
         return self._line(str(row.person), [row], tag=tag)
@@ -149,4 +165,8 @@ def _summary(preview: Preview) -> str:
     counts = {"going down": len(preview.lowered), "kept": len(preview.kept)}
     others = (f"{number} {label}" for label, number in counts.items() if number)
     changes = f"{len(preview.changes)} of {counted(len(preview.rows), 'grade')} new or changed"
-    return ", ".join([changes, *others])
+    is_provisional = any(one.is_provisional for one in preview.marks.values())
+    return (
+        ", ".join([changes, *others])
+        + ". They are provisional until the last result" * is_provisional
+    )

@@ -77,6 +77,8 @@ def _page(
                 messages.success(request, f"{what} released ({outcome}).")
                 if grading and "send" in data:
                     return redirect(send_url(request, grading))
+                if grading and grading.is_manual:
+                    return redirect("grades:gradebook")
             return redirect((grading if has_grades else source) or "tournaments:list")
         if "only" not in data and grading:
             return redirect(grading)

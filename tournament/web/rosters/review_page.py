@@ -99,20 +99,19 @@ class RosterReview:
 
     @property
     def shows_values_card(self) -> bool:
-        """Doubtful values are shown among the questions instead."""
-        return bool(self.values) and not self.values_are_doubtful
+        """Doubtful values are shown among the questions instead. A sync has a box in each row."""
+        return bool(self.values) and not (self.values_are_doubtful or self.is_sync)
 
     @property
     def staff(self) -> list[StaffChoice]:
-        ticked = self.form.assistants
-        enrolled = [one for one in self.plan.steps if one.can_be_promoted and one.line.is_staff]
-        steps = [*self.plan.staff, *enrolled]
-        return [StaffChoice(step.line, step.line.id in ticked) for step in steps]
+        steps = [] if self.is_sync else self.plan.staff
+        return [StaffChoice(step.line, step.line.id in self.form.assistants) for step in steps]
 
     @cached_property
     def offers_roles(self) -> bool:
-        """True if the platform may list staff as students, so that each row can be ticked."""
-        return any(one.can_be_promoted and not one.line.is_staff for one in self.plan.steps)
+        """True if the rows of a sync have boxes that make teaching assistants."""
+        promotes = any(one.can_be_promoted for one in self.plan.steps)
+        return promotes or (self.is_sync and bool(self.plan.staff))
 
     @property
     def headings(self) -> str:
@@ -174,10 +173,10 @@ class RosterReview:
 
     @cached_property
     def steps(self) -> Excerpt[Step]:
-        """The people to import. Those with changes come first, and among them staff."""
-        steps = sorted(
-            self.plan.steps, key=lambda one: (not one.description, not one.line.is_staff)
-        )
+        """The people to import or to tick. Staff come first, and then those with changes."""
+        steps = [one for one in self.plan.steps if not (self.is_sync and one.makes_assistant)]
+        steps += self.plan.staff if self.is_sync else []
+        steps.sort(key=lambda one: (not one.line.is_staff, not one.description))
         return Excerpt(steps, MAX_ROWS)
 
     @property

@@ -1,4 +1,4 @@
-"""The season table of a repeating tournament, and the pages behind its cells and columns.
+"""The season table of a repeating tournament, and the pages behind its cells.
 
 Start with `views.py`, then read `table.py`.
 """

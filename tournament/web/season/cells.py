@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from decimal import Decimal
 from functools import cached_property
 from typing import NamedTuple
 
 from pacman_engine.match.text import ordinal
 from tournament.classroom.grades.results.run_results import Results, TeamResult
-from tournament.classroom.marks.text import plain
 from tournament.classroom.series.season import Run
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
@@ -31,14 +31,14 @@ _UPCOMING = Cell("·", label="Upcoming")
 class Column:
     """One run as the visitor may see it. `results` is None if there are none to show.
 
-    `extended` has the teams whose own extra time has not ended, as far as the visitor may know.
+    `extended` has a note for each team that can still enter, as far as the visitor may know.
     """
 
     run: Run
     results: Results | None
-    extended: set[int]
+    extended: dict[int, str]
     is_next: bool
-    url: str
+    has_menu: bool
 
     @cached_property
     def is_hidden(self) -> bool:
@@ -61,7 +61,7 @@ class Column:
         return "is-hidden" if self.is_hidden else "is-ahead" if self.run.is_upcoming else ""
 
     def cell(self, team: int, *, shows_lateness: bool) -> Cell:
-        extra = (("extra time", ""),) if team in self.extended else ()
+        extra = ((self.extended[team], ""),) if team in self.extended else ()
         if self.results is None:
             if self.is_hidden:
                 return Cell("", extra or (("hidden", ""),))
@@ -70,7 +70,7 @@ class Column:
         if result is None:
             return Cell(NONE, extra, "" if extra else "Did not play")
         if result.state in _REMOVED:
-            return Cell(_value(result), ((_REMOVED[result.state], "tone-bad"),))
+            return Cell(self._value(result), ((_REMOVED[result.state], "tone-bad"),))
         notes = {
             ("crashed", "tone-bad"): result.has_crashed,
             ("late", "tone-warn"): shows_lateness and result.days_late,
@@ -78,10 +78,17 @@ class Column:
         shown = (*(note for note, applies in notes.items() if applies), *extra)
         if result.rank is None:
             return Cell("…", shown, "" if shown else "Playing")
-        return Cell(_value(result) or NONE, shown)
+        return Cell(self._value(result) or NONE, shown)
 
+    def marks_text(self, marks: Decimal) -> str:
+        """All marks of a run have the same number of decimals, so that their digits align."""
+        return f"{marks:.2f}" if self._has_decimals or marks % 1 else f"{marks:.0f}"
 
-def _value(result: TeamResult) -> str:
-    if result.marks is not None:
-        return plain(result.marks)
-    return ordinal(result.rank) if result.rank else ""
+    @cached_property
+    def _has_decimals(self) -> bool:
+        return any(one.marks % 1 for one in (self.results or {}).values() if one.marks)
+
+    def _value(self, result: TeamResult) -> str:
+        if result.marks is not None:
+            return self.marks_text(result.marks)
+        return ordinal(result.rank) if result.rank else ""

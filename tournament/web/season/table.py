@@ -9,14 +9,15 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import dataclass
 from functools import cached_property
+from math import inf
 from typing import NamedTuple
 from urllib.parse import urlencode
 
 from django.core.paginator import Page, Paginator
-from django.db.models import Q, QuerySet
+from django.db.models import Case, Q, QuerySet, Value, When
 from django.http import QueryDict
-from django.urls import reverse
 
+from tournament.classroom.grades.basis import Basis
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.results.run_results import results_of
 from tournament.classroom.series.models import Series
@@ -28,7 +29,7 @@ from tournament.domain.tournaments.deadlines import active_extensions
 from tournament.domain.tournaments.models import PERSONAL, Entry, Tournament
 
 from .cells import NONE, Cell, Column
-from .totals import Total, Totals
+from .totals import COUNTED_RULE, GradeTotals, Line, RankTotals
 
 TEAMS_PER_PAGE, RUNS_PER_PAGE = 40, 14  # these keep the page under 150 kB
 FEW_TEAMS = 12  # these need no search
@@ -43,18 +44,20 @@ class Visitor(NamedTuple):
 
 
 class Row(NamedTuple):
-    """Each cell comes with its URL, which is "" if it leads nowhere."""
+    """A team's row, or that of a student below it.
+
+    Each cell comes with its URL, which is "" if it leads nowhere, and whether it counts.
+    """
 
     team: Team
-    cells: list[tuple[Cell, str]]
-    total: Total
-    total_url: str
+    cells: list[tuple[Cell, str, bool]]
+    line: Line
     is_own: bool
 
 
 class OwnMarks(NamedTuple):
     label: str
-    marks: list[str]
+    marks: list[tuple[str, bool]]
     grade: str
     is_provisional: bool
 
@@ -67,7 +70,7 @@ class SeasonTable:
     runs: list[Run]
     visitor: Visitor
     query: QueryDict
-    totals: Totals
+    totals: GradeTotals | RankTotals
     grading: Grading | None
     own_grades: list[Grade]
 
@@ -84,7 +87,7 @@ class SeasonTable:
     def page(self) -> Page[Team]:
         teams = in_natural_order(self._teams())
         if not self.is_by_name:
-            teams.sort(key=lambda team: self.totals.by_team.get(team.pk, Total()).order)
+            teams.sort(key=lambda team: self.totals.order.get(team.pk, inf))
         return Paginator(teams, TEAMS_PER_PAGE).get_page(self.query.get("page"))
 
     @cached_property
@@ -98,7 +101,7 @@ class SeasonTable:
                 results.get(run.started.pk) if run.started else None,
                 extended[run.day],
                 is_next=run is upcoming,
-                url=self._column_url(run),
+                has_menu=self.visitor.manages and bool(run.is_movable or run.tournament),
             )
             for run in shown
         ]
@@ -110,15 +113,23 @@ class SeasonTable:
         if own and not self.search and all(team.pk != own for team in teams):
             teams[:0] = [team for team in self.page.paginator.object_list if team.pk == own]
         prefixes = [f"{one.run.day}/" if self._has_pages(one) else "" for one in self.columns]
-        return [self._row(team, prefixes) for team in teams]
+        lines = self.totals.lines({team.pk for team in teams})
+        return [
+            self._row(team, line, prefixes)
+            for team in teams
+            for line in lines.get(team.pk, [Line()])
+        ]
+
+    @property
+    def rule(self) -> str:
+        return " ".join(filter(None, [self.totals.rule, self.own_grades and COUNTED_RULE]))
 
     @property
     def own_marks(self) -> list[OwnMarks]:
-        runs = [column.run.started for column in self.columns]
         return [
             OwnMarks(
                 grade.grading.name if len(self.own_grades) > 1 else "Your marks",
-                [_own_mark(grade, run.pk) if run else "" for run in runs],
+                _own_marks(grade, self._run_keys),
                 "Excused" if grade.is_excused else str(grade.value),
                 grade.is_provisional,
             )
@@ -200,41 +211,48 @@ class SeasonTable:
             )
         return teams.filter(pk__in=folding.search(teams, ["name"], self.search))
 
-    def _extended(self) -> defaultdict[object, set[int]]:
-        """Return the teams with extra time that has not ended, by the run's date."""
+    def _extended(self) -> defaultdict[object, dict[int, str]]:
+        """Return the notes for the teams that can still enter, by the run's date."""
         own = Q() if self.visitor.is_staff else Q(team=self.visitor.team or 0)
-        given = active_extensions().filter(own, PERSONAL, tournament__series=self.series)
+        given = active_extensions().filter(own, tournament__series=self.series)
         planned = self.series.planned_extensions.filter(own).values_list("day", "team")
+        waiting = Case(When(PERSONAL, then=Value("extra time")), default=Value("late, waiting"))
+        given = given.filter(PERSONAL | Q(window_until__isnull=False))
+        notes = [*given.values_list("tournament__night", "team", waiting)]
         cancelled = {run.day for run in self.runs if run.is_cancelled}
-        found: defaultdict[object, set[int]] = defaultdict(set)
-        for day, team in (*given.values_list("tournament__night", "team"), *planned):
+        found: defaultdict[object, dict[int, str]] = defaultdict(dict)
+        for day, team, note in (*notes, *((*one, "extra time") for one in planned)):
             if day not in cancelled:
-                found[day].add(team)
+                found[day][team] = note
         return found
 
-    def _column_url(self, run: Run) -> str:
-        one = run.tournament
-        if run.is_movable and self.visitor.manages:
-            return reverse("series:run", args=[self.series.pk, run.day.isoformat()])
-        return one.get_absolute_url() if one and (one.started_at or self.visitor.manages) else ""
+    @cached_property
+    def _run_keys(self) -> list[int]:
+        return [one.run.started.pk if one.run.started else 0 for one in self.columns]
 
     def _has_pages(self, column: Column) -> bool:
         return column.results is not None or (self.visitor.manages and column.run.is_upcoming)
 
-    def _row(self, team: Team, prefixes: list[str]) -> Row:
-        is_own, path = team.pk == self.visitor.team, f"{team.pk}/"
-        shows_lateness = is_own or self.visitor.is_staff
-        cells = [
-            (column.cell(team.pk, shows_lateness=shows_lateness), prefix and prefix + path)
-            for column, prefix in zip(self.columns, prefixes, strict=True)
-        ]
-        total_url = self.totals.url + path if self.totals.url else ""
-        return Row(team, cells, self.totals.by_team.get(team.pk, Total()), total_url, is_own)
+    def _row(self, team: Team, line: Line, prefixes: list[str]) -> Row:
+        is_own, path, cells = team.pk == self.visitor.team, f"{team.pk}/", []
+        for column, prefix, run in zip(self.columns, prefixes, self._run_keys, strict=True):
+            if line.person is None:
+                cell = column.cell(team.pk, shows_lateness=is_own or self.visitor.is_staff)
+            elif run in line.marks:
+                cell = Cell(column.marks_text(line.marks[run]))
+            else:
+                cell = Cell(NONE if run in line.counted else "")
+            cells.append(
+                (cell, "" if line.person else prefix and prefix + path, run in line.counted)
+            )
+        return Row(team, cells, line, is_own and line.person is None)
 
 
-def _own_mark(grade: Grade, run: int) -> str:
-    """Grades that were released before version 0.15 have no marks by run."""
-    if grade.run_marks is None or run not in (grade.runs or ()):
-        return ""
-    mark: str = grade.run_marks.get(str(run), NONE)
-    return mark
+def _own_marks(grade: Grade, runs: list[int]) -> list[tuple[str, bool]]:
+    """Grades of earlier releases lack the marks by run, or the runs that count."""
+    counted = Basis.loads(grade.basis).counted(grade.most) if grade.basis else set()
+    known = grade.runs or () if grade.run_marks is not None else ()
+    return [
+        (grade.run_marks.get(str(run), NONE) if run in known else "", run in counted)
+        for run in runs
+    ]

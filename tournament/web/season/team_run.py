@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import groupby
+from typing import Any, cast
+from urllib.parse import urlencode
 
 from django.core.paginator import Page, Paginator
-from django.db.models import Case, Q, When
+from django.db.models import Case, Q, QuerySet, When
 from django.http import QueryDict
 
 from pacman_engine.match.text import ordinal
@@ -21,9 +24,10 @@ from tournament.domain.agents.active_version import active_versions
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.deadlines import format_moment
-from tournament.domain.tournaments.models import Extension, Job, PlannedExtension
+from tournament.domain.tournaments.models import Entry, Extension, Job, PlannedExtension, Tournament
 from tournament.domain.tournaments.selectors import jobs_of
 from tournament.domain.tournaments.states import EntryState
+from tournament.results.standings.aggregates import COUNTS_FOR
 from tournament.web.agents.team_results import PairingResult, pairing_results
 from tournament.web.extensions.rows import ExtraTimeRow, rows_of_source
 from tournament.web.tournaments.team_rows import TeamRow, team_rows
@@ -31,6 +35,7 @@ from tournament.web.tournaments.team_rows import TeamRow, team_rows
 from .table import Visitor
 
 PER_PAGE = 20
+OTHERS = "others"
 
 
 @dataclass(frozen=True)
@@ -79,27 +84,80 @@ class TeamRun:
     def search(self) -> str:
         return self.query.get("q", "").strip()[:100]
 
+    @property
+    def shows_others(self) -> bool:
+        """True for the list of the pairings that are not part of the team's results."""
+        return self.query.get("show") == OTHERS
+
+    @cached_property
+    def filters(self) -> list[dict[str, Any]]:
+        others = self._jobs(others=True).count()
+        return [
+            {
+                "url": "?#pairings",
+                "word": "Counted",
+                "count": None,
+                "current": not self.shows_others,
+            },
+            {
+                "url": f"?show={OTHERS}#pairings",
+                "word": "Not counted",
+                "count": others,
+                "current": self.shows_others,
+            },
+        ] * bool(others)
+
     @cached_property
     def page(self) -> Page[Job] | None:
         """The pairings by opponent, or None if the team has not entered."""
         if self.run.started is None or self._result is None:
             return None
-        entry = self.run.started.entries.get(team=self.team)
-        jobs = jobs_of(self.run.started.in_full()).filter(Q(first=entry) | Q(second=entry))
+        jobs, rounds = self._jobs(others=self.shows_others), self.run.started.rounds
         if self.search:
             others = self.team.course.teams.exclude(pk=self.team.pk)
             named = folding.search(others, ["name"], self.search)
             jobs = jobs.filter(Q(first__team__in=named) | Q(second__team__in=named))
         opponent = Case(
-            When(first=entry, then="second__team__name_key"),
+            When(first__team=self.team, then="second__team__name_key"),
             default="first__team__name_key",
         )
-        ordered = jobs.order_by(opponent, "round", "pk")
-        return Paginator(ordered, PER_PAGE).get_page(self.query.get("page"))
+        ordered = jobs.prefetch_related("first_replaced__agent", "second_replaced__agent")
+        ordered = ordered.order_by(opponent, "round", "pk")
+        return Paginator(ordered, PER_PAGE // rounds * rounds).get_page(self.query.get("page"))
 
     @property
-    def pairings(self) -> list[PairingResult]:
-        return pairing_results(self.team, self.page or ())
+    def page_query(self) -> str:
+        return urlencode({"q": self.search, "show": OTHERS * self.shows_others})
+
+    @property
+    def opponents(self) -> list[tuple[Team, list[tuple[PairingResult, str]]]]:
+        """Each opponent's pairings, with their notes."""
+        groups = groupby(pairing_results(self.team, self.page or ()), lambda one: one.opponent)
+        return [(team, [(one, self._note(one)) for one in own]) for team, own in groups]
+
+    def _jobs(self, *, others: bool) -> QuerySet[Job]:
+        run = cast(Tournament, self.run.started)
+        first, second = Q(first=self._entry), Q(second=self._entry)
+        own = (first & COUNTS_FOR["first"]) | (second & COUNTS_FOR["second"])
+        return jobs_of(run.in_full()).filter(first | second, ~own if others else own)
+
+    @cached_property
+    def _entry(self) -> Entry:
+        return Entry.objects.get(tournament=self.run.started, team=self.team)
+
+    def _note(self, pairing: PairingResult) -> str:
+        """Classmates learn for whom a pairing counts, but not why."""
+        job, own = pairing.job, self._entry
+        if pairing.note or pairing.counts:
+            return pairing.note
+        if removed := next((one for one in (job.first, job.second) if not one.is_active), None):
+            return f"{removed.team} was {removed.state}."
+        replaced = job.first_replaced if job.first_id == own.pk else job.second_replaced
+        if not (self.visitor.is_staff or self.visitor.team == self.team.pk):
+            return f"It is not part of the results of {self.team}."
+        if replaced:
+            return f"Played by v{replaced.agent.version}, which v{own.agent.version} has replaced."
+        return f"It was added for {pairing.opponent}, and counts only for that team."
 
     @cached_property
     def line(self) -> TeamRow | None:

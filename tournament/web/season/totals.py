@@ -3,66 +3,148 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import NamedTuple
+from collections.abc import Collection, Mapping
+from decimal import Decimal
+from functools import cached_property
+from itertools import chain
+from typing import NamedTuple, cast
 
 from django.urls import reverse
 
 from pacman_engine.match.text import ordinal
+from tournament.classroom.grades.basis import Basis
 from tournament.classroom.grades.comparison.overview import Overview
 from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.marks.text import plain
 from tournament.classroom.series.models import Series
 from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.models import Entry
+from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.season import average_ranks
 
 from .cells import NONE
 
+COUNTED_RULE = (
+    "A grade is the average of the highlighted runs, where a missed run is worth 0."
+    " Hidden runs count once they are released."
+)
+_NO_BASIS = Basis({}, 1)
+
 
 class Total(NamedTuple):
-    """`order` is lower for a better team. `change` says what a release would do to the grade."""
+    """`change` says what a release would do to the grade, and `note` why it is no average."""
 
     text: str = NONE
-    order: float = float("inf")
     change: str = ""
+    note: str = ""
 
 
-class Totals(NamedTuple):
-    heading: str
-    note: str
-    by_team: dict[int, Total]
-    url: str = ""  # followed by a team's ID
-    rule: str = ""
+class Line(NamedTuple):
+    """A team's total or a student's. `counted` and `marks` are keyed by the runs' IDs."""
+
+    total: Total = Total()
+    url: str = ""
+    counted: Collection[int] = ()
+    marks: Mapping[int, Decimal] = {}
+    person: Enrolment | None = None
 
 
-def of_ranks(series: Series) -> Totals:
-    ranks = {team: float(rank) for team, rank in average_ranks(series.pk).items()}
-    found = {team: Total(f"{rank:.1f}", rank) for team, rank in ranks.items()}
-    rule = f"In the average rank, a missed run counts as last place ({ordinal(len(found))})."
-    return Totals("Average", "rank", found, rule=rule if found else "")
+class RankTotals:
+    """`order` is lower for a better team."""
+
+    heading, note = "Average", "rank"
+
+    def __init__(self, series: Series) -> None:
+        self.order = {team: float(rank) for team, rank in average_ranks(series.pk).items()}
+        last = ordinal(len(self.order))
+        self.rule = (
+            f"In the average rank, a missed run counts as last place ({last})."
+            if self.order
+            else ""
+        )
+
+    def lines(self, teams: Collection[int]) -> dict[int, list[Line]]:
+        return {one: [Line(Total(f"{self.order[one]:.1f}"))] for one in self.order.keys() & teams}
 
 
-def of_grades(overview: Overview, *, is_current: bool) -> Totals:
-    """A team has the grades of its present members. If those differ, it shows their range."""
-    grading, members = overview.grading, defaultdict(list)
-    enrolled = Enrolment.objects.filter(course=grading.course_id)
-    placed = enrolled.filter(user__memberships__course=grading.course_id)
-    for person, team in placed.values_list("pk", "user__memberships__team") if is_current else ():
-        if person in overview.cells:
-            members[team].append(overview.cells[person])
-    note = "so far" if overview.is_provisional else f"of {plain(grading.most)}"
-    url = reverse("grades:team_override", args=[grading.pk, 0]).removesuffix("0/")
-    return Totals("Grade", note, {team: _grade(own) for team, own in members.items()}, url)
+class GradeTotals:
+    """A team has the grades of its present members."""
+
+    heading = "Grade"
+
+    def __init__(self, overview: Overview, *, is_current: bool) -> None:
+        self._grading = grading = overview.grading
+        self.note = "so far" if overview.is_provisional else f"of {plain(grading.most)}"
+        self._cells, self._members = overview.cells, defaultdict(list)
+        enrolled = Enrolment.objects.filter(course=grading.course_id)
+        placed = enrolled.filter(user__memberships__course=grading.course_id)
+        for person, team in (
+            placed.values_list("pk", "user__memberships__team") if is_current else ()
+        ):
+            if (cell := self._cells.get(person)) and cell.latest:
+                self._members[team].append(person)
+        self.order = {
+            team: -max(float(self._latest(one).value) for one in people)
+            for team, people in self._members.items()
+        }
+        self.rule = COUNTED_RULE if self.order else ""
+
+    def lines(self, teams: Collection[int]) -> dict[int, list[Line]]:
+        """Return each team's line, followed by those of the members who have another grade.
+
+        A team has the grade of a member who played exactly its runs, so that its row adds up.
+        """
+        members = {team: self._members[team] for team in self._members.keys() & teams}
+        stored = self._grading.calculated.filter(person__in=list(chain(*members.values())))
+        texts = dict(stored.exclude(basis="").values_list("person", "basis"))
+        distinct = {text: Basis.loads(text) for text in set(texts.values())}
+        bases = defaultdict(lambda: _NO_BASIS, {one: distinct[texts[one]] for one in texts})
+        runs = {run for basis in distinct.values() for run in basis.runs}
+        entered = Entry.objects.filter(team__in=members, tournament__in=runs)
+        entries = defaultdict(set)
+        for team, entry in entered.exclude(state=EntryState.WITHDRAWN).values_list("team", "pk"):
+            entries[team].add(entry)
+        found, others = {}, {}
+        for team, people in members.items():
+            typical = [
+                one
+                for one in people
+                if one not in texts or _entries_of(bases[one]) == entries[team]
+            ]
+            first = min(typical, key=lambda one: bool(self._total(one).note), default=None)
+            own = self._line(first, bases[first]) if first else Line(Total(""))
+            found[team] = [own._replace(url=self._urls[0].format(team))]
+            others |= {one: team for one in people if self._total(one).text != own.total.text}
+        for one in Enrolment.objects.filter(pk__in=others).select_related("user"):
+            line = self._line(one.pk, bases[one.pk])
+            found[others[one.pk]].append(
+                line._replace(url=self._urls[1].format(one.pk), person=one)
+            )
+        return found
+
+    @cached_property
+    def _urls(self) -> list[str]:
+        names = ("grades:team_override", "grades:override")
+        return [
+            reverse(one, args=[self._grading.pk, 0]).removesuffix("0/") + "{}/" for one in names
+        ]
+
+    def _latest(self, person: int) -> Cell:
+        return cast(Cell, self._cells[person].latest)
+
+    def _line(self, person: int, basis: Basis) -> Line:
+        most = self._grading.most
+        return Line(self._total(person), "", basis.counted(most), basis.played(most))
+
+    def _total(self, person: int) -> Total:
+        old, new, change = self._cells[person], self._latest(person), ""
+        if new.is_excused:
+            return Total("Excused", note="by staff")
+        if new is not old and new.most == old.most and not old.is_excused:
+            change = "up" if new.value > old.value else "down"
+        note = "override" if new.is_overridden else "kept" if old.is_kept else ""
+        return Total(f"{new.value:.2f}", change, note)
 
 
-def _grade(cells: list[Cell]) -> Total:
-    values = sorted({one.latest.value for one in cells if one.latest and not one.latest.is_excused})
-    if not values:
-        return Total("Excused") if any(one.is_excused for one in cells) else Total()
-    text = NONE.join(f"{one:.2f}" for one in dict.fromkeys((values[0], values[-1])))
-    changes = {
-        "up" if one.upcoming.value > one.value else "down"
-        for one in cells
-        if one.upcoming and not (one.upcoming.is_excused or one.is_excused)
-        if one.upcoming.most == one.most
-    }
-    return Total(text, -float(values[-1]), "down" if "down" in changes else "".join(changes))
+def _entries_of(basis: Basis) -> set[int]:
+    return {one.entry for one in basis.runs.values() if one.entry}

@@ -1,10 +1,11 @@
-"""Views of the season table, of one of its future runs, and of one of its cells."""
+"""Views of the season table, of the menu of a future run, and of one of its cells."""
 
 from __future__ import annotations
 
 from datetime import date
 from typing import Any
 
+from django import forms
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
@@ -19,22 +20,26 @@ from tournament.classroom.grades.selectors import own_grades
 from tournament.classroom.series import single_runs
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.season import Run, run_on, runs_of, skipped_days
-from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.agenda import Agenda, first_step
 from tournament.web.common.current_course import current_access
+from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.extensions.forms import ExtraTimeForm
 from tournament.web.extensions.granting import grant, has_published_code
 from tournament.web.grades.column_status import status_context
 from tournament.web.tournaments.frame import render_tab
 
-from . import totals
-from .forms import MoveForm
 from .table import SeasonTable, Visitor
 from .team_run import TeamRun
+from .totals import GradeTotals, RankTotals
 
 RANKS = "ranks"
+
+
+class MoveForm(forms.Form):
+    to = forms.DateField(label="New date")
 
 
 @require_safe
@@ -46,20 +51,32 @@ def table(request: HttpRequest, pk: int) -> HttpResponse:
     gradings = list(series.gradings.all()) if visitor.is_staff else []
     grading = _shown_column(gradings, runs, request.GET.get("column", ""))
     context: dict[str, Any] = {"skipped": skipped_days(series) if visitor.manages else []}
+    last: GradeTotals | RankTotals
     if grading:
         grading.loaded_sources = source_tournaments(grading)
         is_current, overview = calculated.catch_up(grading), Overview(grading)
-        last = totals.of_grades(overview, is_current=is_current)
+        last = GradeTotals(overview, is_current=is_current)
         context |= {"grading": grading, "lines": description.describe(grading)}
         pending = {"is_pending": has_results}
         context |= status_context(request, overview) if is_current else pending
     else:
-        last = totals.of_ranks(series)
+        last = RankTotals(series)
     released = own_grades(user, series.course) if user and not visitor.is_staff else []
     own = [one for one in released[::-1] if one.grading.series_id == series.pk]
+    context |= _next_step(request, series, context) if visitor.manages else {}
     context["table"] = season = SeasonTable(series, runs, visitor, request.GET, last, grading, own)
     context["views"] = _views(season, gradings) if has_results else []
     return render_tab(request, series, "overview", "season/table.html", **context)
+
+
+def _next_step(request: HttpRequest, series: Series, status: dict[str, Any]) -> dict[str, Any]:
+    agenda = Agenda(request)
+    if step := first_step(agenda.decisions(series.pk)):
+        return {"step": step}
+    if agenda.is_release_due(series):
+        return {"is_release_due": True}
+    sent = status.get("sent")
+    return {"is_send_due": not sent or sent.needs_action, "is_export_due": agenda.is_export_due}
 
 
 def _shown_column(gradings: list[Grading], runs: list[Run], wanted: str) -> Grading | None:
@@ -81,32 +98,20 @@ def _views(season: SeasonTable, gradings: list[Grading]) -> list[dict[str, Any]]
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def future_run(request: SignedInRequest, pk: int, day: str) -> HttpResponse:
-    """Move, skip or restore a run. A run that has started leads to its own page."""
+    """Move, skip or restore a run. The forms are in the season table."""
     series, when = _series(pk), _day(day)
-    form = MoveForm(request.POST if "move" in request.POST else None, initial={"to": when})
-    problem = ""
-    if request.method == "POST" and not form.errors:
-        try:
-            _change_run(request, series, when, form)
-        except Refusal as refusal:
-            problem = str(refusal)
-        else:
-            return redirect(series.season_url)
-    run = run_on(series, when)
-    if not (run.is_movable if run else when in skipped_days(series)):
-        messages.error(request, problem or ("" if run else f"There is no run on {when:%-d %B}."))
-        own_page = run.tournament if run and not problem else None
-        return redirect(own_page or series.season_url)
-    deadline = format_moment((run and run.deadline) or series.moment(when), series.course.zone)
-    context: dict[str, Any] = {"series": series, "run": run, "day": when, "deadline": deadline}
-    context |= {"form": form, "problem": problem}
-    return render(request, "season/run.html", context, status=422 if request.POST else 200)
+    if request.method == "POST":
+        with flash_result(request):
+            _change_run(request, series, when)
+    elif (run := run_on(series, when)) and run.started:
+        return redirect(run.started)
+    return redirect(series.season_url)
 
 
-def _change_run(request: SignedInRequest, series: Series, day: date, form: MoveForm) -> None:
+def _change_run(request: SignedInRequest, series: Series, day: date) -> None:
     name, actor = f"The run of {day:%-d %B}", request.user
-    if form.is_bound:
-        to = form.cleaned_data["to"]
+    if "move" in request.POST:
+        to = validated_data(MoveForm(request.POST))["to"]
         warnings = single_runs.move(series=series, day=day, to=to, actor=actor)
         done = f"{name} was moved to {format_moment(series.moment(to), series.course.zone)}."
     elif "skip" in request.POST:

@@ -11,7 +11,6 @@ from django.utils import timezone
 from django.utils.functional import cached_property, lazy
 
 from tournament.classroom.series.models import MAX_NAME, Series
-from tournament.classroom.series.month_grid import MonthGrid, month_grid
 from tournament.classroom.series.schedule_text import MAX_DAYS, TOO_LONG, read_dates, write_dates
 from tournament.classroom.series.schedule_warnings import window_clash
 from tournament.domain.accounts.names import clean_title, same_name_key
@@ -70,21 +69,21 @@ class SeriesForm(TournamentForm):
         max_length=5000,
     )
     without = forms.CharField(
-        label="Skip dates",
-        help_text="For example: 2026-12-24 to 2027-01-06, or Dec 24 - Jan 6",
+        label="Holidays",
+        help_text="As in 25 Mar, Dec 24 - Jan 6",
         required=False,
         max_length=5000,
     )
     publish_weekday = forms.TypedChoiceField(
         label="Day of the release",
-        help_text="Releases the results of the runs that have finished by then.",
+        help_text="For the runs that have finished by then.",
         choices=list(enumerate(day_name)),
         coerce=int,
         empty_value=None,
         required=False,
     )
     publish_time = forms.TimeField(
-        label="Time of the weekly release", initial=time(9), required=False, widget=_time_input()
+        label="Time of the release", initial=time(9), required=False, widget=_time_input()
     )
 
     def __init__(
@@ -111,8 +110,12 @@ class SeriesForm(TournamentForm):
         )
 
     @cached_property
-    def calendar(self) -> MonthGrid | None:
-        return month_grid(self.dates) if self.dates else None
+    def run_days(self) -> list[date]:
+        """The future dates, including those of drafts that were kept outside the schedule."""
+        if self.dates is None:
+            return []
+        drafts = self.dates.open_drafts.values_list("night", flat=True) if self.dates.pk else ()
+        return sorted({*self.dates.days_from(timezone.now()), *filter(None, drafts)})
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
@@ -151,7 +154,7 @@ class SeriesForm(TournamentForm):
         ]
         found = {
             "These dates have passed and will not be played": past,
-            "These skip dates are outside the schedule and have no effect": outside,
+            "These holidays are outside the schedule and have no effect": outside,
         }
         return [f"{text}: {write_dates(days)}." for text, days in found.items() if days]
 

@@ -3,7 +3,6 @@ from django.urls import path
 from tournament.web.deletion.views import delete_repeating
 from tournament.web.release import views as release
 from tournament.web.season import views as season
-from tournament.web.tournaments.views import teams
 
 from . import views
 
@@ -17,7 +16,7 @@ urlpatterns = [
     path("series/<int:pk>/results/", views.to_season, name="results"),
     path("series/<int:pk>/settings/", views.settings, name="settings"),
     path("series/<int:pk>/edit/", views.edit, name="edit"),
-    path("series/<int:pk>/teams/", teams.of_series, name="teams"),
+    path("series/<int:pk>/teams/", views.teams, name="teams"),
     path("series/<int:pk>/release/", release.of_series, name="release"),
     path("series/<int:pk>/end/", views.end, name="end"),
     path("series/<int:pk>/delete/", delete_repeating, name="delete"),

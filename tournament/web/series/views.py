@@ -22,6 +22,7 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.private_courses import private_course_page
+from tournament.web.extensions import views as extension_views
 from tournament.web.tournaments.form_summary import form_summary
 from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.views import settings as settings_views
@@ -74,7 +75,6 @@ def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> Htt
     columns = list(series.gradings.select_related("series"))
     rules = describe_all(columns)
     context["columns"] = [(one, rules[one.pk]) for one in columns]
-    context["is_release_due"] = False  # the form has the main button
     response = render_tab(request, series, "settings", "series/settings.html", **context)
     response.status_code = 422 if context["layout"].form_with_errors else 200
     return response
@@ -97,7 +97,7 @@ def _kept_runs_warning(series: Series) -> str:
     return (
         f"These runs are kept even if you end the schedule or skip their dates: {'; '.join(runs)}."
         " Each has its own deadline, extra time or grades. To cancel one of them,"
-        " open its page."
+        " select its date in the season table."
     )
 
 
@@ -130,6 +130,14 @@ def _overrides_warning(series: Series) -> str:
 @requires(Resource.STAFF)
 def to_season(request: HttpRequest, pk: int) -> HttpResponse:
     return redirect(_series(pk).season_url)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def teams(request: SignedInRequest, pk: int) -> HttpResponse:
+    """Serve the links and forms of the tab that the season table has replaced."""
+    url = _series(pk).season_url
+    return extension_views.give(request, back=url) if request.method == "POST" else redirect(url)
 
 
 @require_POST

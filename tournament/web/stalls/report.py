@@ -52,23 +52,28 @@ def site_stalls() -> list[Stall]:
     return found
 
 
-def course_stalls(course: Course, queues: list[Backlog]) -> list[Stall]:
+def course_stalls(
+    course: Course, queues: list[Backlog], known: list[Tournament] | None = None
+) -> list[Stall]:
     """Return a course's stuck work, including stalls in the shared background queues.
 
-    `queues` is the result of `backlog.unfinished`.
+    `queues` is the result of `backlog.unfinished`. `known` includes all unfinished tournaments.
     """
-    return [*background.stalls(queues), *master_stalls(course, queues)]
+    return [*background.stalls(queues), *master_stalls(course, queues, known)]
 
 
-def master_stalls(course: Course, queues: list[Backlog] | None = None) -> list[Stall]:
+def master_stalls(
+    course: Course, queues: list[Backlog] | None = None, known: list[Tournament] | None = None
+) -> list[Stall]:
     """Return the stalls in the work that the master process does for a course.
 
-    `queues` is as for `course_stalls`, and saves a query.
+    `queues` and `known` are as for `course_stalls`, and each saves a query.
     """
     if course.archived_at:
         return []
-    active = course.tournaments.filter(state__in=(*UPCOMING_STATES, TournamentState.RUNNING))
-    due = {tournament: _due_since(tournament) for tournament in active}
+    states = (*UPCOMING_STATES, TournamentState.RUNNING)
+    active = course.tournaments.filter(state__in=states) if known is None else known
+    due = {one: _due_since(one) for one in active if one.state in states}
     others = master_tasks(course, queues)
     waiting = [name for one, since in due.items() for name in _overdue(one.name, since)]
     waiting += [name for task in others for name in _overdue(task.name, task.since)]

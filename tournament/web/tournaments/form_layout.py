@@ -1,7 +1,12 @@
-"""The arrangement of the tournament form's fields, for `tournaments/_form.html`."""
+"""The arrangement of the tournament form's fields, for `tournaments/_form.html`.
+
+The form for a new tournament has only the settings that most people choose. It carries the others
+in hidden fields, unless they differ from their defaults, as those of a copy can.
+"""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
@@ -9,72 +14,86 @@ from itertools import groupby
 
 from django.forms import BoundField, Form
 
-from tournament.classroom.series.month_grid import MonthGrid
+from tournament.core.plurals import listed
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.late_rate import rate_sentence
-from tournament.domain.tournaments.settings_table import SETTINGS, Kind, Section, Setting
-from tournament.domain.tournaments.visibility_settings import VISIBILITY
+from tournament.domain.tournaments.settings_table import (
+    GAME,
+    IN_SECTION,
+    SETTINGS,
+    Kind,
+    Section,
+)
+from tournament.web.common.form_fields import posted_texts
 from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
-from tournament.web.tournaments.forms import TournamentForm
+from tournament.web.tournaments.forms import ALL, TournamentForm
 
+OWN_GAME = "game"
+"""The value of `preview` that asks for the fields of the game."""
+MAX_DATES = 20
 _NUMBERS = (Kind.INTEGER, Kind.SECONDS, Kind.POINTS)
-_PLACED_BY_THE_PAGE = ("name", "submissions_close_at", "late_hours", *VISIBILITY)
-_OTHER_ADVANCED_FIELDS = {
-    Section.TEAMS: ("field",),
-    Section.SCHEDULE: ("first_day", "without", "also"),
-    Section.VISIBILITY: ("frozen_at", "publish_time", "release_all_at"),
+_FORMAT = IN_SECTION[Section.FORMAT]
+_RARE = {
+    "Points": IN_SECTION[Section.POINTS],
+    "Teams": ("field", *IN_SECTION[Section.TEAMS]),
+    "Schedule": (*IN_SECTION[Section.SCHEDULE], "also"),
+    "Results": (*IN_SECTION[Section.RESULTS], "release_all_at"),
+    "Computing": IN_SECTION[Section.COMPUTING],
 }
+_CSS_CLASSES = {"Points": "of-points", "release_all_at": "if-weekly"}
 
 
 @dataclass(frozen=True)
 class SettingRow:
-    """A setting's field, and the help that follows a few of the fields."""
+    """A field, and the help that follows a few of the fields."""
 
     form: TournamentForm
-    setting: Setting
+    name: str
 
     @property
     def field(self) -> BoundField:
-        return self.form[self.setting.name]
+        return self.form[self.name]
+
+    @property
+    def is_number(self) -> bool:
+        return self.name in SETTINGS and SETTINGS[self.name].kind in _NUMBERS
 
     @property
     def css_class(self) -> str:
-        classes = []
-        if self.field.use_fieldset:
-            classes.append("choices choices-one" if self.setting.choices else "choices")
-        if self.setting.name == "starts_itself":
-            classes.append("if-once")
-        return " ".join(filter(None, (*classes, self.setting.css_class)))
+        own = SETTINGS[self.name].css_class if self.name in SETTINGS else ""
+        own = _CSS_CLASSES.get(self.name, own)
+        if not self.field.use_fieldset:
+            return own
+        return f"choices {own}" + " choices-one" * (self.field.widget_type == "radioselect")
 
     @property
     def lacks_baselines(self) -> bool:
-        return self.setting.name == "baselines" and not self.form.choices.offered["baselines"]
-
-    @property
-    def links_to_layouts(self) -> bool:
-        return self.setting.name == "layouts"
+        return self.name == "baselines" and not self.form.choices.offered["baselines"]
 
     @property
     def warnings(self) -> list[str]:
-        return self.form.notes if self.setting.name == "backend" else []
+        return self.form.notes if self.name == "backend" else []
 
 
 @dataclass(frozen=True)
 class FoldedSection:
-    """A section under *Advanced*. The file `template` renders its contents."""
-
-    id: str
     title: str
-    template: str
-    has_errors: bool
-    rows: Sequence[SettingRow] = ()
-    css_class: str = "more"
+    rows: Sequence[SettingRow]
+    is_open: bool
+
+    @property
+    def id(self) -> str:
+        return self.title.lower()
+
+    @property
+    def css_class(self) -> str:
+        return _CSS_CLASSES.get(self.title, "")
 
     @property
     def groups(self) -> list[tuple[bool, list[SettingRow]]]:
         """The rows, in runs that are either all numbers (True) or all other fields (False)."""
-        runs = groupby(self.rows, lambda row: row.setting.kind in _NUMBERS)
-        return [(are_numbers, list(rows)) for are_numbers, rows in runs]
+        return [(key, list(rows)) for key, rows in groupby(self.rows, lambda row: row.is_number)]
 
 
 @dataclass(frozen=True)
@@ -90,12 +109,13 @@ class FormLayout:
         return isinstance(self.form, SeriesForm)
 
     @property
-    def has_deadline(self) -> bool:
-        return "submissions_close_at" in self.form.fields
+    def is_new_knockout(self) -> bool:
+        """A preset decides this. Later, *Settings* can change to and from any format."""
+        return self.marks is not None and self.form.value("system") == System.KNOCKOUT
 
     @property
-    def has_run_dates(self) -> bool:
-        return "at" in self.form.fields
+    def has_knockout_fields(self) -> bool:
+        return self.marks is None or self.is_new_knockout
 
     @property
     def series_rate(self) -> str:
@@ -105,22 +125,14 @@ class FormLayout:
         return rate_sentence(run) if run and is_graded else ""
 
     @property
-    def has_weekly_release(self) -> bool:
-        return "publish_time" in self.form.fields
+    def dates(self) -> str:
+        days = self.form.run_days if isinstance(self.form, SeriesForm) else []
+        return f"Runs: {listed([f'{day:%-d %b}' for day in days], MAX_DATES)}." if days else ""
 
     @property
-    def has_choice_of_computers(self) -> bool:
-        return "computed_by" in self.form.fields
-
-    @property
-    def calendar(self) -> MonthGrid | None:
-        return self.form.calendar if isinstance(self.form, SeriesForm) else None
-
-    @property
-    def previews(self) -> str:
-        """The IDs of the elements that a script updates while the form is filled in."""
-        marks = " marks-preview" if self.marks else ""
-        return f"summary seeding{' dates' if self.has_run_dates else ''}{marks}"
+    def suggested_rounds(self) -> str:
+        """JSON for the script that fills in *Rounds* when the format changes."""
+        return json.dumps({one: self.form.suggested_rounds(one) for one in System.values})
 
     @property
     def form_with_errors(self) -> Form | None:
@@ -132,22 +144,39 @@ class FormLayout:
             None,
         )
 
-    @property
-    def has_advanced_errors(self) -> bool:
-        has_marks_errors = bool(self.marks and self.marks.has_advanced_errors)
-        return has_marks_errors or any(map(self._has_errors, Section))
+    @cached_property
+    def has_own_game(self) -> bool:
+        form = self.form
+        return self._edits_game or bool(form.game_fields.differences(form.choices.game_fields))
 
     @property
+    def _edits_game(self) -> bool:
+        return self.form.data.get("preview") == OWN_GAME or bool(self.form.errors.keys() & GAME)
+
+    @cached_property
     def sections(self) -> list[FoldedSection]:
-        return [
-            self._section(Section.FORMAT, "format", "Format and rules", "_settings.html"),
-            self._section(Section.TEAMS, "participants", "Teams", "_form_teams.html"),
-            self._section(Section.SCHEDULE, "schedule", "Schedule", "_form_schedule.html"),
-            self._section(Section.VISIBILITY, "visibility", "Results", "_form_results.html"),
-            *self._marks_sections(),
-            self._section(Section.COMPUTING, "computing", "Computing", "_form_computing.html"),
-            self._section(Section.LIMITS, "time-limits", "Time limits", "_form_limits.html"),
+        errors = self.form.errors.keys()
+        shown = {} if self.is_new_knockout and not errors & _FORMAT else {"Format": _FORMAT}
+        shown |= {
+            title: names
+            for title, names in _RARE.items()
+            if self.marks is None or any(map(self._is_set, names))
+        }
+        found = [
+            FoldedSection(title, self._rows(names), bool(errors & names))
+            for title, names in shown.items()
         ]
+        if self.has_own_game:
+            found.append(FoldedSection("Game", self._rows(GAME), self._edits_game))
+        return found
+
+    @property
+    def hidden_values(self) -> list[tuple[str, str]]:
+        names = [*_FORMAT, *GAME, *(name for names in _RARE.values() for name in names)]
+        names += ["late_hours"] if self.is_new_knockout else []
+        shown = {row.name for section in self.sections for row in section.rows}
+        rows = (row for row in self._rows(names) if row.name not in shown)
+        return [(row.name, text) for row in rows for text in posted_texts(row.field)]
 
     @property
     def native_teams_note(self) -> str:
@@ -164,25 +193,14 @@ class FormLayout:
             f" provide. {consequence}"
         )
 
-    @cached_property
-    def _rows(self) -> dict[Section, list[SettingRow]]:
-        """The advanced fields of each section, in the order of the table of settings."""
-        rows: dict[Section, list[SettingRow]] = {section: [] for section in Section}
-        for name, setting in SETTINGS.items():
-            if name in self.form.fields and name not in _PLACED_BY_THE_PAGE:
-                rows[setting.section].append(SettingRow(self.form, setting))
-        return rows
+    def _rows(self, names: Sequence[str]) -> list[SettingRow]:
+        return [SettingRow(self.form, name) for name in names if name in self.form.fields]
 
-    def _has_errors(self, section: Section) -> bool:
-        names = [row.setting.name for row in self._rows[section]]
-        return bool(self.form.errors.keys() & {*names, *_OTHER_ADVANCED_FIELDS.get(section, ())})
-
-    def _section(self, section: Section, key: str, title: str, file: str) -> FoldedSection:
-        template = f"tournaments/{file}"
-        return FoldedSection(key, title, template, self._has_errors(section), self._rows[section])
-
-    def _marks_sections(self) -> list[FoldedSection]:
-        if self.marks is None:
-            return []
-        template, has_errors = "tournaments/_form_marks.html", self.marks.has_advanced_errors
-        return [FoldedSection("grading", "Marks", template, has_errors, css_class="more if-graded")]
+    def _is_set(self, name: str) -> bool:
+        if name not in self.form.fields:
+            return False
+        usual = {"field": ALL, "starts_itself": True}.get(
+            name, self.form.choices.defaults.get(name)
+        )
+        field = self.form[name]
+        return bool(field.errors) or field.field.has_changed(usual, field.value())

@@ -65,9 +65,9 @@ def _has_qualification(form: TournamentForm) -> bool:
 
 def _when(form: TournamentForm) -> str:
     if isinstance(form, SeriesForm):
-        if not (form.dates and form.calendar and form.calendar.upcoming):
+        if not (form.dates and form.run_days):
             return ", but no future date is chosen"
-        schedule, runs = describe_schedule(form.dates), len(form.calendar.upcoming)
+        schedule, runs = describe_schedule(form.dates), len(form.run_days)
         return f" {schedule[0].lower()}{schedule[1:]} ({counted(runs, 'run')})"
     deadline = _moment(form, "submissions_close_at")
     if deadline and form.value("starts_itself"):

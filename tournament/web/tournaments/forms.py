@@ -28,6 +28,7 @@ from tournament.domain.tournaments.settings_table import (
     GAME,
     KNOCKOUT,
     LIMITS,
+    MAX_ROUNDS,
     SCORING,
     SETTINGS,
     Backend,
@@ -119,6 +120,13 @@ class TournamentForm(ReleaseFields):
         teams = self.choices.count_teams(**self._selected(self.value))
         jobs = Schedule(*map(self.value, SCHEDULE)).jobs(*teams)
         return WorstCase.of(jobs=jobs, length=int(self.value("length")), limits=limits)
+
+    def suggested_rounds(self, system: str) -> int:
+        """Return enough rounds to leave one Swiss team unbeaten, or to play every layout."""
+        if system == System.SWISS:
+            return max(3, (self.choices.ready_teams[0] - 1).bit_length())
+        layouts = len(self.choices.game_fields.layouts)
+        return min(MAX_ROUNDS, -(-layouts // 2)) if system == System.BASELINES else 1
 
     @property
     def game_fields(self) -> GameFields:

@@ -25,6 +25,7 @@ from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common.access import may
+from tournament.web.common.agenda import Agenda
 from tournament.web.stalls import report
 from tournament.web.tournaments.progress_header import ProgressHeader
 from tournament.web.tournaments.summary import (
@@ -43,11 +44,7 @@ _RESULTS = {
     "jobs": ("Pairings", "jobs/"),
     "numbers": ("Statistics", "statistics/"),
 }
-_SERIES = {
-    "overview": ("Season", "season/"),
-    "teams": ("Teams and extra time", "teams/"),
-    "settings": ("Settings", "settings/"),
-}
+_SERIES = {"overview": ("Season", "season/"), "settings": ("Settings", "settings/")}
 _STAFF_RESULTS = {"similar": ("Code similarity", "similar/"), "audit": ("Activity log", "audit/")}
 
 
@@ -73,13 +70,16 @@ def render_tab(
         if source.is_knockout and tab == "overview":  # the bracket, as far as it is revealed
             return render(request, template, shared | context | {"is_hidden": True})
         return render(request, "tournaments/results_hidden.html", shared)
-    if is_staff:
+    overview = {"overview": ("Bracket" if source.is_knockout else "Standings", "")}
+    if is_staff and source.series_id:  # The season table has a run's teams, grades and menu.
+        if source.started_at:
+            shared["tables"] = _links(source, overview | _RESULTS | _STAFF_RESULTS, tab)
+    elif is_staff:
         shared["tabs"] = _staff_tabs(request, source, tab, schemes)
         if source.started_at and tab in (tables := _RESULTS | _STAFF_RESULTS):
             shared["tables"] = _links(source, tables, tab)
     else:
-        overview = "Bracket" if source.is_knockout else "Standings"
-        shared["tabs"] = _links(source, {"overview": (overview, "")} | _RESULTS, tab)
+        shared["tabs"] = _links(source, overview | _RESULTS, tab)
     return render(request, template, shared | context)
 
 
@@ -100,7 +100,9 @@ def header_context(
             *selectors.tournament_todos(tournament, context["progress_header"].progress),
         ]
         if tournament.started_at:
-            context |= _release_button(tournament, schemes or []) | _projector_button(tournament)
+            button = _release_button(tournament, schemes or [])
+            is_due = bool(button) and Agenda(request).is_release_due(tournament)
+            context |= button | {"is_release_due": is_due} | _projector_button(tournament)
     return context
 
 
@@ -126,11 +128,6 @@ def feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) -
     return reverse(name, args=[tournament.slug]) + (f"?{urlencode(query)}" if query else "")
 
 
-def tab_url(source: Source, name: str) -> str:
-    """Return the URL of "teams", "settings" or "release", which both kinds of source have."""
-    return f"{source.get_absolute_url()}{name}/"
-
-
 def _series_header(request: HttpRequest, series: Series, tab: str) -> dict[str, Any]:
     if not may(request, Resource.STAFF):
         return {"series": series, "lead": schedule_text(series)}
@@ -138,7 +135,7 @@ def _series_header(request: HttpRequest, series: Series, tab: str) -> dict[str, 
     context = {"series": series, "lead": series_summary(series, schemes)}
     if not may(request, Resource.MANAGE):
         return context
-    if series.nights.exclude(started_at=None).exists():
+    if tab == "overview" and series.nights.exclude(started_at=None).exists():
         context |= _release_button(series, schemes)
     return context | {"tabs": _links(series, _SERIES, tab)}
 
@@ -148,13 +145,10 @@ def _release_button(source: Source, schemes: list[Grading]) -> dict[str, Any]:
     hidden = list(release.hidden_runs(source).values_list("night", flat=True))
     if not (own or hidden):
         return {}
-    is_due = hidden or any(one.has_unpublished_changes or not one.published_at for one in own)
     what = ""
     if isinstance(source, Series) and hidden:
         what = counted(len(hidden), "run") if hidden[1:] else f"{hidden[0]:%-d %b}"
-    is_running = isinstance(source, Tournament) and source.state != TournamentState.FINISHED
-    button = {"release_url": tab_url(source, "release"), "released": what}
-    return button | {"is_release_due": bool(is_due) and not is_running}
+    return {"release_url": f"{source.get_absolute_url()}release/", "released": what}
 
 
 def _projector_button(tournament: Tournament) -> dict[str, Any]:
@@ -170,15 +164,14 @@ def _projector_button(tournament: Tournament) -> dict[str, Any]:
 def _staff_tabs(
     request: HttpRequest, tournament: Tournament, current: str, schemes: list[Grading]
 ) -> Links:
-    """A run has no tabs for its teams and grades, because the season table has both."""
-    manages, is_run = may(request, Resource.MANAGE), tournament.series_id is not None
+    manages = may(request, Resource.MANAGE)
     tabs = {"overview": ("Overview", "")}
-    if manages and not is_run:
+    if manages:
         tabs["teams"] = ("Teams and extra time", "teams/")
     if tournament.started_at:
         tabs["results"] = ("Results", "cross-table/")
     own = release.schemes_of(tournament, schemes)
-    if not is_run and (own or (manages and tournament.state != TournamentState.CANCELLED)):
+    if own or (manages and tournament.state != TournamentState.CANCELLED):
         tabs["grades"] = ("Grades", own[0].get_absolute_url() if own else "grades/")
     if manages:
         tabs["settings"] = ("Settings", "settings/")

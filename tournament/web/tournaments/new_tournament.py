@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from copy import deepcopy
 from typing import Any
 
 from django import forms
@@ -16,32 +15,26 @@ from tournament.classroom.series import services
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.settings_table import SETTINGS
+from tournament.domain.tournaments.formats import System
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import TournamentForm
 from tournament.web.tournaments.presets import Preset
-from tournament.web.tournaments.setting_fields import form_field
 
 ONCE, REPEATS = "once", "weekly"
 
 
 class _Switches(forms.Form):
-    repeat = forms.ChoiceField(
-        label="Schedule",
-        choices={ONCE: "Runs once", REPEATS: "Repeats"},
-        required=False,
-        widget=forms.RadioSelect,
-    )
+    repeat = forms.CharField(required=False, widget=forms.HiddenInput)
     graded = forms.BooleanField(label="Graded", required=False)
 
 
 class NewTournament:
     """The page's three forms: two switches, the settings and the marks.
 
-    The page has the fields of both schedules and of the marks, so that the switches need no
-    JavaScript. Only those that the switches select are validated and saved.
+    The page always has the fields of the marks, so that *Graded* needs no JavaScript. They are
+    validated and saved only if it is ticked.
     """
 
     def __init__(
@@ -55,24 +48,27 @@ class NewTournament:
         initial = {**preset.initial(course), **copied}
         form_class = SeriesForm if self.repeats else TournamentForm
         self.form: TournamentForm = form_class(data, course=course, initial=initial)
+        self.form.initial.setdefault("rounds", self.form.suggested_rounds(preset.system))
         self.form.full_clean()
-        self._add_fields_of_other_schedule()
+        if self.form.value("system") != System.KNOCKOUT:
+            widget = self.form.fields["system"].widget
+            widget.choices = [one for one in widget.choices if one[0] != System.KNOCKOUT]
         self.marks = self.marks_form(data if self.is_graded else None)
 
     def marks_form(self, data: QueryDict | None) -> MarksForm:
         grading, plan = self.preset.grading(self.course), self.form.marks_plan()
         marks = MarksForm(data, grading=grading, prefix="marks", plan=plan)
         marks.find_places = self.form.places
-        if isinstance(self.form, SeriesForm) and self.form.calendar:
-            marks.run_days = self.form.calendar.upcoming
+        if isinstance(self.form, SeriesForm) and self.form.dates:
+            marks.run_days = self.form.run_days
         return marks
 
-    def _add_fields_of_other_schedule(self) -> None:
-        """These fields are added after validation, so they are only displayed."""
-        once = {name: form_field(SETTINGS[name]) for name in SeriesForm.own_settings}
-        for name, field in (deepcopy(SeriesForm.base_fields) | once).items():
-            self.form.fields.setdefault(name, field)
-        self.form.offer_weekly_release(True)
+    @property
+    def kind(self) -> str:
+        """The key of the offered preset that describes the form."""
+        if self.form.value("system") == System.KNOCKOUT and not self.repeats:
+            return "final"
+        return "league" if self.repeats else "practice"
 
     def is_valid(self) -> bool:
         return all([self.form.is_valid(), not self.is_graded or self.marks.is_valid()])

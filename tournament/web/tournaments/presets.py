@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import time, timedelta
 from itertools import count
 from typing import Any
@@ -14,10 +14,8 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.templates import POINTS_AND_RANK, proportional
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.models import Course
-from tournament.domain.games.selectors import game_layout_names, game_of
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.seed_sources import season_key
-from tournament.domain.tournaments.settings_table import MAX_ROUNDS
 
 WEEKS, THURSDAY = 12, 3
 FINALISTS = 8
@@ -29,29 +27,22 @@ _BY_RANK = Grading.fields_for(proportional(rank=80, participation=20))
 class Preset:
     """`marks` are fields of a `Grading`. Without any, the marks are for beating the baselines."""
 
-    label: str
-    description: str = ""
+    name: str
     repeats: bool = False
     is_graded: bool = False
     system: str = System.ROUND_ROBIN
     marks: Mapping[str, Any] = field(default_factory=dict)
 
     def initial(self, course: Course) -> dict[str, Any]:
-        """Return the form's first values, which can be saved as they are.
-
-        A preset that runs once has dates too, for the user who then lets it repeat.
-        """
+        """Return the form's first values, which can be saved as they are."""
         values: dict[str, Any] = {
-            "name": _unused_name(course, self.label),
+            "name": _unused_name(course, self.name),
             "system": self.system,
             "results": "hidden" if self.is_graded or self.system == System.KNOCKOUT else "public",
             "weekdays": [THURSDAY],
             "at": time(23, 59),
             "last_day": timezone.localdate() + timedelta(weeks=WEEKS),
         }
-        if self.system == System.BASELINES:  # enough rounds to play every layout
-            layouts = game_layout_names(game_of(course))
-            values["rounds"] = min(MAX_ROUNDS, -(-len(layouts) // 2))
         if self.system == System.KNOCKOUT:
             values |= {"top": FINALISTS, "third_place": True, "seeded_from": _only_season(course)}
         return values
@@ -60,27 +51,22 @@ class Preset:
         return Grading(course=course, is_shown_to_students=True, **self.marks)
 
 
+_LEAGUE = Preset("Weekly league", repeats=True, marks=_BY_RESULTS | {"best_runs": 3})
 PRESETS = {
-    "practice": Preset("Practice tournament", "Once, without marks"),
-    "league": Preset("Practice league", "Weekly, without marks", repeats=True),
-    "final": Preset("Final", "A knockout of the top eight", system=System.KNOCKOUT, marks=_BY_RANK),
-    "round-robin": Preset(
-        "Graded round robin", "Once, with marks for results", is_graded=True, marks=_BY_RESULTS
-    ),
-    "graded-league": Preset(
-        "Graded league",
-        "Weekly; the best runs count",
-        repeats=True,
-        is_graded=True,
-        marks=_BY_RESULTS | {"best_runs": 3},
-    ),
-    "baselines": Preset(
-        "Graded against baselines",
-        "Marks for baselines beaten",
-        is_graded=True,
-        system=System.BASELINES,
-    ),
+    "practice": Preset("Tournament"),
+    "league": _LEAGUE,
+    "final": Preset("Final", system=System.KNOCKOUT, marks=_BY_RANK),
+    # Only links lead to the following ones.
+    "round-robin": Preset("Graded round robin", is_graded=True, marks=_BY_RESULTS),
+    "graded-league": replace(_LEAGUE, name="Graded league", is_graded=True),
+    "baselines": Preset("Graded against baselines", is_graded=True, system=System.BASELINES),
 }
+OFFERED = (
+    ("practice", "Once", "One deadline"),
+    ("league", "Weekly", "A league with a run each week"),
+    ("final", "Final", "A knockout of the best teams"),
+)
+"""The key, label and description of each preset that has a button."""
 
 
 def _only_season(course: Course) -> str:

@@ -45,18 +45,17 @@ class ReleaseFields(forms.Form):
             for name, value in (_settings(data) if self.has_choice else _choice(data)).items():
                 data[name] = value
         super().__init__(data, initial={**_choice(initial), **initial})
-        self.offer_weekly_release(self.has_weekly_release)
+        if not self.has_weekly_release:
+            field = self.fields["release"]
+            field.choices = list(_LABELS.items())[:-1]  # type: ignore[attr-defined]
+            field.error_messages["invalid_choice"] = (
+                "Only a repeating tournament has a weekly release."
+            )
 
     @property
     def has_freeze(self) -> bool:
         """Freezing is offered only where it is already stored, or was posted."""
         return bool(self.initial.get("freeze") or self["freeze"].value())
-
-    def offer_weekly_release(self, is_offered: bool) -> None:
-        choices = {key: label for key, label in _LABELS.items() if is_offered or key != WEEKLY}
-        field = self.fields["release"]
-        field.choices = choices  # type: ignore[attr-defined]
-        field.error_messages["invalid_choice"] = "Only a repeating tournament has a weekly release."
 
     def check_release(self) -> None:
         """Call this last in `clean`, when the errors of `public_at` are known."""

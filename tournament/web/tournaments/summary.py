@@ -48,7 +48,9 @@ def schedule_text(series: Series) -> str:
     """The season table below it has the dates."""
     hours = series.pattern.get("late_hours")
     window = f", or up to {counted(hours, 'hour')} late" if hours else ""
-    return describe_schedule(series, with_end=False) + window if series.next_at else "Ended"
+    return (
+        describe_schedule(series, with_end=False) + window if series.next_at else "No further runs"
+    )
 
 
 def share_text(source: Source, schemes: list[Grading]) -> str:

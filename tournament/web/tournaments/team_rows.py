@@ -7,12 +7,10 @@ from collections.abc import Sequence
 from copy import copy
 from dataclasses import dataclass
 
-from tournament.classroom.release import Source
-from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.models import Entry, Participant
-from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
+from tournament.domain.tournaments.models import Entry, Participant, Tournament
+from tournament.domain.tournaments.states import EntryState, TournamentState
 from tournament.pipeline.planning.late_entry import restorable
 from tournament.results.standings.knockout import Knockout
 from tournament.web.dashboard.rows import members_of
@@ -56,21 +54,14 @@ class TeamRow:
         return entry if entry and entry.tournament.state != TournamentState.CANCELLED else None
 
 
-def team_rows(source: Source, teams: list[Team]) -> list[TeamRow]:
-    """In a repeating tournament, a team has the entry of the latest run that it played."""
-    found = Entry.objects.filter(team__in=teams)
-    if isinstance(source, Series):
-        found = found.filter(tournament__series=source, tournament__state__in=STARTED_STATES)
-    else:
-        found = found.filter(tournament=source)
-    latest = dict(found.order_by("tournament__night").values_list("team", "pk"))
-    shown = Entry.objects.filter(pk__in=latest.values()).select_related("agent", "tournament")
-    entries = {one.team_id: one for one in shown}
-    if isinstance(source, Series) or not source.started_at:
+def team_rows(source: Tournament, teams: list[Team]) -> list[TeamRow]:
+    if not source.started_at:
         people = members_of(source.course, [team.pk for team in teams])
-        return [TeamRow(team, entries.get(team.pk), people[team.pk]) for team in teams]
+        return [TeamRow(team, None, people[team.pk]) for team in teams]
+    found = source.entries.filter(team__in=teams).select_related("agent", "tournament")
+    entries = {one.team_id: one for one in found}
     took_part = dict(
-        Participant.objects.filter(entry__in=latest.values()).values_list("user", "entry")
+        Participant.objects.filter(entry__in=entries.values()).values_list("user", "entry")
     )
     enrolled = source.course.enrolments.filter(user__in=took_part).select_related("user")
     replaced = defaultdict(list)
@@ -82,9 +73,9 @@ def team_rows(source: Source, teams: list[Team]) -> list[TeamRow]:
         TeamRow(
             team,
             entries[team.pk],
-            [one for one in enrolled if took_part[one.user_id] == latest[team.pk]],
+            [one for one in enrolled if took_part[one.user_id] == entries[team.pk].pk],
             knockout.effects_of(_toggled(entries[team.pk])) if knockout else None,
-            replaced[latest[team.pk]],
+            replaced[entries[team.pk].pk],
         )
         for team in teams
     ]

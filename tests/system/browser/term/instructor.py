@@ -13,13 +13,11 @@ from tests.seed_site import PASSWORD
 from tests.system.browser.accessibility import axe_violations
 from tests.system.browser.conftest import screenshot
 
-VISIBLE_FIELDS = """form => new Set(
+FIELDS = """form => [...new Map(
     [...form.querySelectorAll('input:not([type=hidden]), select, textarea')]
-        .filter(field => field.checkVisibility())
-        .map(field => field.closest('fieldset') ?? field)
-).size"""
-
-
+        .map(field => [field.name, field.checkVisibility()])
+).values()]"""
+"""A script that says for each field, even a folded one, whether it is visible."""
 IS_FILLED_IN = """form => [...form.querySelectorAll('input:not([type=hidden]), select, textarea')]
     .filter(field => field.checkVisibility())
     .some(field => field.type !== 'checkbox' || field.checked !== field.defaultChecked)"""
@@ -59,6 +57,11 @@ class Instructor:
     def choose(self, label: str, option: str) -> None:
         self.clicks += 2
         self.main.get_by_label(label, exact=True).select_option(label=option)
+
+    def pick(self, menu: str, item: str) -> None:
+        """Open a menu and select a link or a button in it."""
+        self.click(self.main.get_by_role("button", name=menu, exact=True))
+        self.click(self.main.locator(":popover-open").get_by_text(item))
 
     def attach(self, text: str) -> None:
         self.clicks += 1

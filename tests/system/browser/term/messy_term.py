@@ -37,6 +37,15 @@ class Term(site.Term):
     def elm_submits(self) -> None:
         self._submit("Elm")
 
+    def maple_disputes(self) -> None:
+        from tournament.classroom.disputes.services import open_dispute
+        from tournament.domain.tournaments.models import Match
+
+        matches = Match.objects.filter(job__first__team__name__in=TEAMS[-2:], number=1)
+        match = matches.filter(job__second__team__name__in=TEAMS[-2:]).latest("pk")
+        maple = match.job.tournament.course.teams.get(name="Maple")
+        open_dispute(match=match, team=maple, reason="Wrong layout", actor=maple.members.first())
+
     def reach_the_next_deadline(self) -> None:
         from tests.tournament.simulated_term import play_to_completion
         from tournament.domain.tournaments.models import Tournament

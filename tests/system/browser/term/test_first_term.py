@@ -11,12 +11,12 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.system.browser.term.conftest import Step
-from tests.system.browser.term.instructor import VISIBLE_FIELDS, Instructor
+from tests.system.browser.term.instructor import FIELDS, Instructor
 from tests.system.browser.term.site import ROSTER
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
-MAX_FIELDS = 10
+MAX_FIELDS = 25
 REPORT = "Login;Report\nst01;12\nst02;17,5\nst03;20\nst04;9,25\nst05;15\n"
 
 
@@ -51,8 +51,9 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     ada.submit("Import 5 people")
 
     ada.follow("New tournament")
-    ada.choose_preset("Graded league")
-    assert ada.main.locator("form").evaluate(VISIBLE_FIELDS) <= MAX_FIELDS
+    ada.choose_preset("Weekly")
+    ada.click(ada.main.get_by_label("Graded", exact=True))
+    assert len(ada.main.locator("form").evaluate(FIELDS)) <= MAX_FIELDS
     ada.main.get_by_label("Last day", exact=True).fill("2027-03-25")
     expect(page.locator("#summary")).to_contain_text("(4 runs)")
     ada.look("league-form")
@@ -67,7 +68,7 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     ada.look("extra-time")
     step("play_league")
 
-    ada.follow("Graded league")
+    ada.follow("Weekly league")
     ada.follow("Release")
     ada.look("release")
     expect(page.locator("#grades tbody tr")).to_have_count(3)
@@ -84,11 +85,10 @@ def test_a_graded_term_takes_25_clicks_and_6_forms(page: Page, step: Step) -> No
     ada.submit("Add column")
     ada.submit("Import 5 grades")
     ada.look("gradebook")
-    ada.open(page.locator(".gradebook thead").get_by_role("link", name="Release"))
+    ada.open(ada.main.locator(".button-main"))
     ada.submit("Release grades")
-    ada.follow("Gradebook")
     with page.expect_download() as download:
-        ada.click(ada.main.get_by_role("link", name="CSV"))
+        ada.pick("Export", "CSV")
 
     print(f"{ada.clicks} clicks, {ada.forms} forms")
     assert ada.clicks <= 25

@@ -29,9 +29,12 @@ def test_a_curve_with_a_prize_takes_ten_clicks(page: Page, step: Step) -> None:
     ada.follow("New tournament")
     ada.clicks, preview = 0, page.locator("#marks-preview")
 
-    ada.choose_preset("Graded against baselines")
+    ada.click(ada.main.get_by_label("Graded", exact=True))
+    ada.click(page.locator("#format > summary"))
+    ada.click(ada.main.get_by_label("Against baselines only"))
+    expect(ada.main.get_by_label("Rounds")).to_have_value("6")
     ada.look("marks-baselines")
-    ada.click(ada.main.get_by_role("button", name="Curve against baselines"))
+    ada.pick("Replace with a template", "Curve against baselines")
     expect(ada.main.get_by_label("share 1")).to_be_focused()
     type_cells(page, 0, 0, 25, 1, 38, 4, 53, 9, 88, 15)
     ada.click(ada.main.get_by_role("button", name="Rank", exact=True))
@@ -42,10 +45,7 @@ def test_a_curve_with_a_prize_takes_ten_clicks(page: Page, step: Step) -> None:
     expect(preview).to_contain_text("17.00")
     expect(preview).to_contain_text("by pairings")
     ada.look("marks-curve")
-    ada.click(ada.main.get_by_text("Advanced"))
-    ada.click(ada.main.get_by_text("Format and rules"))
     ada.click(ada.main.get_by_label("Matches: points for each match"))
-    ada.click(ada.main.get_by_label("Rounds"))
     ada.main.get_by_label("Rounds").fill("3")
     expect(preview).not_to_contain_text("by pairings")
     ada.submit("Create tournament")
@@ -68,6 +68,7 @@ def test_a_curve_with_a_prize_takes_ten_clicks(page: Page, step: Step) -> None:
 
     page.set_viewport_size({"width": 1280, "height": 800})
     page.goto("/instructor/game/")
+    page.locator("#course-file > summary").click()
     with page.expect_download() as download:
         ada.main.get_by_role("button", name="Download file").click()
     shared = tomllib.loads(download.value.path().read_text("utf-8"))

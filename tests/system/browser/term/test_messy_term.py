@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -112,7 +113,7 @@ class Visitor(Instructor):
     def expect_week(self, week: int, marks: list[str]) -> None:
         self.page.goto(LEAGUE)
         for team, value in zip(TEAMS, marks, strict=True):
-            expect(cell(self.page, team, week)).to_have_text(value)
+            expect(cell(self.page, team, week)).to_have_text(re.compile(rf"^\s*{value}(.00)?\s*$"))
 
 
 def create_the_league(ada: Visitor) -> None:
@@ -139,10 +140,10 @@ def create_the_league(ada: Visitor) -> None:
 
 def move_and_skip_a_week(ada: Visitor) -> None:
     """Six runs remain: 4, 11 and 19 March, and 1, 8 and 15 April."""
-    ada.follow("18 Mar")
-    ada.main.get_by_label("New date").fill("2027-03-19")
+    ada.click(ada.main.get_by_role("button", name="18 Mar"))
+    ada.main.get_by_role("textbox", name="New date").fill("2027-03-19")
     ada.submit("Move run")
-    ada.follow("25 Mar")
+    ada.click(ada.main.get_by_role("button", name="25 Mar"))
     ada.submit("Skip run")
 
 
@@ -195,7 +196,8 @@ def settle_a_dispute(ada: Visitor) -> None:
     ada.page.goto(LEAGUE)
     ada.open(cell(ada.page, "Maple", 3).get_by_role("link"))
     lost = ada.page.locator("#pairings tbody tr", has_text="Larch")
-    ada.open(lost.get_by_role("link", name="Change match 1"))
+    ada.open(lost.get_by_role("link", name="Match 1"))
+    ada.follow("Correct result")
     form = ada.page.locator("#correct-1")
     form.get_by_label("awarded to Maple").click()
     form.get_by_label("Reason").fill("The layout was wrong")
@@ -226,7 +228,6 @@ def change_the_game_and_the_baseline(ada: Visitor) -> None:
     ada.submit("Save game")
     ada.add_baseline("Tactician")
     ada.submit("Retire Wanderer")
-    ada.page.goto("/gradings/1/edit/")
     ada.main.get_by_role("textbox", name="Wanderer").fill("")
     ada.main.get_by_role("textbox", name="Tactician").fill("60")
     ada.main.get_by_role("group", name="Tournament points").get_by_label("marks").fill("40")
@@ -276,26 +277,29 @@ def play_the_final(ada: Visitor) -> None:
     ada.submit("Release")
 
 
-def add_the_report_and_export(ada: Visitor) -> list[list[str]]:
-    """Everyone has 15 of 20. The league is half of the total, and the other two a quarter each."""
+def report_workbook() -> dict[str, object]:
     data = io.BytesIO()
     with xlsxwriter.Workbook(data) as book:
         sheet = book.add_worksheet()
         for line, row in enumerate([("Login", "Report"), *((name, 15) for name in STUDENTS)]):
             sheet.write_row(line, 0, row)
+    return {"name": "report.xlsx", "mimeType": "application/zip", "buffer": data.getvalue()}
+
+
+def add_the_report_and_export(ada: Visitor) -> list[list[str]]:
+    """Everyone has 15 of 20. The league is half of the total, and the other two a quarter each."""
     ada.page.goto("/instructor/gradebook/")
     ada.follow("Add column")
     ada.main.get_by_label("Name", exact=True).fill("Report")
     ada.main.get_by_label("Maximum marks").fill("20")
-    file = {"name": "report.xlsx", "mimeType": "application/zip", "buffer": data.getvalue()}
-    ada.main.locator("[type=file]").set_input_files(file)
+    ada.main.locator("[type=file]").set_input_files(report_workbook())
     ada.submit("Add column")
     ada.submit("Import 16 grades")
     ada.main.get_by_text("Columns and weights").click()
     ada.main.locator("[name=weight_1]").fill("2")
     ada.submit("Save weights")
     with ada.page.expect_download() as download:
-        ada.main.get_by_role("link", name="CSV").click()
+        ada.pick("Export", "CSV")
     return list(csv.reader(download.value.path().read_text("utf-8-sig").splitlines()))[1:]
 
 

@@ -37,7 +37,8 @@ def test_a_weekly_release_fits_on_one_screen_and_takes_one_click(ada: Instructor
     page.goto("/series/1/release/")
     ada.look("weekly-release")
     expect(ada.main).to_contain_text("provisional")
-    expect(page.locator("#grades [name=only]:checked")).to_have_count(6)
+    expect(page.locator("#grades tbody")).to_have_count(6)
+    expect(ada.main.get_by_role("checkbox")).to_have_count(0)
     expect(page.locator("#grades .student bdi")).to_have_text(["Ben Berg", "Gus Gray"])
     # The button sticks to the bottom of the window, so its being visible would prove nothing.
     assert ada.main.locator("form").evaluate("one => one.getBoundingClientRect().bottom") <= HEIGHT
@@ -51,6 +52,7 @@ def test_a_weekly_release_fits_on_one_screen_and_takes_one_click(ada: Instructor
 
 def test_enter_presses_the_main_button(ada: Instructor) -> None:
     ada.page.goto("/series/1/release/")
+    ada.pick("Release only a part", "Selected teams")
     ada.page.get_by_label("Alder").press("Enter")
     expect(ada.main).to_contain_text("14 new or changed")
 
@@ -70,6 +72,6 @@ def test_the_gradebooks_first_screen_has_ten_students_and_the_actions(
     assert tenth
     assert bar
     assert tenth["y"] + tenth["height"] <= bar["y"] < HEIGHT
-    expect(page.get_by_role("link", name="Release Report")).to_be_in_viewport()
+    expect(page.get_by_role("link", name="Release Report").last).to_be_in_viewport()
     page.locator("summary", has_text="Columns and weights").click()
     expect(page.get_by_role("button", name="Save weights")).to_be_in_viewport()

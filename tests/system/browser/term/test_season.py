@@ -19,7 +19,7 @@ IS_UNCOVERED = """() => {
 
 
 def cell(page: Page, team: str, week: int) -> Locator:
-    return page.locator("#season tbody tr", has_text=team).locator("td").nth(week - 1)
+    return page.locator("#season tbody tr:not(.student)", has_text=team).locator("td").nth(week - 1)
 
 
 def at_the_league(page: Page, step: Step, season: str) -> Instructor:
@@ -60,20 +60,21 @@ def test_the_weekly_work_takes_few_clicks(page: Page, step: Step) -> None:
 
     ada.open(cell(page, "Alder", 2).get_by_role("link"))
     lost = page.locator("#pairings tbody tr", has_text="Lost").first
-    ada.open(lost.get_by_role("link", name="Change match 1"))
+    ada.open(lost.get_by_role("link", name="Match 1"))
+    ada.follow("Correct result")
     form = page.locator("#correct-1")
     ada.click(form.get_by_label("awarded to Alder"))
     form.get_by_label("Reason").fill("The layout was wrong")
     ada.open(form.get_by_role("button", name="Preview correction"))
     ada.submit("Correct result")
-    finished_within(5)
+    finished_within(6)
     cell(page, "Alder", 2).get_by_role("link").click()
-    expect(page.locator("#pairings")).to_contain_text("Ruling")
+    expect(page.locator("#pairings")).to_contain_text("ruling")
 
     page.goto(LEAGUE)
-    ada.follow("22 Apr")
+    ada.click(ada.main.get_by_role("button", name="22 Apr"))
     ada.look("season-run")
-    ada.main.get_by_label("New date").fill("2027-04-23")
+    ada.main.get_by_role("textbox", name="New date").fill("2027-04-23")
     ada.submit("Move run")
     expect(page.locator("#season thead")).to_contain_text("23 Apr")
 

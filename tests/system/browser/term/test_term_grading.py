@@ -70,6 +70,7 @@ def create_scheme(page: Page, name: str, parts: dict[str, int], late_penalty: st
     page.goto(f"/tournaments/{name.lower()}/grades/")
     page.locator("main").get_by_text("Advanced").click()
     page.get_by_label("Late penalty per day").fill(late_penalty)
+    page.get_by_role("button", name="Replace with a template").click()
     page.get_by_role("button", name="Points and rank").click()
     expect(page.get_by_role("group", name="Participation")).to_be_visible()
     for title in ("Tournament points", "Rank", "Participation"):
@@ -119,7 +120,8 @@ def export_total(page: Page) -> str:
     page.get_by_label("Weight of Final").fill("3")
     follow(page, "Save weights")
     screenshot(page, "term-gradebook")
-    follow(page, "Export total", "link")
+    page.get_by_role("button", name="Export").click()
+    follow(page, "Total for your learning platform", "link")
     empty = CANVAS.replace("{}", "").encode()
     page.locator("[type=file]").set_input_files(
         {"name": "canvas.csv", "mimeType": "text/csv", "buffer": empty}

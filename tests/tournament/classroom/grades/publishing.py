@@ -1,5 +1,6 @@
 """Helpers that override and publish grades through the site's pages."""
 
+from tournament.classroom import due_releases
 from tournament.classroom.grades import calculated, selectors, services
 from tournament.classroom.grades.models import Grading
 from tournament.domain.agents.models import Team
@@ -41,3 +42,9 @@ def release(grading, actor):
     seen = selectors.preview_of(grading, calculated.refresh(grading)).digest
     services.publish(grading=grading, seen=seen, actor=actor)
     grading.refresh_from_db()
+
+
+def todo_items(course):
+    """Return the dashboard's reminders of changes to columns that have been released."""
+    found = due_releases.due(due_releases.unsettled(course), due_releases.columns_of(course))
+    return [one for one in found if one.column and one.column.published_at]

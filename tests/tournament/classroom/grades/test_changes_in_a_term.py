@@ -15,6 +15,7 @@ from tests.tournament.classroom.grades.publishing import (
     publish,
     release,
     remove_override,
+    todo_items,
 )
 from tests.tournament.factories import add_agent
 from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournament
@@ -156,13 +157,13 @@ def test_the_gradebook_shows_that_a_provisional_grade_will_go_down(league, play,
 def test_a_grade_is_final_once_no_graded_run_is_left(league, play, staff, course, ending):
     play(0)
     publish(staff, league)
-    assert selectors.todo_items(course) == []
+    assert todo_items(course) == []
     if ending == "schedule ends":
         schedule.end(series=league.series)
     else:
         Grading.objects.update(last_day="2026-11-06")
     calculated.refresh(league)
-    assert selectors.todo_items(course)
+    assert todo_items(course)
     assert publish(staff, league) == {"bob": 100, "eve": 40}
     assert not league.grades.filter(is_provisional=True)
 
@@ -340,7 +341,7 @@ def test_grades_are_out_of_date_exactly_while_they_differ(cup, staff, eve, rival
         calculated.refresh(cup)
         cup.refresh_from_db()
         is_warned = any("not been released" in one for one in released.of_scheme(cup).warnings)
-        assert bool(selectors.todo_items(course)) == is_warned
+        assert bool(todo_items(course)) == is_warned
         return is_warned
 
     release(cup, ada)
@@ -427,18 +428,18 @@ def test_the_upgrade_leaves_a_released_mark_with_a_student_who_has_moved(
 ):
     move(vic, bobs_team)
     migrate(course)
-    assert not selectors.todo_items(course)
+    assert not todo_items(course)
     assert not preview(staff, marked).differs
 
 
 def test_the_upgrade_keeps_changed_results_on_the_to_do_list(cup, staff, course, rivals):
     publish(staff, cup)
     migrate(course)
-    assert not selectors.todo_items(course)
+    assert not todo_items(course)
     disqualify(cup, rivals[1])
     calculated.refresh(cup)
     migrate(course)
-    assert selectors.todo_items(course)
+    assert todo_items(course)
 
 
 @pytest.mark.parametrize("has_played", [False, True])
@@ -452,7 +453,7 @@ def test_after_the_upgrade_staff_decide_about_a_mark_that_followed_a_student(
     override(staff, marked, rivals[0], 19)  # a correction does not count as the first mark
     wrong = marked.grades.filter(person__user=vic)
     migrate(course, lambda: wrong.update(value=19, team=rivals[0]))
-    assert selectors.todo_items(course)
+    assert todo_items(course)
     (row,) = preview(staff, marked).kept
     assert rivals[0].name in cause_of(row)
     assert publish(staff, marked)["vic"] == 19

@@ -103,7 +103,7 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     page = staff.get(grading.get_absolute_url()).text
     assert re.search(r"<strong>100.00</strong>((?!</td>).)*released: 78.33", page, re.DOTALL)
     assert "Wrong board" in page
-    link = f'href="{grading.get_absolute_url()}"'
+    link = f'href="{grading.get_absolute_url()}publish/"'
     assert link in staff.get("/instructor/").text
     assert "grades have changed" in publish(staff, grading, seen)
     own = student.get("/my-team/grades/").text

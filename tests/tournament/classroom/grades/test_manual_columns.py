@@ -5,13 +5,12 @@ from decimal import Decimal
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from tests.tournament.classroom.grades.publishing import release
+from tests.tournament.classroom.grades.publishing import release, todo_items
 from tournament.classroom.grades.gradebook import exports
 from tournament.classroom.grades.manual import services, sheet
 from tournament.classroom.grades.manual.import_plan import plan_import
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.platform_export.export import scheme_source
-from tournament.classroom.grades.selectors import todo_items
 from tournament.domain.courses.models import Enrolment
 from tournament.results.exports import tables
 

@@ -12,13 +12,14 @@ from tests.tournament.classroom.grades.publishing import (
     preview,
     publish,
     remove_override,
+    todo_items,
 )
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.rules import decide
-from tournament.classroom.grades.selectors import export_rows, todo_items
+from tournament.classroom.grades.selectors import export_rows
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.domain.agents.models import Membership
 from tournament.domain.courses.models import Course

@@ -9,7 +9,13 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from tests.tournament.built_once import built_once
-from tests.tournament.classroom.grades.publishing import override, page_of, preview, publish
+from tests.tournament.classroom.grades.publishing import (
+    override,
+    page_of,
+    preview,
+    publish,
+    todo_items,
+)
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to_completion
@@ -25,7 +31,6 @@ from tournament.classroom.grades.selectors import (
     export_rows,
     export_warning,
     own_grades,
-    todo_items,
 )
 from tournament.classroom.series.models import Series
 from tournament.domain.courses.enrolment import lock

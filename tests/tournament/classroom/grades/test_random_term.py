@@ -5,9 +5,10 @@ from datetime import date
 import pytest
 from django.db import transaction
 
+from tests.tournament.classroom.grades.publishing import todo_items
 from tests.tournament.classroom.grades.random_term import ACCOUNTS, ZONE, Term
 from tournament.classroom.courses.lifecycle import create_course
-from tournament.classroom.grades import calculated, selectors
+from tournament.classroom.grades import calculated
 from tournament.core import cache
 
 AUTUMN, SPRING = date(2026, 10, 19), date(2027, 3, 22)  # the clocks change after the first run
@@ -58,4 +59,4 @@ def test_final_grades_are_corrected_and_then_left_alone_by_the_next_course(start
     following.play_final()
     for column in term.course.gradings.all():
         calculated.refresh(column)
-    assert (term.released(), selectors.todo_items(term.course)) == (before, [])
+    assert (term.released(), todo_items(term.course)) == (before, [])

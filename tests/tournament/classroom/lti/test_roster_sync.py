@@ -70,14 +70,17 @@ def test_a_tutor_is_made_staff_in_the_preview(staff, moodle):
     tom, una, vic = (moodle.add(one, "Tutor", one, role="tutor") for one in ("tom", "una", "vic"))
     submit(launch(moodle, una))
     page = staff.get(SYNC)
-    assert {one.line.login for one in page.context["review"].staff} == {"teacher", "una"}
-    ids = {step.line.login: step.line.id for step in page.context["plan"].steps}
-    assert f'name="assistants" id="assistant-{ids["tom"]}"' in page.text
+    ids = {step.line.login: step.line.id for step in page.context["review"].steps}
+    assert set(list(ids)[:2]) == {"teacher", "una"}
+    for login in ("tom", "una", "teacher"):
+        assert page.text.count(f'name="assistants" id="assistant-{ids[login]}"') == 1
+    assert "<select" not in page.text
     sync(staff, assistants=ids["tom"])
     assert set(roster()) == {"amuller", "lwei", "vic"}
     assert signed_in(launch(moodle, tom)).enrolments.get().role == "assistant"
     assert "not on the staff" in launch(moodle, vic).text
-    ticks = [one.line.id for one in staff.get(SYNC).context["review"].staff if one.name[0] != "T"]
+    steps = staff.get(SYNC).context["review"].steps
+    ticks = [one.line.id for one in steps if one.line.login in ("una", "vic")]
     sync(staff, assistants=ticks)
     roles = [signed_in(launch(moodle, one)).enrolments.get().role for one in (una, vic)]
     assert (roles, set(roster())) == (["assistant"] * 2, {"amuller", "lwei"})

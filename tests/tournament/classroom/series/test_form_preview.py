@@ -1,4 +1,4 @@
-"""Tests for the calendar in the form of a repeating tournament."""
+"""Tests for the list of dates in the form of a repeating tournament."""
 
 import re
 
@@ -16,12 +16,12 @@ def staff(clock, client_of, ada):
 
 
 def marks(page):
-    return re.findall(r'<td class="day-(\w+)">(\d+)', page.text)
+    return re.findall(r"\d+ \w+", re.search(r'id="dates">([^<]*)', page.text)[1])
 
 
 def test_dates_are_previewed_before_the_rest_of_the_form_is_filled_in(staff):
     page = staff.post("/series/new/", DATES | {"without": "30 Oct", "also": "2 Nov"})
-    assert marks(page) == [("past", "23"), ("skipped", "30"), ("run", "2"), ("run", "6")]
+    assert marks(page) == ["2 Nov", "6 Nov"]
     assert not page.context["form"].errors
 
 

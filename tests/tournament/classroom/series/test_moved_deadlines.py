@@ -13,13 +13,13 @@ from tournament.classroom.courses.lifecycle import change_course
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series import run_extensions, services
 from tournament.classroom.series.models import Series
-from tournament.classroom.series.month_grid import month_grid
 from tournament.classroom.series.planned_deadlines import FutureRun
 from tournament.domain.tournaments.deadline_rule import end_of, hours_after, started_days
 from tournament.domain.tournaments.models import Extension, PlannedExtension, Tournament
 from tournament.pipeline.planning import accommodations, extensions
 from tournament.pipeline.planning.drafts import create_tournament, update_draft
 from tournament.pipeline.planning.start import start_tournament
+from tournament.web.series.forms import SeriesForm
 
 MON, TUE, WED, THU, FRI, SAT, SUN = range(7)
 BERLIN = ZoneInfo("Europe/Berlin")
@@ -253,4 +253,5 @@ def test_the_season_and_the_form_count_a_draft_outside_the_schedule(course, riva
     change(series, without=["2026-10-29"])
     table = client_of(ada).get(series.season_url).context["table"]
     assert [run.day for run in table.runs] == [day("10-29"), day("11-05")]
-    assert month_grid(Series.objects.get()).upcoming == [day("10-29"), day("11-05")]
+    form = SeriesForm(course=course, series=Series.objects.get())
+    assert form.run_days == [day("10-29"), day("11-05")]

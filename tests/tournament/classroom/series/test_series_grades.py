@@ -4,12 +4,12 @@ from datetime import date
 
 import pytest
 
-from tests.tournament.classroom.grades.publishing import override, publish
+from tests.tournament.classroom.grades.publishing import override, publish, todo_items
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_quickly, play_to_completion
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.selectors import hidden_runs_note, own_grades, todo_items
+from tournament.classroom.grades.selectors import hidden_runs_note, own_grades
 from tournament.classroom.series.models import Series
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls

@@ -221,7 +221,7 @@ def test_an_extension_for_a_later_run_survives_skipping_and_reaches_its_draft(
     assert calendar_has(rivals[0], until)
     series_services.change(series=series, actor=None, without=[str(last)])
     assert not calendar_has(rivals[0], until)
-    assert staff.get(f"{series.get_absolute_url()}teams/").context["extra_time"][0].status
+    assert staff.get("/instructor/?show=extended").context["extra_time"][0].status
     assert plan(staff, series, rivals[1])[0].status_code == 422
     series_services.change(series=series, actor=None, without=[])
     clock.shift(12 * DAY)
@@ -247,7 +247,7 @@ def test_the_queries_of_the_list_do_not_grow(cup, series, rivals, staff, bob, ev
         accommodate(staff, user)
         plan(staff, series, team)
         with CaptureQueriesContext(connection) as captured:
-            assert staff.get(f"{series.get_absolute_url()}teams/").status_code == 200
+            assert staff.get("/instructor/?show=extended").status_code == 200
         return len(captured)
 
     assert queries(rivals[0], bob) == queries(rivals[1], eve)

@@ -15,7 +15,7 @@ from django.urls import reverse
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.rules import RULES_VERSION
 from pymw_bridge.interpreter.constants import WASMTIME
-from tests.tournament.factories import add_agent, make_teams
+from tests.tournament.factories import add_agent, make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import (
     make_builtin_teams,
     run_master,
@@ -145,7 +145,7 @@ def test_native_tournaments_are_not_offered_on_a_server_that_is_not_trusted(clie
 def test_the_form_names_a_missing_isolation_layer(client_of, ada, settings, monkeypatch):
     settings.NATIVE_TRUSTED = True
     monkeypatch.setattr(sandbox_backends, "missing_native_layers", lambda: ["bubblewrap"])
-    page = client_of(ada).get(CREATE).text
+    page = client_of(ada).get(f"{make_tournament().get_absolute_url()}settings/").text
     assert "operator: The native backend requires bubblewrap." in page
     assert 'value="native"' not in page
 
@@ -154,8 +154,8 @@ def test_a_trusted_and_complete_server_offers_native_tournaments(
     client_of, ada, trusted, bobs_team
 ):
     browser = client_of(ada)
-    assert 'value="native"' in browser.get(CREATE).text
-    browser.post(CREATE, form_data(backend="native"))
+    url = browser.post(CREATE, form_data(backend="native"))["Location"]
+    assert 'type="radio" name="backend" value="native"' in browser.get(f"{url}settings/").text
     assert Tournament.objects.get().backend == "native"
 
 
@@ -172,19 +172,18 @@ def test_the_form_shows_the_worst_case_duration_of_its_values(client_of, ada):
     teams = [team.pk for team in make_teams(3)]
     page = browser.get(CREATE).text
     assert HtmlChecker(page).faults == []
-    assert "<span data-hours>0.0</span>" in page
+    assert ">0.0 CPU hours" in page
     data = form_data(field="chosen", teams=teams, length=1200, layouts=[])
     page = browser.post(CREATE, data).text
     # Three jobs, each with three matches of four agents. Each agent has 15 s plus 900 s.
-    assert "<span data-hours>9.2</span>" in page
-    assert '<span class="number" data-jobs>3</span>' in page
+    assert ">9.2 CPU hours" in page
+    assert "for 3 pairings" in page
 
 
 def test_invalid_time_limits_expand_their_section_of_the_form(client_of, ada):
     browser = client_of(ada)
-    folded = '<details class="more" id="time-limits">'
-    assert folded in browser.get(CREATE).text
-    assert folded not in browser.post(CREATE, form_data(total=0)).text
+    assert 'id="id_total"' not in browser.get(CREATE).text
+    assert 'id="game" open' in browser.post(CREATE, form_data(total=0)).text
 
 
 # --- Fuel usage and evidence ---

@@ -2,13 +2,8 @@
 
 from __future__ import annotations
 
-import re
-from pathlib import Path
-
 import pytest
-from django.conf import settings
 
-from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.tournaments.formats import Schedule
 from tournament.pipeline.planning.worst_case import WorstCase
@@ -38,9 +33,3 @@ def test_a_tournament_without_pairings_takes_no_time():
 )
 def test_hours_are_rounded_to_two_significant_figures(hours, words):
     assert WorstCase(jobs=1, hours=hours).hours_text == words
-
-
-def test_the_form_script_uses_the_same_constants():
-    script = Path(settings.BASE_DIR / "static/js/worst-case.js").read_text()
-    assert re.search(r"AGENTS = 4;", script)
-    assert re.search(rf"MATCHES = {MATCHES_PER_JOB};", script)

@@ -124,9 +124,8 @@ def test_only_instructors_can_download_the_people_export(owls, client_of, bob, a
     assert "people.csv" not in client_of(bob).get(cup.get_absolute_url()).text
 
 
-def test_the_export_is_linked_from_the_teams_and_people_pages(client_of, ada, owls):
-    for path in ("/instructor/", "/instructor/people/"):
-        assert 'href="/instructor/teams.csv"' in client_of(ada).get(path).text
+def test_the_export_is_linked_from_the_people_page(client_of, ada, owls):
+    assert 'href="/instructor/teams.csv"' in client_of(ada).get("/instructor/people/").text
 
 
 def test_users_can_set_their_name_at_sign_up_and_later(anonymous, client_of, ada):

@@ -32,7 +32,7 @@ def test_a_candidate_without_an_account_is_described_by_email_address():
     ("has_left", "is_merged", "expected"),
     [
         (False, False, {"can_link_account", "can_invite", "can_remove", "can_merge"}),
-        (True, False, {"is_role_form_open", "can_merge"}),
+        (True, False, {"can_return", "can_merge"}),
         (True, True, set()),
     ],
 )
@@ -47,6 +47,6 @@ def test_an_instructors_controls_depend_on_whether_the_student_has_left(
         may_manage=True,
         is_owner=False,
     )
-    names = ("can_link_account", "can_invite", "can_remove", "can_merge", "is_role_form_open")
+    names = ("can_link_account", "can_invite", "can_remove", "can_merge", "can_return")
     assert {name for name in names if getattr(controls, name)} == expected
     assert controls.invite_label == "Send invitation"

@@ -127,3 +127,25 @@ def test_a_draft_is_not_ready_before_there_are_teams_to_play(staff):
 def test_an_incomplete_first_step_saves_nothing(staff, form):
     staff.post(NAME_AND_ACCESS, form)
     assert steps(staff).next_step == "name"
+
+
+@pytest.mark.parametrize(
+    ("posted", "stored"),
+    [
+        ({"time_zone": "Asia/Calcutta"}, "Asia/Calcutta"),  # the name that Chrome reports
+        ({"time_zone": "new york"}, "America/New_York"),
+        ({"time_zone": "Nowhere"}, "Europe/Oslo"),
+        ({}, "Europe/Oslo"),  # the form of an earlier release
+    ],
+)
+def test_the_first_step_sets_the_time_zone(staff, posted, stored):
+    Course.objects.update(time_zone="Europe/Oslo")
+    staff.post(NAME_AND_ACCESS, {"name": "AI", "access": Access.OPEN, **posted})
+    assert Course.objects.get().time_zone == stored
+
+
+def test_a_course_that_has_a_name_is_still_asked_for_its_time_zone(staff):
+    Course.objects.update(name="AI")
+    assert steps(staff).next_step == "name"
+    Course.objects.update(time_zone="Europe/Oslo")
+    assert steps(staff).next_step == "students"

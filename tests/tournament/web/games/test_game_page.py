@@ -7,6 +7,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils import timezone
 
+from pacman_engine.layout import layout_names
 from pacman_engine.teams.library import Library
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
@@ -41,7 +42,10 @@ def test_an_option_replaces_the_preset_s_value_and_the_length_is_only_suggested(
     assert "Updated to match: Week 1. Still different from the game: Week 1 (match length)." in page
     assert "Live has started and keeps its game." in page
 
-    staff.post(PAGE, shown(staff) | {"preset": "full-sight", "kill_points": "1000", "mazes": "7"})
+    staff.post(
+        PAGE,
+        shown(staff) | {"preset": "full-sight", "kill_points": "1000", "mazes": "7", "layouts": []},
+    )
     game, form = game_of(course), shown(staff)
     assert game.rules == "classic,sight=all,distances=none,kill_points=1000"
     assert (game.length, game.layouts) == (1200, ["RANDOM7"])
@@ -172,3 +176,19 @@ def test_a_library_s_missing_dependency_is_named_at_the_upload(course, ada, runt
     upload = SimpleUploadedFile("plans.py", b"import absent\ndef go():\n    absent.go()\n")
     answer = api_client(ada).post(f"{API}/courses/first/game/library", {"file": upload}).json()
     assert (answer["library"]["modules"], "absent" in answer["message"]) == (["plans"], True)
+
+
+def test_the_ticked_layouts_are_the_ones_that_are_played(course, staff):
+    every = shown(staff)["layouts"]
+    assert every == layout_names()
+    assert staff.get(PAGE).text.count('<svg class="layout-drawing"') == len(every)
+    assert staff.post(PAGE, shown(staff) | {"layouts": []}).status_code == 422
+    for ticked, stored in ((every[:-1], every[:-1]), (every, [])):
+        staff.post(PAGE, shown(staff) | {"layouts": ticked})
+        assert (game_of(course).layouts, shown(staff)["layouts"]) == (stored, ticked)
+
+
+def test_an_earlier_page_without_a_tick_still_means_all_layouts(course, staff):
+    staff.post(PAGE, shown(staff) | {"layouts": ["meadow"]})
+    staff.post(PAGE, shown(staff) | {"layouts": [], "shown": []})
+    assert game_of(course).layouts == []

@@ -23,10 +23,10 @@ def save(staff, url, field, **changes):
 
 
 def test_the_games_generator_makes_its_mazes_and_those_of_new_tournaments(staff, course):
-    save(staff, GAME, "preset", mazes="RANDOM53, 7", maze_dialect="py2")
+    save(staff, GAME, "preset", mazes="RANDOM53, 7", maze_dialect="py2", layouts=[])
     assert game_of(course).layouts == ["RANDOM53-py2", "RANDOM7-py2"]
     assert "RANDOM53-py2" in staff.get("/layouts/").text
-    save(staff, GAME, "preset", mazes="")
+    save(staff, GAME, "preset", mazes="", layouts=["meadow"])
     save(staff, NEW, "name", mazes="13", layouts=[])
     assert Tournament.objects.get().layouts == ["RANDOM13-py2"]
 
@@ -44,7 +44,7 @@ def test_saving_a_form_again_keeps_mazes_of_every_generator(staff, course):
 
 
 def test_a_game_can_have_twenty_mazes(staff, course):
-    save(staff, GAME, "preset", mazes=" ".join(map(str, range(20))))
+    save(staff, GAME, "preset", mazes=" ".join(map(str, range(20))), layouts=[])
     assert len(game_of(course).layouts) == 20
 
 

@@ -60,7 +60,7 @@ def open_page(staff, grading):
 
 def press(page, /, **changes):
     form = form_with(page, "what") | changes
-    return page.client.post(page.request["PATH_INFO"], form)
+    return page.client.post(page.wsgi_request.get_full_path(), form)
 
 
 def lines_of(page):
@@ -142,7 +142,7 @@ def test_a_final_grade_that_rises_is_not_blamed_on_an_override(final, staff, riv
 def test_paging_keeps_the_selection(final, staff, monkeypatch):
     monkeypatch.setattr(table, "PER_PAGE", 1)
     final.grades.update(value=101)
-    first = open_page(staff, final)
+    first = staff.get(f"{final.get_absolute_url()}publish/?choose")
     (birds,) = lines_of(first).values()
     second = press(first, page=2, lower=birds.lower.value)
     (owls,) = lines_of(second).values()

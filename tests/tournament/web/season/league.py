@@ -63,7 +63,10 @@ class League:
         """Return the cells of each row by its heading. The headings' row is "Team"."""
         response = (client or self.staff).get(self.url + query)
         assert response.status_code == 200
-        rows = lxml.html.fromstring(response.text).xpath("//*[@id='season']//tr")
+        page = lxml.html.fromstring(response.text)
+        for menu in page.xpath("//*[@popover]"):
+            menu.drop_tree()
+        rows = page.xpath("//*[@id='season']//tr")
         texts = [[" ".join(cell.text_content().split()) for cell in row] for row in rows]
         return {name: cells for name, *cells in texts}
 

@@ -67,7 +67,9 @@ def test_a_team_is_added_from_its_cell(league, make_team, vic):
 
 
 def test_a_baseline_is_added_to_the_latest_run_but_gets_no_extra_time(league):
-    run, url = league.play(DAYS[0]), f"{league.base}teams/"
+    run = league.play(DAYS[0])
+    url = f"{run.get_absolute_url()}teams/"
+    assert url in league.staff.get(f"{run.get_absolute_url()}settings/").text
     [baseline] = make_baselines(1)
     page = league.staff.get(url)
     assert baseline.name not in page.text.partition('id="give"')[2]
@@ -75,17 +77,9 @@ def test_a_baseline_is_added_to_the_latest_run_but_gets_no_extra_time(league):
     assert run.entries.filter(team=baseline).exists()
 
 
-@pytest.mark.parametrize(("hours", "day"), [(9, DAYS[0]), (5 * 24, DAYS[1])])
-def test_extra_time_defaults_to_the_nearest_deadline(league, hours, day):
-    league.play(DAYS[0])
-    league.clock.shift(hours * 3600)
-    form = form_with(league.staff.get(f"{league.base}teams/"), "hours")
-    assert form["tournament"] == [f"{league.series.pk}/{day}"]
-
-
 def test_counting_for_all_teams_is_offered_only_where_it_is_stored(league, bobs_team, eves_team):
     league.give(DAYS[0], eves_team, counts_for_all="on", confirm=1)
-    for url in (league.cell_url(DAYS[0], bobs_team), f"{league.base}teams/"):
+    for url in (league.cell_url(DAYS[0], bobs_team), league.cell_url(DAYS[1], eves_team)):
         assert "counts_for_all" not in league.staff.get(url).text
     league.give(DAYS[0], eves_team, hours=48, confirm=1)
     assert Extension.objects.values_list("hours", "counts_for_all").get() == (48, True)

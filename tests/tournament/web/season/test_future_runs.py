@@ -71,7 +71,7 @@ def test_a_skipped_run_is_restored_with_its_extra_time(league, eves_team, day):
     league.give(day, eves_team, hours=5)
     page = act(league, day, skip=1)
     assert day not in days()
-    assert league.run_url(day) in page
+    assert f'formaction="{day}/"' in page
     assert "no longer scheduled" in act(league, day, skip=1)
     act(league, day, restore=1)
     assert days() == DAYS

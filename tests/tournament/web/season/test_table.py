@@ -74,7 +74,8 @@ def test_a_student_who_changes_team_keeps_their_own_marks(league, client_of, eve
     Membership.objects.filter(user=eve).update(team=bobs_team, is_lead=False)
     league.release()
     assert league.table(client_of(eve))["Your marks"][0] == "20"
-    assert league.table()[OWLS][-1] == f"20.00{NONE}100.00"
+    table = league.table()
+    assert (table[OWLS][::4], table["eve"][::4]) == (["100", "100.00"], ["20", "20.00"])
 
 
 def test_lateness_and_extra_time_are_private_to_the_team(league, client_of, bob, eve, eves_team):
@@ -99,7 +100,7 @@ def test_code_from_the_late_window_is_marked_late(clock, rivals, staff):
     league = League(clock, staff, late_hours=48, **{"marks-late_penalty": 10})
     league.play(DAYS[0])
     submit(rivals[0], late=True)
-    assert [league.table()[name][0] for name in (OWLS, BIRDS)] == ["100", "20"]
+    assert [league.table()[name][0] for name in (OWLS, BIRDS)] == ["100 late, waiting", "20"]
     league.play(DAYS[0], 3 * DAY)
     assert [league.table()[name][0] for name in (OWLS, BIRDS)] == ["90 late", "20"]
     assert "Waive penalty" in staff.get(league.cell_url(DAYS[0], rivals[0])).text
@@ -115,7 +116,7 @@ def test_only_staff_see_which_teams_were_selected(league, rivals, client_of, bob
 def test_an_override_is_part_of_the_grade(league, eve):
     league.play(DAYS[0])
     override(league.staff, league.grading, eve, 33)
-    assert league.table()[BIRDS] == ["20", "·", "·", "·", "33.00"]
+    assert league.table()[BIRDS] == ["20", "·", "·", "·", "33.00 override"]
 
 
 def test_outdated_grades_are_not_shown(league):

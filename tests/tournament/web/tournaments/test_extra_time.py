@@ -25,8 +25,9 @@ def series(staff):
 
 
 def give(staff, series, team, **changes):
-    url = f"{series.get_absolute_url()}teams/"
-    form = form_with(staff.get(url), "hours") | {"team": team.pk, "reason": "Ill"}
+    """Post the form of the tab that a league had in earlier releases."""
+    url, run = f"{series.get_absolute_url()}teams/", series.nights.get()
+    form = {"team": team.pk, "tournament": f"{series.pk}/{run.night}", "hours": 24, "reason": "Ill"}
     return staff.post(url, form | changes, follow=True)
 
 
@@ -34,7 +35,8 @@ def test_the_hours_count_from_the_deadline_of_the_chosen_run(staff, series, riva
     give(staff, series, rivals[0])
     extension = Extension.objects.get()
     assert extension.until - extension.tournament.submissions_close_at == timedelta(hours=24)
-    page = give(staff, series, rivals[1], tournament=f"{series.pk}/2026-10-28", hours="6")
+    give(staff, series, rivals[1], tournament=f"{series.pk}/2026-10-28", hours="6")
+    page = staff.get("/instructor/?show=extended")
     planned = PlannedExtension.objects.get()
     assert planned.until - series.moment(planned.day) == timedelta(hours=6)
     assert [row.holder for row in page.context["extra_time"]] == rivals

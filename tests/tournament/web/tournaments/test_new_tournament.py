@@ -3,6 +3,7 @@
 import re
 from datetime import time
 
+import lxml.html
 import pytest
 
 from tests.tournament.simulated_term import make_baselines, utc
@@ -53,11 +54,13 @@ def test_a_second_tournament_from_a_preset_gets_another_name(staff):
 
 
 def test_the_switches_override_the_preset(staff):
-    create(staff, "graded-league", repeat="once", graded="", submissions_close_at=LATER)
+    once = {"repeat": "once", "submissions_close_at": LATER, "starts_itself": "on"}
+    create(staff, "graded-league", graded="", **once)
     tournament = Tournament.objects.get()
     assert (tournament.series, tournament.starts_itself) == (None, True)
     assert not Grading.objects.exists()
-    create(staff, "practice", name="League", repeat="weekly", graded="on")
+    dates = {"at": "12:00", "weekdays": 3, "last_day": "2026-12-01"}
+    create(staff, "practice", name="League", repeat="weekly", graded="on", **dates)
     grading = Series.objects.get().gradings.get()
     assert (grading.confidence, list(grading.threshold_marks.values())) == (None, [50, 100])
 
@@ -83,14 +86,14 @@ def test_an_error_creates_nothing_and_is_linked(staff, preset, wrong, message):
     assert nothing_exists()
 
 
-def test_advanced_opens_only_for_an_error(staff):
+def test_a_section_opens_only_for_an_error(staff):
     def unfolded(page):
         return set(re.findall(r'<details [^>]*id="([\w-]+)" open', page.text))
 
     assert unfolded(staff.get(f"{NEW}?preset=baselines")) == set()
     assert unfolded(create(staff, "league", name="")) == set()
-    assert unfolded(create(staff, "league", warning="x")) == {"advanced", "time-limits"}
-    assert unfolded(create(staff, "league", without="never")) == {"advanced", "schedule"}
+    assert unfolded(create(staff, "league", warning="x")) == {"game"}
+    assert unfolded(create(staff, "league", also="never")) == {"schedule"}
 
 
 def test_the_summary_follows_the_form_without_saving_it(staff):
@@ -212,8 +215,59 @@ def test_the_pages_of_earlier_releases_redirect(staff):
         "/series/new/": f"{NEW}?preset=league",
         f"{series}edit/": f"{series}settings/",
         f"{tournament}edit/": f"{tournament}settings/",
-        f"{tournament}extensions/": f"{series}teams/",
+        f"{tournament}extensions/": f"{tournament}teams/",
+        f"{series}teams/": f"{series}season/",
+        f"{series}season/{run.night}/": f"{series}season/",
         f"{series}results/": f"{series}season/",
         "/instructor/extensions/": "/instructor/?show=extended",
     }.items():
         assert staff.get(old)["Location"] == new
+
+
+def fields_of(page):
+    form = lxml.html.fromstring(page.text).xpath("//main//form")[0]
+    return {one.name for one in form.inputs if one.get("type") != "hidden"}
+
+
+@pytest.mark.parametrize("interface", ["multicore", "boinc"])
+def test_a_new_league_has_at_most_25_fields(staff, settings, interface):
+    settings.PYMW_INTERFACE = interface
+    assert len(fields_of(staff.get(f"{NEW}?preset=league"))) <= 25
+
+
+def test_the_game_has_fields_on_request_and_wherever_it_differs(staff):
+    assert "length" not in fields_of(staff.get(NEW))
+    page = create(staff, "practice", name="Cup", preview="game")
+    assert {"rules", "length", "move", "layouts", "mazes"} <= fields_of(page)
+    assert nothing_exists()
+    staff.post(NEW, form_with(page, "name") | {"length": 80})
+    assert Tournament.objects.get(name="Cup").length == 80
+    assert "length" in fields_of(staff.get("/tournaments/cup/settings/"))
+
+
+def test_a_copy_shows_and_keeps_its_rare_settings(staff):
+    create(staff, "practice", name="Cup", counts="", win_points=2, field="baselines")
+    page = staff.get(f"{NEW}?like=cup")
+    assert fields_of(page) - fields_of(staff.get(NEW)) >= {"counts", "win_points", "field"}
+    staff.post(f"{NEW}?like=cup", form_with(page, "name"))
+    stored = Tournament.objects.values_list("counts", "win_points", "baselines")
+    assert list(stored) == [(False, 2, [])] * 2
+
+
+def test_a_final_offers_no_late_penalty_and_no_marks_for_points(staff):
+    create(staff, "final", graded="on")
+    for url in (f"{NEW}?preset=final", f"/gradings/{Grading.objects.get().pk}/edit/"):
+        page = staff.get(url)
+        assert not [name for name in fields_of(page) if "late" in name]
+        assert not re.search(r'value="(template|add):points"', page.text)
+
+
+def test_only_a_column_that_hides_its_rules_offers_to_show_them(staff):
+    create(staff, "round-robin")
+    url = f"/gradings/{Grading.objects.get().pk}/edit/"
+    for is_shown in (True, False):
+        Grading.objects.update(is_shown_to_students=is_shown)
+        page = staff.get(url)
+        assert ("is_shown_to_students" in fields_of(page)) != is_shown
+        assert staff.post(url, form_with(page, "seen")).status_code == 302
+        assert Grading.objects.get().is_shown_to_students == is_shown

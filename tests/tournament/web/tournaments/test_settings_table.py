@@ -4,6 +4,7 @@ from functools import reduce
 
 import pytest
 
+from tests.tournament.factories import make_tournament
 from tests.tournament.simulated_term import FORM
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.settings_table import KNOCKOUT, SCORING, SETTINGS
@@ -62,7 +63,8 @@ def test_a_number_is_accepted_exactly_within_its_range(course, read):
 
 def test_the_page_shows_every_setting(settings, rivals, client_of, ada):
     settings.PYMW_INTERFACE = "boinc"
-    page = client_of(ada).get("/tournaments/new/").text
+    draft = make_tournament(layouts=["meadow"])
+    page = client_of(ada).get(f"{draft.get_absolute_url()}settings/").text
     names = ["release" if name == "results" else name for name in SETTINGS]
     names.remove("frozen_at")  # shown only where a freeze is stored
     assert [name for name in names if f'id="id_{name}"' not in page] == []

@@ -45,7 +45,6 @@ def test_without_volunteers_the_field_is_hidden_and_its_value_is_kept(settings, 
     settings.PYMW_INTERFACE = "multicore"
     page = client_of(ada).get("/tournaments/new/").content.decode()
     assert 'name="computed_by"' not in page
-    assert "own servers" in page
     draft = make_tournament("Moon cup", computed_by="trusted", layouts=["glowworm", "fireflies"])
     data = data_of(TournamentForm(tournament=draft, course=FIRST), length=80)
     client_of(ada).post(f"/tournaments/{draft.slug}/edit/", data)
@@ -83,7 +82,7 @@ def test_backends_other_than_wasm_run_only_on_the_server(backend, settings):
 
 def test_an_official_project_gets_only_tournaments_assigned_to_it(settings, client_of, ada):
     settings.PYMW_INTERFACE = "official"
-    page = client_of(ada).get("/tournaments/new/").content.decode()
+    page = client_of(ada).get(f"{make_tournament().get_absolute_url()}settings/").text
     assert "members can read and keep" in page
     assert TournamentForm(course=FIRST)["computed_by"].value() == ComputedBy.SERVER
     for choice in ComputedBy:

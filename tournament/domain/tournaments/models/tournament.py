@@ -180,6 +180,13 @@ class Tournament(models.Model):
         return reverse("tournaments:detail", args=[self.slug])
 
     @property
+    def main_url(self) -> str:
+        """The page on which staff work with this tournament. For a run, that is its season."""
+        if self.series_id:
+            return reverse("series:season", args=[self.series_id])
+        return self.get_absolute_url()
+
+    @property
     def is_live(self) -> bool:
         return self.state in LIVE_STATES
 

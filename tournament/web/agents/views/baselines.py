@@ -69,4 +69,7 @@ def retire(request: HttpRequest, slug: str) -> HttpResponse:
     baselines.retire(team=team, retired=bool(request.POST.get("retired")))
     if team.is_baseline and (columns := plans.needing(team)):
         messages.warning(request, missing_baselines.advice(team, columns))
+        unused = team.course.teams.filter(is_baseline=True, retired=False)
+        if len(columns) == 1 and unused.exclude(pk__in=columns[0].scheme.named_baselines).exists():
+            return redirect("grades:edit", columns[0].pk)  # Its replacement has no marks yet.
     return _to_list() if team.is_baseline else redirect(team)

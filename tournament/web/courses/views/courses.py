@@ -109,8 +109,9 @@ def settings(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.MANAGE)
 def confirm_name_and_access(request: SignedInRequest) -> HttpResponse:
     """Save the first step of the dashboard's checklist."""
-    with flash_result(request, "Name and access saved."):
-        given = validated_data(NameAndAccessForm(request.POST))
+    with flash_result(request, "Course settings saved."):
+        data = {"time_zone": course_of(request).time_zone, **request.POST.dict()}
+        given = validated_data(NameAndAccessForm(data))
         checklist.confirm_name_and_access(course=course_of(request), by=request.user, **given)
     return redirect("agents:instructor")
 

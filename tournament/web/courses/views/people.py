@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from django.conf import settings
 from django.contrib import messages
 from django.core.paginator import Paginator
@@ -14,23 +16,34 @@ from django.views.decorators.http import require_POST, require_safe
 from tournament.classroom import undelivered_mail
 from tournament.classroom.courses import invitations, members
 from tournament.classroom.courses.adding import add_account
+from tournament.classroom.people.participation import last_teams
 from tournament.classroom.privacy.deletion import delete_student
 from tournament.classroom.teams import assignment
 from tournament.core.plurals import counted
 from tournament.domain.agents import enrolled_people as people_queries
+from tournament.domain.agents.models import Team
 from tournament.domain.courses import enrolment
-from tournament.domain.courses.models import CourseRole, role_with_article
+from tournament.domain.courses.models import CourseRole, Enrolment, role_with_article
 from tournament.domain.permissions import Resource, require
 from tournament.results.exports.tables import CONTENT_TYPES, as_csv
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.common.learning_platform import platform_of
+from tournament.web.common.return_page import redirect_back
 from tournament.web.courses.person_forms import AddPersonForm, ChangeTeamForm, RoleForm
 
 from .person import get_person
 
 PER_PAGE = 50
+
+
+class PersonRow(NamedTuple):
+    person: Enrolment
+    can_move: bool = False
+    can_return: bool = False
+    last_team: Team | None = None
+    form: ChangeTeamForm | None = None
 
 
 @require_safe
@@ -41,11 +54,14 @@ def index(request: HttpRequest) -> HttpResponse:
     counts = {name: people_queries.people(course, name).count() for name in people_queries.FILTERS}
     pages = Paginator(people_queries.people(course, show, search), PER_PAGE)
     has_absent, sends_mail = counts["absent"] > 0, bool(settings.EMAIL_HOST)
+    page, query = pages.get_page(request.GET.get("page")), urlencode({"q": search, "show": show})
     context = {
-        "page": pages.get_page(request.GET.get("page")),
+        "page": page,
+        "people": _rows(request, list(page)),
+        "back": f"{request.path}?{query}&page={page.number}",
         "words": search,
         "kept": [("show", show)] if show else [],
-        "query": urlencode({"q": search, "show": show}),
+        "query": query,
         "filters": [
             {"url": f"?show={name}", "word": label, "current": name == show, "count": counts[name]}
             for name, (label, _) in people_queries.FILTERS.items()
@@ -57,6 +73,21 @@ def index(request: HttpRequest) -> HttpResponse:
         "add": AddPersonForm(),
     }
     return render(request, "courses/people.html", context)
+
+
+def _rows(request: HttpRequest, people: list[Enrolment]) -> list[PersonRow]:
+    """Only the row named by `?change=ID` has a form, because each form lists all teams."""
+    course, may_manage, rows = course_of(request), may(request, Resource.MANAGE), []
+    if course.archived_at or not may(request, Resource.TEAMS):
+        return list(map(PersonRow, people))
+    earlier = last_teams([one for one in people if not vars(one)["team_slug"]])
+    has_left = any(one.has_left for one in people)
+    merged = set(people_queries.merges(course).values_list("user", flat=True)) if has_left else ()
+    for one in people:
+        form = ChangeTeamForm.of(one) if request.GET.get("change") == str(one.pk) else None
+        can_return = may_manage and one.has_left and one.user_id not in merged
+        rows.append(PersonRow(one, not one.has_left, can_return, earlier.get(one.user_id), form))
+    return rows
 
 
 def _hands_out_links(request: HttpRequest) -> bool:
@@ -95,14 +126,24 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 
 @require_POST
 @requires(Resource.TEAMS)
-def change_team(request: HttpRequest, pk: int) -> HttpResponse:
+def change_team(request: SignedInRequest, pk: int) -> HttpResponse:
+    """With `?add_back`, a student who has left the course returns to it."""
     found = get_person(request, pk)
-    with flash_result(
-        request, "Team changed. Tournaments that have already started are not affected."
-    ):
-        to = validated_data(ChangeTeamForm(request.POST, course=found.course_id))
-        assignment.move(course=found.course, user=found.user, to=to["name"] or to["team"])
-    return redirect(found)
+    with flash_result(request):
+        given = validated_data(ChangeTeamForm(request.POST, course=found.course_id))
+        team = given["name"] or given["team"]
+        place = f"in {team}" if team else "without a team"
+        if "add_back" in request.GET:
+            require(request.user, Resource.MANAGE, found.course)
+            members.add_back(person=found, team=given["team"], by=request.user)
+            text = f"{found} is back in the course, {place}, with their results and grades."
+        else:
+            assignment.move(course=found.course, user=found.user, to=team)
+            text = (
+                f"{found} is now {place}. Tournaments that have already started are not affected."
+            )
+        messages.success(request, text)
+    return redirect_back(request, found.get_absolute_url())
 
 
 @require_POST
@@ -113,6 +154,8 @@ def add_person(request: SignedInRequest) -> HttpResponse:
         given = validated_data(AddPersonForm({"role": CourseRole.STUDENT, **request.POST.dict()}))
         person = add_account(course=course_of(request), by=request.user, **given)
         messages.success(request, f"{person.user} is now {role_with_article(person.role)}.")
+        if person.last_team:  # the page offers that team
+            return redirect(person)
     return redirect("agents:people")
 
 
@@ -127,7 +170,9 @@ def change_role(request: SignedInRequest, pk: int) -> HttpResponse:
     steps_down = found.user == request.user and request.POST.get("role") == CourseRole.STUDENT
     if not steps_down:
         require(request.user, Resource.MANAGE, found.course)
-    with flash_result(request, "Role changed."):
+    with flash_result(
+        request, f"{found} is back in the course." if found.has_left else "Role changed."
+    ):
         given = validated_data(RoleForm(request.POST))
         enrolment.appoint(course=found.course, user=found.user, by=request.user, **given)
     return redirect("home" if steps_down else found)

@@ -9,7 +9,7 @@ from django.shortcuts import get_object_or_404, render
 from django.views.decorators.http import require_safe
 
 from tournament.classroom.lti.sections import Placement
-from tournament.classroom.people.participation import played, stretches
+from tournament.classroom.people.participation import last_teams, played, stretches
 from tournament.domain.agents import enrolled_people
 from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.permissions import Resource
@@ -47,6 +47,7 @@ def show(request: HttpRequest, pk: int) -> HttpResponse:
         "team": team,
         "controls": controls,
         "merged_into": merged_into,
+        "last_team": None if team else last_teams([person]).get(person.user_id),
         "merges": enrolled_people.merges(person.course_id).filter(person=person),
         "move": ChangeTeamForm(
             course=person.course_id, teams=teams, initial={"team": team and team.pk}

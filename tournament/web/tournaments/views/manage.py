@@ -32,7 +32,6 @@ from tournament.web.common.access import requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.forms import RemoveEntryForm
-from tournament.web.tournaments.frame import tab_url
 
 ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
 
@@ -100,7 +99,7 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 
     return _run_action(
         request,
-        _entry_page(request, entry),
+        _entry_page(entry),
         act,
         f"{entry.team.name} was removed from {where}. The standings have been recalculated.",
     )
@@ -114,7 +113,7 @@ def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
     return _run_action(
         request,
-        _entry_page(request, entry),
+        _entry_page(entry),
         lambda: undo(entry=entry, actor=_actor(request)),
         f"{entry.team.name} was reinstated.",
     )
@@ -127,7 +126,7 @@ def restore_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     version = int(text) if text.isdecimal() and len(text) < 10 else 0
     with flash_result(request, f"{entry.team.name} has v{version} and its results again."):
         late_entry.restore(entry=entry, version=version, actor=_actor(request))
-    return redirect(_entry_page(request, entry))
+    return redirect(_entry_page(entry))
 
 
 @require_POST
@@ -187,11 +186,11 @@ def _run_action(
     return redirect(target)
 
 
-def _entry_page(request: HttpRequest, entry: Entry) -> str:
+def _entry_page(entry: Entry) -> str:
     run = entry.tournament
-    if run.series and "from_series" not in request.POST:
+    if run.series:
         return reverse("series:cell", args=[run.series.pk, str(run.night), entry.team_id])
-    return tab_url(run.series or run, "teams")
+    return reverse("tournaments:teams", args=[run.slug])
 
 
 def _actor(request: HttpRequest) -> controls.Actor:

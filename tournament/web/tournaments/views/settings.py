@@ -31,7 +31,7 @@ from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.imported_tournament import recall
 from tournament.web.tournaments.new_tournament import REPEATS, NewTournament
 from tournament.web.tournaments.preset_switch import FROM, switched
-from tournament.web.tournaments.presets import PRESETS
+from tournament.web.tournaments.presets import OFFERED, PRESETS
 from tournament.web.tournaments.release_fields import VisibilityForm
 from tournament.web.tournaments.settings_cards import DetailsCard, ManageCard, SourceCodeCard
 
@@ -50,7 +50,7 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
     key = key if key in PRESETS else next(iter(PRESETS))
     preset, copied = PRESETS[key], _copied_settings(request)
     if copied:
-        preset = replace(preset, label=f"Copy of {copied.pop('name')}"[:38])
+        preset = replace(preset, name=f"Copy of {copied.pop('name')}"[:38])
     if imported := recall(request):
         preset, copied = imported
     if data is not None and data.get("preview", "").startswith(FROM):
@@ -70,7 +70,7 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
     context |= {
         "new": new,
         "marks": new.marks,
-        "presets": PRESETS,
+        "presets": OFFERED,
         "chosen": "" if copied else key,
     }
     is_refused = data is not None and not context["is_preview"]

@@ -1,4 +1,4 @@
-"""The *Teams and extra time* tab of a tournament or a repeating tournament."""
+"""The *Teams and extra time* tab of a tournament. A run has it only for its baselines."""
 
 from __future__ import annotations
 
@@ -6,15 +6,14 @@ from django.core.paginator import Paginator
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
+from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.classroom.release import Source
-from tournament.classroom.series.models import Series
 from tournament.core.database.folding import Folded
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import teams_matching
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.pipeline.planning import extensions
 from tournament.web.common.access import SignedInRequest, requires
@@ -23,7 +22,7 @@ from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.extensions.forms import ExtraTimeForm
 from tournament.web.extensions.granting import grant, has_published_code
 from tournament.web.extensions.rows import rows_of_source
-from tournament.web.tournaments.frame import render_tab, tab_url
+from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.team_rows import team_rows
 
 PER_PAGE = 20
@@ -33,17 +32,9 @@ PER_PAGE = 20
 @requires(Resource.MANAGE)
 def of_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    if request.method != "POST" and tournament.series:
-        return redirect("series:teams", tournament.series.pk)
     if request.method != "POST" and request.path.endswith("/extensions/"):
         return redirect("tournaments:teams", slug)
     return _tab(request, tournament)
-
-
-@require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
-def of_series(request: SignedInRequest, pk: int) -> HttpResponse:
-    return _tab(request, get_object_or_404(Series.objects.select_related("course"), pk=pk))
 
 
 @require_POST
@@ -55,9 +46,9 @@ def revoke(request: SignedInRequest, slug: str, number: int) -> HttpResponse:
     return redirect("tournaments:teams", slug)
 
 
-def _tab(request: SignedInRequest, source: Source) -> HttpResponse:
+def _tab(request: SignedInRequest, source: Tournament) -> HttpResponse:
     form = ExtraTimeForm(request.POST or None, course=source.course, source=source)
-    if granted := grant(request, form, tab_url(source, "teams")):
+    if granted := grant(request, form, reverse("tournaments:teams", args=[source.slug])):
         return granted
     search = request.GET.get("q", "").strip()[:100]
     page = Paginator(_teams(source, search), PER_PAGE).get_page(request.GET.get("page"))
@@ -71,28 +62,21 @@ def _tab(request: SignedInRequest, source: Source) -> HttpResponse:
         "has_entries": any(line.entry for line in lines),
         "extra_time": extra_time.get_page(request.GET.get("extra")),
     }
-    if isinstance(source, Tournament) and source.state in STARTED_STATES:
+    if source.state in STARTED_STATES:
         plays = Exists(source.entries.filter(team=OuterRef("pk")))
         teams = source.course.teams.annotate(plays=plays).order_by("plays", Folded("name"))
         teams = teams.filter(plays=True) if source.is_knockout else teams
         context["addable"] = teams.values_list("pk", "name", "plays")
         context["sources_published"] = has_published_code(source)
-    elif isinstance(source, Series) and form.started_targets:
-        names = source.course.teams.order_by(Folded("name")).values_list("pk", "name")
-        context["addable"] = [(*one, False) for one in names]
-        context["runs"] = form.started_targets
     response = render_tab(request, source, "teams", "tournaments/teams.html", **context)
     response.status_code = 422 if form.errors else 200
     return response
 
 
-def _teams(source: Source, search: str) -> QuerySet[Team]:
+def _teams(source: Tournament, search: str) -> QuerySet[Team]:
     teams = source.course.teams.order_by("is_baseline", Folded("name"), "pk")
     if search:
         teams = teams.filter(pk__in=[one.pk for one in teams_matching(search, source.course)])
-    if isinstance(source, Series):
-        played = Q(pk__in=Entry.objects.filter(tournament__series=source).values("team"))
-        return teams.filter(played | (Q(pk__in=source.teams) if source.teams else Q(retired=False)))
     if source.started_at:
         return teams.filter(pk__in=source.entries.values("team"))
     return teams.filter(Q(retired=False) if source.all_ready else Q(pk__in=source.teams.all()))

@@ -1,0 +1,121 @@
+"""The instructor's to-do list, and its first step, which pages show as the yellow button.
+
+The order is: decisions and disputes, releases, sending to the learning platform, and last the
+export. There is no step while the course only waits for a deadline or for results.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import cached_property
+
+from django.http import HttpRequest
+from django.urls import reverse
+
+from tournament.classroom import due_releases, undelivered_mail
+from tournament.classroom.disputes import selectors as disputes
+from tournament.classroom.due_releases import Due
+from tournament.classroom.lti import status as sent_grades
+from tournament.classroom.release import Source, schemes_of
+from tournament.core.background.backlog import Backlog
+from tournament.core.plurals import counted
+from tournament.domain.tournaments.deadlines import is_open
+from tournament.domain.tournaments.selectors import TodoItem, course_todos
+from tournament.domain.tournaments.states import TournamentState
+from tournament.web.stalls import report
+from tournament.web.volunteers.queries import staff
+
+from .current_course import course_of
+from .learning_platform import platform_of
+
+
+def first_step(items: Iterable[TodoItem]) -> TodoItem | None:
+    """An item with advice is for somebody else to fix."""
+    return next((one for one in items if one.url and not (one.advice or one.can_wait)), None)
+
+
+class Agenda:
+    def __init__(self, request: HttpRequest) -> None:
+        self._request, self._course = request, course_of(request)
+        self.unsettled = due_releases.unsettled(self._course)
+        self.columns = due_releases.columns_of(self._course)
+        is_open = not self._course.archived_at
+        self._due = due_releases.due(self.unsettled, self.columns) if is_open else []
+
+    def todo_items(self, queues: list[Backlog]) -> list[TodoItem]:
+        """`queues` is the result of `backlog.unfinished`."""
+        course, has_unsent_mail = self._course, any(queue.is_email for queue in queues)
+        return [
+            *report.course_stalls(course, queues, self.unsettled),
+            *self.decisions(),
+            *self.releases,
+            *sent_grades.todo_items(course, self.columns),
+            *staff.todo_items(course),
+            *(undelivered_mail.todo_items(course) if has_unsent_mail else ()),
+        ]
+
+    def decisions(self, series: int | None = None) -> list[TodoItem]:
+        return [*course_todos(self._course, series), *disputes.todo_items(self._course, series)]
+
+    @cached_property
+    def releases(self) -> list[TodoItem]:
+        return list(map(_release_item, self._due))
+
+    def is_release_due(self, source: Source) -> bool:
+        return any(
+            schemes_of(source, [one.column])
+            if one.column
+            else source in (*one.runs, one.runs[0].series)
+            for one in self._due
+            if not one.can_wait
+        )
+
+    @property
+    def missing_grades(self) -> list[TodoItem]:
+        """The manual columns that are still empty when all tournaments are over."""
+        return [
+            TodoItem("", reverse("grades:column", args=[one.pk]), link=f"Import {one} grades")
+            for one in self.columns
+            if self._is_over and one.is_manual and not vars(one)["has_grades"]
+        ]
+
+    @property
+    def is_export_due(self) -> bool:
+        """A connected course sends its grades instead."""
+        is_complete = self._is_over and not (self._due or self.missing_grades)
+        return is_complete and platform_of(self._request) is None
+
+    @property
+    def idle_step(self) -> TodoItem | None:
+        """The dashboard's step while its to-do list has none."""
+        for draft in (one for one in self.unsettled if one.state == TournamentState.DRAFT):
+            deadline = draft.submissions_close_at
+            if not (draft.starts_itself or (deadline and is_open(deadline))):
+                return TodoItem("", draft.get_absolute_url(), link=f"Start {draft}")
+        if self.is_export_due:
+            has_total = any(one.weight for one in self.columns)
+            url = reverse("grades:fill_total" if has_total else "grades:gradebook")
+            return TodoItem("", url, link="Export grades")
+        if self._is_over:
+            url = reverse("courses:create", query={"follows": self._course.pk})
+            return first_step(
+                [*self.missing_grades, TodoItem("", url, link="Create the next course")]
+            )
+        return None
+
+    @property
+    def _is_over(self) -> bool:
+        has_released = any(one.published_at for one in self.columns)
+        return has_released and not (self.unsettled or self._course.archived_at)
+
+
+def _release_item(due: Due) -> TodoItem:
+    if column := due.column:
+        url = reverse("grades:publish", args=[column.pk])
+        text = f"{column}: {'some' if column.published_at else 'the'} grades have not been released"
+        return TodoItem(text, url, link=f"Release {column}", can_wait=due.can_wait)
+    run = due.runs[0]
+    source = run.series or run
+    text = f"{run if len(due.runs) == 1 else counted(len(due.runs), 'run')}: the results are hidden"
+    text += ". You can show them in the projector view first" * run.is_knockout
+    return TodoItem(text, f"{source.get_absolute_url()}release/", link=f"Release {source}")
