@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -51,11 +52,9 @@ class Basis(NamedTuple):
     def played(self, most: Decimal) -> dict[int, Decimal]:
         return {run: one.value(most) for run, one in self.runs.items() if one.entry}
 
-    def counted(self, most: Decimal) -> set[int]:
+    def counted(self, played: Mapping[int, Decimal]) -> set[int]:
         """Return the runs that the grade averages. Of equal runs, the later ones count."""
-        return (
-            best_runs(reversed(self.runs), self.played(most), self.best)[1] if self.runs else set()
-        )
+        return best_runs(reversed(self.runs), played, self.best)[1] if self.runs else set()
 
     def run_marks(self, most: Decimal) -> dict[str, str]:
         """Return the value of `Grade.run_marks`."""

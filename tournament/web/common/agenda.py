@@ -39,8 +39,8 @@ class Agenda:
         self._request, self._course = request, course_of(request)
         self.unsettled = due_releases.unsettled(self._course)
         self.columns = due_releases.columns_of(self._course)
-        is_open = not self._course.archived_at
-        self._due = due_releases.due(self.unsettled, self.columns) if is_open else []
+        is_archived = self._course.archived_at
+        self._due = [] if is_archived else due_releases.due(self.unsettled, self.columns)
 
     def todo_items(self, queues: list[Backlog]) -> list[TodoItem]:
         """`queues` is the result of `backlog.unfinished`."""
@@ -87,7 +87,7 @@ class Agenda:
 
     @property
     def idle_step(self) -> TodoItem | None:
-        """The dashboard's step while its to-do list has none."""
+        """The dashboard's step while its to-do list has none. See also `is_idle`."""
         for draft in (one for one in self.unsettled if one.state == TournamentState.DRAFT):
             deadline = draft.submissions_close_at
             if not (draft.starts_itself or (deadline and is_open(deadline))):
@@ -102,6 +102,11 @@ class Agenda:
                 [*self.missing_grades, TodoItem("", url, link="Create the next course")]
             )
         return None
+
+    @property
+    def is_idle(self) -> bool:
+        """True if the next thing to do is to create a tournament."""
+        return not (self.unsettled or self._is_over or self._course.archived_at)
 
     @property
     def _is_over(self) -> bool:

@@ -119,7 +119,7 @@ def _attention_context(request: HttpRequest) -> dict[str, Any]:
         "needs": needs,
         "step": step,
         "idle_step": idle_step,
-        "is_idle": bool(agenda) and not (step or idle_step or (agenda and agenda.unsettled)),
+        "is_idle": agenda and not step and agenda.is_idle,
         "backlogs": failing,
         "failed": failed_checks(course)[:MAX_FAILED_CHECKS] if has_failed_checks else [],
     }

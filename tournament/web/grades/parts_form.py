@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from decimal import Decimal
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Any
 
 from django import forms
@@ -65,6 +65,7 @@ class PartsForm(forms.Form):
     ) -> None:
         super().__init__(data, initial=forms.model_to_dict(grading), prefix=prefix)
         self.grading, self._given_plan = grading, plan
+        self._plan_of = cache(plans.plan_of)
         self.source: Tournament | Series | None = grading.tournament or grading.series
         self.settings: dict[str, Any] = {}
         self.problems: list[str] = []
@@ -85,7 +86,7 @@ class PartsForm(forms.Form):
     @property
     def plan(self) -> Plan:
         if self._given_plan is None and self.source:
-            return plans.plan_of(self.source)
+            return self._plan_of(self.source)
         return self._given_plan or Plan(self.baseline_names)
 
     @cached_property

@@ -31,7 +31,7 @@ from tournament.domain.tournaments.models import PERSONAL, Entry, Tournament
 from .cells import NONE, Cell, Column
 from .totals import COUNTED_RULE, GradeTotals, Line, RankTotals
 
-TEAMS_PER_PAGE, RUNS_PER_PAGE = 40, 14  # these keep the page under 150 kB
+TEAMS_PER_PAGE, RUNS_PER_PAGE = 30, 14  # these keep the page under 150 kB
 FEW_TEAMS = 12  # these need no search
 RUNS_AHEAD = 4
 """The number of future runs that a long season shows at first."""
@@ -122,7 +122,7 @@ class SeasonTable:
 
     @property
     def rule(self) -> str:
-        return " ".join(filter(None, [self.totals.rule, self.own_grades and COUNTED_RULE]))
+        return " ".join(filter(None, [self.totals.rule, COUNTED_RULE * bool(self.own_grades)]))
 
     @property
     def own_marks(self) -> list[OwnMarks]:
@@ -250,9 +250,10 @@ class SeasonTable:
 
 def _own_marks(grade: Grade, runs: list[int]) -> list[tuple[str, bool]]:
     """Grades of earlier releases lack the marks by run, or the runs that count."""
-    counted = Basis.loads(grade.basis).counted(grade.most) if grade.basis else set()
-    known = grade.runs or () if grade.run_marks is not None else ()
-    return [
-        (grade.run_marks.get(str(run), NONE) if run in known else "", run in counted)
-        for run in runs
-    ]
+    basis = Basis.loads(grade.basis) if grade.basis else Basis({}, 1)
+    counted = basis.counted(basis.played(grade.most))
+    marks = grade.run_marks
+    known = (
+        {run: marks.get(str(run), NONE) for run in grade.runs or ()} if marks is not None else {}
+    )
+    return [(known.get(run, ""), run in counted) for run in runs]

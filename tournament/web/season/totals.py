@@ -75,6 +75,7 @@ class GradeTotals:
     def __init__(self, overview: Overview, *, is_current: bool) -> None:
         self._grading = grading = overview.grading
         self.note = "so far" if overview.is_provisional else f"of {plain(grading.most)}"
+        self._most = grading.most
         self._cells, self._members = overview.cells, defaultdict(list)
         enrolled = Enrolment.objects.filter(course=grading.course_id)
         placed = enrolled.filter(user__memberships__course=grading.course_id)
@@ -104,7 +105,7 @@ class GradeTotals:
         entries = defaultdict(set)
         for team, entry in entered.exclude(state=EntryState.WITHDRAWN).values_list("team", "pk"):
             entries[team].add(entry)
-        found, others = {}, {}
+        found, others = {}, dict[int, int]()
         for team, people in members.items():
             typical = [
                 one
@@ -133,8 +134,8 @@ class GradeTotals:
         return cast(Cell, self._cells[person].latest)
 
     def _line(self, person: int, basis: Basis) -> Line:
-        most = self._grading.most
-        return Line(self._total(person), "", basis.counted(most), basis.played(most))
+        played = basis.played(self._most)
+        return Line(self._total(person), "", basis.counted(played), played)
 
     def _total(self, person: int) -> Total:
         old, new, change = self._cells[person], self._latest(person), ""

@@ -26,6 +26,7 @@ from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.agenda import Agenda, first_step
 from tournament.web.common.current_course import current_access
 from tournament.web.common.flash_messages import flash_result, validated_data
+from tournament.web.common.learning_platform import sections_of
 from tournament.web.extensions.forms import ExtraTimeForm
 from tournament.web.extensions.granting import grant, has_published_code
 from tournament.web.grades.column_status import status_context
@@ -75,8 +76,11 @@ def _next_step(request: HttpRequest, series: Series, status: dict[str, Any]) -> 
         return {"step": step}
     if agenda.is_release_due(series):
         return {"is_release_due": True}
-    sent = status.get("sent")
-    return {"is_send_due": not sent or sent.needs_action, "is_export_due": agenda.is_export_due}
+    sent, takes_grades = status.get("sent"), any(one.grade_scopes for one in sections_of(request))
+    return {
+        "is_send_due": sent.needs_action if sent else takes_grades,
+        "is_export_due": agenda.is_export_due,
+    }
 
 
 def _shown_column(gradings: list[Grading], runs: list[Run], wanted: str) -> Grading | None:

@@ -134,7 +134,7 @@ def to_season(request: HttpRequest, pk: int) -> HttpResponse:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def teams(request: SignedInRequest, pk: int) -> HttpResponse:
+def teams(request: SignedInRequest, pk: int) -> HttpResponseBase:
     """Serve the links and forms of the tab that the season table has replaced."""
     url = _series(pk).season_url
     return extension_views.give(request, back=url) if request.method == "POST" else redirect(url)

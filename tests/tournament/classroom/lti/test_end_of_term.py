@@ -235,3 +235,10 @@ def test_an_archived_courses_link_opens_it_as_the_teacher_who_clicked(
     assert (signed_in(page), path_of(page)) == (ada, "/courses/first/instructor/")
     opened = verified_launch(moodle, moodle.tess, FIRST)
     assert connections.obvious_course(opened, [following]) is None
+
+
+def test_the_columns_of_other_grades_are_not_offered(book, report):
+    book.send(report)
+    [destination] = book.preview(book.add("Quiz", amuller=5)).context["preview"].destinations
+    labels = [one.label for one in destination.choices]
+    assert ("New column: Quiz" in labels, "Report" in labels) == (True, False)

@@ -155,6 +155,10 @@ def test_no_total_is_predicted_without_all_columns(is_slow, book, report, moodle
 @pytest.mark.slow
 def test_the_dashboard_mentions_grades_until_nothing_is_left_to_do(book, report, moodle):
     assert dashboard(book) == ["The “Report” grades have not been sent to Moodle."]
+    for url in ("/instructor/", "/instructor/gradebook/"):
+        page = book.staff.get(url)
+        assert "have not been sent" in page.text
+        assert page.context["step"].url == f"/gradings/{report.pk}/send/"
     moodle.locked.add((CREATED, moodle.lin))
     page = submit(book.preview(report))
     assert dashboard(book) == []
@@ -166,7 +170,7 @@ def test_the_dashboard_mentions_grades_until_nothing_is_left_to_do(book, report,
     book.send(report)
     assert (dashboard(book), len(end_of_term(book))) == ([], 1)
     book.enter(report, amuller=4)
-    assert dashboard(book) == ["Report: 0 of 2 grades are in Moodle."]
+    assert dashboard(book) == ["“Report” needs to be sent again: 0 of 2 grades are in Moodle."]
 
 
 def test_the_total_is_not_sent_on_top_of_its_columns(book, report, moodle):

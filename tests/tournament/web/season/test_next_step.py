@@ -12,6 +12,7 @@ from tests.tournament.simulated_term import DAY, make_baselines
 from tests.tournament.web.season.league import DAYS, League
 from tournament.classroom.courses import lifecycle
 from tournament.classroom.disputes.services import open_dispute
+from tournament.classroom.grades import calculated
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.series import services as series_services
 from tournament.domain.courses.enrolment import appoint
@@ -43,6 +44,7 @@ def test_the_steps_of_a_term(league, course, ada, eve, eves_team):
     open_dispute(match=match, team=eves_team, reason="Unfair", actor=eve)
     assert steps(league) == [match.get_absolute_url()] * 3
     match.job.contests.update(is_open=False)
+    calculated.refresh(league.grading)
     league.release("grades")
     assert steps(league) == NOTHING
     for day in DAYS[1:]:
@@ -88,7 +90,7 @@ def test_a_grade_that_waits_for_extra_time_is_listed_but_not_next(league, eves_t
 def test_without_a_schedule_the_dashboard_starts_or_creates_a_tournament(league):
     league.play(DAYS[0])
     league.release("results")
-    league.grading.delete()
+    league.staff.post(f"/gradings/{league.grading.pk}/remove/")
     series_services.end(series=league.series)
     assert steps(league)[0] == "/tournaments/new/"
     draft = make_tournament()

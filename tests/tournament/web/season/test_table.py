@@ -37,7 +37,7 @@ def test_staff_see_marks_crashes_and_the_grade_so_far(league, bobs_team):
     league.release("results")
     table = league.table()
     assert (table[OWLS][-1], table[BIRDS][-1]) == ("60.00", "60.00")
-    assert "goes down" in league.staff.get(league.url).text
+    assert "Goes down" in league.staff.get(league.url).text
     assert league.table(query="?column=ranks")[OWLS] == ["1st", "2nd crashed", "·", "·", "1.5"]
 
 
@@ -182,7 +182,7 @@ def test_a_large_season_is_split_into_light_pages(clock, rivals, staff, client_o
     for day in days[:10]:
         league.play(day, play=play_quickly)
     league.release()
-    seen, todo = {}, [f"?page={number}" for number in (1, 2, 3)]
+    seen, todo = {}, [f"?page={number}" for number in (1, 2, 3, 4)]
     while todo:
         text = staff.get(league.url + (query := todo.pop())).text
         assert page_weight(text) < 150_000

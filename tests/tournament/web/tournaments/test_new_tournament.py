@@ -152,11 +152,17 @@ def switch(staff, page, preset, **changes):
 @pytest.mark.slow
 def test_an_untouched_form_becomes_the_chosen_preset(staff):
     page = staff.get(NEW)
-    for key in ("graded-league", "final", "baselines", "league", "round-robin"):
+    for key in ("league", "final", "practice", "final", "league", "baselines", "graded-league"):
         page = switch(staff, page, key)
         fresh, token = staff.get(f"{NEW}?preset={key}"), {"csrfmiddlewaretoken": ""}
         assert form_with(page, "name") | token == form_with(fresh, "name") | token
     assert nothing_exists()
+
+
+def test_a_form_stays_graded_and_hidden_with_another_preset(staff):
+    page = switch(staff, staff.get(f"{NEW}?preset=final"), "league", graded="on")
+    form = form_with(page, "name")
+    assert (form["graded"], form["release"], form["marks-best_runs"]) == (["on"], ["manual"], ["3"])
 
 
 def test_choosing_a_preset_keeps_what_was_typed(staff):
