@@ -47,7 +47,7 @@ def test_a_real_package_reads_its_own_version(runtime_image, tmp_path):
 
 @pytest.mark.slow
 def test_the_guides_planner_plans_in_the_sandbox(runtime_image):
-    guide = (ROOT / "docs/course-setup.md").read_text("utf-8")
+    guide = (ROOT / "docs/instructor-reference.md").read_text("utf-8")
     code = re.search(r"```python\n(from pyperplan.*?)```", guide, re.DOTALL)[1]
     files = {f"lib/{name}": data for name, data in installed_files("pyperplan").items()}
     found, notes = read_and_try(zipped(files), "library.zip", startup=15, elsewhere=())

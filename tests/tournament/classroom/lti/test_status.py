@@ -5,6 +5,7 @@ import pytest
 from tests.tournament.classroom.lti.book import CREATED, GRADEBOOK, TOTAL, reasons, student
 from tests.tournament.classroom.lti.fake_platform import ACTIVITY
 from tests.tournament.classroom.lti.steps import in_both, launch, path_of, submit, sync
+from tests.tournament.factories import make_tournament
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.classroom.grades import schemes
 from tournament.classroom.grades.comparison.preview import NO_TEAM
@@ -155,6 +156,7 @@ def test_no_total_is_predicted_without_all_columns(is_slow, book, report, moodle
 @pytest.mark.slow
 def test_the_dashboard_mentions_grades_until_nothing_is_left_to_do(book, report, moodle):
     assert dashboard(book) == ["The “Report” grades have not been sent to Moodle."]
+    make_tournament()  # ends the checklist
     for url in ("/instructor/", "/instructor/gradebook/"):
         page = book.staff.get(url)
         assert "have not been sent" in page.text

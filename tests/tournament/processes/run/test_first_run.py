@@ -176,7 +176,8 @@ def test_the_similarity_report_is_private_and_forgets_dropped_references(workspa
 def test_the_guides_group_stage_feeds_a_knockout(workspace):
     for number in range(16):
         workspace.add(f"Team {number}", "greedy", f"# {number}")
-    lines = recipe("tournaments.md", "pacman-tournament run teams --format groups").splitlines()
+    start = "pacman-tournament run teams --format groups"
+    lines = recipe("instructor-reference.md", start).splitlines()
     ranks = []
     for line in lines:
         workspace.run(*shlex.split(line)[3:], "--layouts", "glowworm", "--length", "4")
