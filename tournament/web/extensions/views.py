@@ -24,7 +24,7 @@ _REVOKED = "Extra time revoked."
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def give(request: SignedInRequest, back: str = "") -> HttpResponse:
+def give(request: SignedInRequest) -> HttpResponse:
     """Give extra time in any of the course's tournaments, to a team or to a `student`."""
     if request.method != "POST":
         return redirect(_teams_with_extra_time())
@@ -34,7 +34,7 @@ def give(request: SignedInRequest, back: str = "") -> HttpResponse:
         key = key if key.isdecimal() and len(key) < 10 else "0"
         student = get_object_or_404(course.enrolments.select_related("user"), pk=key)
     form = ExtraTimeForm(data, course=course, student=student)
-    back = student.get_absolute_url() if student else back or _teams_with_extra_time()
+    back = student.get_absolute_url() if student else _teams_with_extra_time()
     return grant(request, form, back) or render(
         request, "extensions/give.html", {"form": form, "back": back}, status=422
     )

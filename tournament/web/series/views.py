@@ -135,9 +135,9 @@ def to_season(request: HttpRequest, pk: int) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def teams(request: SignedInRequest, pk: int) -> HttpResponseBase:
-    """Serve the links and forms of the tab that the season table has replaced."""
-    url = _series(pk).season_url
-    return extension_views.give(request, back=url) if request.method == "POST" else redirect(url)
+    """Serve the links and forms of an earlier tab. The dashboard has its list of extra time."""
+    _series(pk)
+    return extension_views.give(request)
 
 
 @require_POST

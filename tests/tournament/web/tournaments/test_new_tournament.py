@@ -222,7 +222,7 @@ def test_the_pages_of_earlier_releases_redirect(staff):
         f"{series}edit/": f"{series}settings/",
         f"{tournament}edit/": f"{tournament}settings/",
         f"{tournament}extensions/": f"{tournament}teams/",
-        f"{series}teams/": f"{series}season/",
+        f"{series}teams/": "/instructor/?show=extended",
         f"{series}season/{run.night}/": f"{series}season/",
         f"{series}results/": f"{series}season/",
         "/instructor/extensions/": "/instructor/?show=extended",
