@@ -47,7 +47,8 @@ class ChangeTeamForm(forms.Form):
     name = forms.CharField(label="Or enter a name for a new team", required=False, max_length=200)
 
     def __init__(self, *args: Any, course: int, teams: Options = (), **kwargs: Any) -> None:
-        super().__init__(*args, auto_id="team_%s", **kwargs)
+        super().__init__(*args, **kwargs)
+        self.auto_id = "team_%s"  # the list of people has another field called `name`
         field = cast("forms.ModelChoiceField[Team]", self.fields["team"])
         field.queryset = Team.objects.filter(course=course, is_baseline=False)
         field.widget.choices = [("", "No team"), *teams]
