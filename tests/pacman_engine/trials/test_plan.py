@@ -169,6 +169,15 @@ def test_the_tip_follows_the_rules_and_is_left_out_if_errors_lose_the_matches():
     )
 
 
+@pytest.mark.parametrize(("forfeits", "played", "has_tip"), [(1, 3, True), (2, 4, False)])
+def test_a_team_that_forfeits_half_of_its_matches_gets_no_tip(forfeits, played, has_tip):
+    trial = new_trial()
+    lost = ended(next_match(trial), "L")
+    matches = [{**lost, "fault": {"kind": "x"}}] * forfeits + [lost] * (played - forfeits)
+    record = records_of({**trial, "matches": matches})[0]
+    assert (len(record.matches), bool(next_tip(trial, record))) == (played, has_tip)
+
+
 def test_the_ladder_is_in_the_order_of_all_built_in_opponents():
     assert list(LADDER) == [name for name in STRATEGIES if name in LADDER]
 

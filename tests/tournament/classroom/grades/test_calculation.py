@@ -337,3 +337,12 @@ def test_a_late_teams_pairing_counts_only_for_that_team(teams):
     job, parts = cup.jobs.get(), [{"measure": "matches", "against": "teams", "steps": [[1, 1]]}]
     both = (results_of(one.team, [cup], parts=parts) for one in (job.first, job.second))
     assert [len(one.stages[0].against) for one in both] == [1, 0]
+
+
+def test_the_basis_and_the_explanation_both_count_the_later_of_two_equal_runs(league, teams):
+    _, later = (run(league, number, teams) for number in (1, 2))
+    grade = by_student(series=league, best_runs=1)["bob"]
+    basis = Basis.loads(grade.basis)
+    assert basis.counted(basis.played(grade.most)) == {later.pk}
+    # The explanation starts with the runs that count.
+    assert grade.reason.index("2 Oct") < grade.reason.index("1 Oct")
