@@ -1,0 +1,115 @@
+"""Tests for the marks and the late penalty that each run keeps, without a database."""
+
+import json
+from decimal import Decimal
+
+import pytest
+
+from tournament.classroom.grades.terms import (
+    FIELDS,
+    ROUNDED,
+    Terms,
+    document_of,
+    history_for_digest,
+    with_runs_kept,
+)
+from tournament.classroom.marks.scheme import Measure, Scheme
+from tournament.domain.tournaments.late_rate import LateRate
+
+WINS = {"measure": "matches", "baseline": 7, "steps": [[50, 4]]}
+LADDER = {"measure": "best-baseline", "steps": [[7, 4]]}
+FIRST, SECOND, THIRD = ({"for_playing": marks} for marks in "123")
+
+
+def kept(terms, *runs):
+    return {"terms": terms, "runs": list(runs)}
+
+
+def test_terms_are_read_from_the_parts_and_the_fields_of_a_column():
+    fields = {"parts": [WINS], "for_place": "2.5", "maximum": "10", "confidence": 90}
+    scheme = Terms.read(fields | {"is_exact": True}).scheme
+    parts = [(part.measure, part.most, part.baselines) for part in scheme.parts]
+    assert parts == [(Measure.MATCHES, 4, (7,)), (Measure.RANK, 2.5, ())]
+    assert (scheme.maximum, scheme.confidence, scheme.is_exact) == (10, 90, True)
+    assert Terms.read({}) == Terms(Scheme(), LateRate())
+
+
+def test_a_cap_counts_only_with_a_late_penalty():
+    cap = {"late_penalty_cap": "30"}
+    assert Terms.read(cap | {"late_penalty": "0.1"}).late == (Decimal("0.1"), 30)
+    assert Terms.read(cap).late == LateRate()
+
+
+def test_a_document_has_only_the_fields_that_are_set_with_decimals_as_text():
+    fields = {"name": "Cup", "maximum": Decimal("12.50"), "for_place": Decimal(), "confidence": 90}
+    assert document_of(dict.fromkeys(FIELDS) | fields) == {"maximum": "12.5", "confidence": 90}
+
+
+@pytest.mark.parametrize(
+    ("part", "confidence", "expected"),
+    [(LADDER, 90, True), (LADDER, None, False), (WINS, 90, False)],
+)
+def test_ratings_are_needed_only_to_beat_a_baseline_with_a_confidence(part, confidence, expected):
+    assert Terms.read({"parts": [part], "confidence": confidence}).needs_ratings == expected
+
+
+def test_fractions_are_doubted_in_both_the_marks_and_the_late_penalty():
+    terms = Terms.read({"parts": [WINS | {"steps": [[0.5, 4]]}], "late_penalty": "0.1"})
+    threshold, penalty = terms.doubts
+    assert ("50" in threshold, "10" in penalty) == (True, True)
+
+
+def test_the_digest_changes_with_the_marks_but_not_with_the_late_penalty():
+    def digest(**changes):
+        return Terms.read({"parts": [WINS]} | changes).marks_digest
+
+    changes = {"parts": [WINS | {"baseline": 8}], "maximum": "5", "confidence": 90, "is_exact": 1}
+    assert digest() not in [digest(**{name: value}) for name, value in changes.items()]
+    assert digest(late_penalty="10") == digest(maximum="4.00") == digest()
+
+
+def test_the_digest_equals_the_one_that_released_grades_have_stored():
+    assert Terms.read({"parts": [WINS]}).marks_digest == "916671ae"
+
+
+def test_started_runs_keep_the_terms_that_they_started_with():
+    once = with_runs_kept(None, FIRST, SECOND, [8, 1])
+    assert once == [kept(FIRST, 1, 8)]
+    assert with_runs_kept(once, SECOND, THIRD, [1, 8, 9]) == [kept(FIRST, 1, 8), kept(SECOND, 9)]
+
+
+def test_a_run_that_no_longer_counts_as_started_loses_its_terms():
+    earlier = [kept(FIRST, 1, 2), kept(SECOND, 3)]
+    assert with_runs_kept(earlier, SECOND, THIRD, [2]) == [kept(FIRST, 2)]
+
+
+def test_a_change_that_is_undone_leaves_no_trace():
+    assert with_runs_kept([kept(FIRST, 1)], SECOND, FIRST, [1]) is None
+    assert with_runs_kept([kept(FIRST, 1)], SECOND, FIRST, [1, 2]) == [kept(SECOND, 2)]
+
+
+def test_the_history_has_the_kept_terms_whatever_the_order_of_their_keys():
+    earlier = [kept(FIRST, 1)]
+    history = history_for_digest(earlier, SECOND)
+    assert json.loads(history) == earlier
+    assert history_for_digest([{"runs": [1], "terms": FIRST}], SECOND) == history
+
+
+def test_only_the_exact_thresholds_of_the_upgrade_leave_stored_calculations_current():
+    upgraded = [kept(FIRST | {"is_exact": True}, 1)]
+    assert history_for_digest(upgraded, FIRST) == history_for_digest(None, FIRST) == ""
+    assert history_for_digest(upgraded, SECOND)
+
+
+@pytest.mark.parametrize(
+    ("part", "history"),
+    [
+        ({"steps": [[50, 1], [66.67, 2]]}, ROUNDED),
+        ({"lines": [[66.7, 2]]}, ROUNDED),
+        ({"win_rate": 66.67}, ROUNDED),
+        ({"steps": [[50, 1]], "condition": {"win_rate": 66.67}}, ROUNDED),
+        ({"steps": [[51.0, 1.5], ["last", 1]], "win_rate": 60}, ""),
+    ],
+)
+def test_regrading_changes_the_history_only_if_a_threshold_has_decimals(part, history):
+    assert history_for_digest(None, {"parts": [WINS, part]}) == history
