@@ -1,4 +1,4 @@
-"""Mutation tests of the modules in `tests/mutants.toml`, with mutmut.
+"""Mutation tests of the rules that `docs/architecture.md` lists, with mutmut.
 
     python -m scripts.mutants [--survivors] [GROUP ...]
 
@@ -18,17 +18,59 @@ import sys
 import tempfile
 import tomllib
 from pathlib import Path
+from typing import NamedTuple
 
 import tomlkit
 
 ROOT = Path(__file__).resolve().parents[1]
 REPORTS = ROOT / "var" / "mutants"
-GROUPS = tomllib.loads((ROOT / "tests" / "mutants.toml").read_text("utf-8"))
 MIN_KILLED = 0.95
 _COPIED = ["docs", "examples", "pacman_engine", "pymw_bridge", "scripts", "static", "templates"]
 _COPIED += ["tests", "tournament", "manage.py", "pyproject.toml", "requirements.txt"]
-_QUICK = "not (slow or stack or browser or numpy or system or conda)"
+_PYTHON_ONLY = "not (stack or browser or numpy or system or conda)"
 _MUTMUT = Path(sys.executable).with_name("mutmut")
+_RULES_HEADING = "## Where each rule is decided"
+
+
+class Rule(NamedTuple):
+    """A row of the table of rules. `module` is relative to the checkout."""
+
+    module: str
+    start_with: str
+    group: str
+
+
+class Group(NamedTuple):
+    modules: list[str]
+    tests: list[str]
+
+
+def read_rules(page: str) -> list[Rule]:
+    """Read the table of rules, whose paths leave out `tournament/`."""
+    section = page.partition(_RULES_HEADING)[2].partition("\n#")[0]
+    rules = []
+    for row in re.findall(r"^\|(.*)\|", section, re.M)[2:]:
+        _, module, start_with, group = (cell.strip(" `") for cell in row.split("|"))
+        is_complete = module.startswith(("pacman_engine/", "pymw_bridge/"))
+        rules.append(Rule(module if is_complete else f"tournament/{module}", start_with, group))
+    return rules
+
+
+def read_groups(text: str, rules: list[Rule]) -> dict[str, Group]:
+    """Raises ValueError unless the rules and the TOML `text` name the same groups."""
+    tables = tomllib.loads(text)
+    if lacking := [rule.module for rule in rules if rule.group not in tables]:
+        raise ValueError(f"tests/mutants.toml has no group for {', '.join(lacking)}.")
+    groups = {}
+    for name, table in tables.items():
+        if not (modules := dict.fromkeys(rule.module for rule in rules if rule.group == name)):
+            raise ValueError(f"No rule in docs/architecture.md has the group {name}.")
+        groups[name] = Group([*modules, *table.get("supporting_modules", ())], table["tests"])
+    return groups
+
+
+RULES = read_rules((ROOT / "docs" / "architecture.md").read_text("utf-8"))
+GROUPS = read_groups((ROOT / "tests" / "mutants.toml").read_text("utf-8"), RULES)
 
 
 def without_decorators(source: str) -> str:
@@ -57,7 +99,7 @@ def _prepare(folder: Path, modules: list[str], tests: list[str]) -> None:
     project = tomlkit.parse((ROOT / "pyproject.toml").read_text("utf-8"))
     project["tool"]["mutmut"] = {
         "source_paths": modules,
-        "pytest_add_cli_args_test_selection": ["-m", _QUICK, *tests],
+        "pytest_add_cli_args_test_selection": ["-m", _PYTHON_ONLY, *tests],
         "pytest_add_cli_args": ["-p", "tests.mutants_plugin", "--assert=plain", "--tb=no"],
         # Tests do not pin wording.
         "disable_mutation_types": ["string.lower", "string.upper", "string.wrap"],
@@ -81,7 +123,7 @@ def run_group(name: str, *, only_survivors: bool) -> tuple[int, int]:
         def read(*arguments: str) -> str:
             return subprocess.check_output([_MUTMUT, *arguments], cwd=folder, text=True)
 
-        _prepare(Path(folder), **GROUPS[name])
+        _prepare(Path(folder), *GROUPS[name])
         variables = os.environ | {"TMPDIR": folder, "LOG_LEVEL": "warning"}
         subprocess.run([_MUTMUT, "run", *chosen], cwd=folder, env=variables, check=True)
         states = dict(re.findall(r"(\S+): (.+)", read("results", "--all", "true")))
