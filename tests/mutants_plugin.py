@@ -1,12 +1,18 @@
 """Pytest plugin for `make mutants`, which runs pytest once for each mutant."""
 
+import os
+from pathlib import Path
+
 import pytest
 from hypothesis import Phase, settings
 
+from tests import migrated_db
 from tournament.processes import sandbox_images
 
 # The set-up has built the image, and a mutated engine would ask for another one.
 sandbox_images.prepare_image = lambda write: None
+# Likewise, a mutated module in `core/database` would replace the checkout's migrated database.
+migrated_db.ROOT = Path(os.environ["MUTANTS_CHECKOUT"])
 
 
 @pytest.hookimpl(trylast=True)
