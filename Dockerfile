@@ -27,11 +27,14 @@ RUN python3 -m venv /opt/venv \
 
 
 FROM packages AS application
-COPY . /app
+# Only a change to these two packages builds the runtime image again.
+COPY pacman_engine /app/pacman_engine
+COPY pymw_bridge /app/pymw_bridge
 # The runtime image is not compiled here, because machine code is specific to a processor.
 RUN IMAGES_DIR=/app/runtime-images /opt/venv/bin/python -c \
-        'from pacman_engine.runtime import current_image; current_image(print)' \
-    && /opt/venv/bin/python -m compileall -q -x '/(agents|starters)/' /app/pacman_engine /app/pymw_bridge \
+        'from pacman_engine.runtime import current_image; current_image(print)'
+COPY . /app
+RUN /opt/venv/bin/python -m compileall -q -x '/(agents|starters)/' /app/pacman_engine /app/pymw_bridge \
     && /opt/venv/bin/python -m compileall -q /app/tournament \
     && chmod -R a+rX,go-w /app \
     && chmod a+x /app/manage.py
