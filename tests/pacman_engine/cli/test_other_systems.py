@@ -75,7 +75,6 @@ def fail_with(error: Exception):
     return fail
 
 
-@pytest.mark.slow
 def test_student_commands_work_without_the_features_of_linux(tmp_path, runtime_image):
     commands = [
         "new my_team",
@@ -131,8 +130,11 @@ def test_characters_that_the_code_page_lacks_do_not_end_a_command(monkeypatch):
 def test_git_checks_out_the_same_bytes_on_windows(tmp_path):
     names = ("packaging/container/proxy/start.sh", "pacman_engine/agents/baseline.py")
     windows = ("-c", "core.autocrlf=true", "-c", "core.eol=crlf")
-    command = ["git", *windows, "checkout-index", f"--prefix={tmp_path}/", *names]
-    subprocess.run(command, cwd=ROOT, check=True)
+    # A new repository has the files as they are now, whether or not they have been staged.
+    git = ("git", f"--git-dir={tmp_path / 'repository'}", f"--work-tree={ROOT}")
+    checkout = (*windows, "checkout-index", f"--prefix={tmp_path}/", *names)
+    for words in (("init", "-q"), ("add", ".gitattributes", *names), checkout):
+        subprocess.run([*git, *words], cwd=ROOT, check=True)
     assert [name for name in names if b"\r" in (tmp_path / name).read_bytes()] == []
 
 

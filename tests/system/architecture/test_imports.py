@@ -108,9 +108,9 @@ def test_imports_inside_functions_are_detected(tmp_path):
 
 
 def tracked_texts() -> list[Path]:
-    names = subprocess.run(
-        ["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, text=True, check=True
-    ).stdout.split("\0")
+    """Include new files, so that `git add` cannot turn a remembered pass into a failure."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    names = subprocess.check_output(command, cwd=ROOT, text=True).split("\0")
     kinds = {".py", ".md", ".txt", ".toml", ".sh", ".html", ".css", ".js", ".lay", ""}
     return [ROOT / name for name in names if name and Path(name).suffix in kinds]
 

@@ -117,7 +117,8 @@ def test_the_proxy_restarts_with_the_site_and_does_not_wait_for_its_migrations(t
 
 def test_the_image_changes_with_the_proxys_files_but_has_none_of_the_operators():
     folder = "packaging/container/proxy"
-    listing = subprocess.check_output(["git", "ls-files", folder], cwd=ROOT, text=True)
+    command = ["git", "ls-files", "--cached", "--others", "--exclude-standard", folder]
+    listing = subprocess.check_output(command, cwd=ROOT, text=True)
     lines = (ROOT / ".dockerignore").read_text().splitlines()
     included = {line.removeprefix("!") for line in lines if line.startswith(f"!{folder}")}
     assert included == set(listing.split())
