@@ -117,6 +117,7 @@ if ! grep -qsx "$stamp" .venv/ready-"$kind"; then
     # The development requirements include everything that the site needs.
     [ "$requirements" != requirements-dev.txt ] || stamp_of requirements.txt > .venv/ready-run
 fi
+[ "$kind" = run ] || cp tests/normal_priority.pth .venv/lib/python*/site-packages/
 stamp=$(stamp_of requirements-editors.txt)
 if [ "$mode" = test-all ] && ! grep -qsx "$stamp" .venv/ready-editors; then
     scripts/python-packages.sh .venv/bin/python dev requirements-editors.txt

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import shlex
+import shutil
 import signal
 import sqlite3
 import subprocess
@@ -19,6 +20,7 @@ from typing import Any
 import pytest
 
 from pacman_engine.trials.ladder import label
+from tests import normal_priority
 from tests.live_site import ROOT
 from tests.migrated_db import copy_migrated_db
 from tests.subprocesses import Program, await_gone, busy_core, descendants
@@ -51,7 +53,7 @@ EVIDENCE = """
 
 def run(folder: Path, *command: str | Path, **environment: str) -> str:
     """Run a command in `folder` with a minimal environment, and return its standard output."""
-    inherited = {"PATH", "HOME", "LANG", "TMPDIR"}
+    inherited = {"PATH", "HOME", "LANG", "TMPDIR", *normal_priority.VARIABLES}
     done = subprocess.run(
         [str(word) for word in command],
         cwd=folder,
@@ -109,6 +111,7 @@ def bin(wheel, tmp_path_factory) -> Path:
     run(folder, sys.executable, "-m", "venv", "--without-pip", ".")
     pip = (sys.executable, "-m", "pip", "--python", folder / "bin" / "python")
     run(folder, *pip, "install", "-q", "--no-compile", "-c", CONSTRAINTS, f"{wheel}[site]")
+    shutil.copy(normal_priority.PTH_FILE, *folder.glob("lib/*/site-packages"))
     return folder / "bin"
 
 

@@ -295,11 +295,13 @@ def test_a_directory_change_does_not_affect_later_tasks(make_master, tmp_path):
     assert master.submit(jobs.where).result() == os.getcwd()
 
 
+@pytest.mark.usefixtures("real_priorities")
 def test_workers_can_be_nice(process_interface, make_master):
     task = make_master(process_interface, nice=5).submit(jobs.niceness)
     assert task.result() == min(os.nice(0) + 5, 19)  # 19 is the maximum
 
 
+@pytest.mark.usefixtures("real_priorities")
 def test_a_nice_workers_session_is_nice_too(make_master):
     before, master = jobs.session_niceness(), make_master("multicore", workers=1, nice=5)
     expected = master.submit(jobs.niceness).result()

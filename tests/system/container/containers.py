@@ -12,8 +12,11 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from tests.normal_priority import PTH_FILE, VARIABLES
 from tests.subprocesses import Program, await_gone, command_of, descendants
 from tests.system.container.image import IMAGE, buildah, output_of
+
+_PACKAGES = "/opt/venv/lib/python3.11/site-packages/"
 
 
 @cache
@@ -29,9 +32,10 @@ class Container:
         self.name = output_of(buildah("from", "--pull-never", IMAGE))
         # Otherwise, buildah mounts an anonymous volume over the one that is given for /data.
         output_of(buildah("config", "--volume=/data-", self.name))
+        output_of(buildah("copy", "--chmod=644", self.name, str(PTH_FILE), _PACKAGES))
         self.data = data
         self.volumes = {"/data": data, "/backups": backups}
-        self.settings = {"NUMPY": "0", "WHOLE_MATCHES": "0"}
+        self.settings = {"NUMPY": "0", "WHOLE_MATCHES": "0", **VARIABLES}
         for folder in self.volumes.values():
             folder.mkdir(exist_ok=True)
         # Docker gives a new volume the owner of the folder in the image.

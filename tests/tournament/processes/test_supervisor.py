@@ -49,6 +49,7 @@ def pid_of(program: Program, name: str) -> int:
     return int(program.await_line(rf"^{name} \| ready (\d+)")[1])
 
 
+@pytest.mark.usefixtures("real_priorities")
 def test_a_lower_priority_also_counts_against_other_sessions():
     code = "from tests.pymw_bridge.master.jobs import session_niceness; print(session_niceness())"
     child = subprocesses.start([sys.executable, "-c", code], nice=8, stdout=subprocess.PIPE)
@@ -67,7 +68,6 @@ def test_one_ctrl_c_stops_all_children_in_order():
     assert up.lines.count("web | goodbye") == 1
 
 
-@pytest.mark.slow
 def test_a_killed_child_is_restarted_and_the_restart_is_logged():
     with supervise(EXITS_ON_SIGTERM, "web", "worker") as up:
         first = pid_of(up, "web")
@@ -78,7 +78,6 @@ def test_a_killed_child_is_restarted_and_the_restart_is_logged():
         assert len([line for line in up.lines if line.startswith("worker | started")]) == 1
 
 
-@pytest.mark.slow
 def test_a_failing_child_is_restarted_with_increasing_delays():
     with supervise("raise SystemExit(3)", "master") as up:
         up.await_line(r"exited with code 3; restarting in 1 s")

@@ -34,7 +34,6 @@ def trial(bobs_team, bob):
     return agent.trial
 
 
-@pytest.mark.slow
 def test_killed_processes_lose_no_trial_and_its_matches_can_be_verified(
     trial, runtime_image, monkeypatch
 ):
@@ -79,7 +78,7 @@ def test_a_lab_machine_must_return_legal_moves_of_the_right_teams(
             task.check_lab_result(wrong)
 
 
-@pytest.mark.slow
+@pytest.mark.usefixtures("real_priorities")
 def test_the_processes_for_trial_matches_have_a_lower_priority_than_the_master():
     with computers.server_master(1) as master:
         assert master.submit_task("os:nice", (0,)).result() == min(os.nice(0) + 1, 19)

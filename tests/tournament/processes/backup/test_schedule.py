@@ -84,6 +84,7 @@ def test_nothing_starts_while_off_starting_up_or_already_running(children, setti
     assert children == []
 
 
+@pytest.mark.usefixtures("real_priorities")
 def test_a_killed_run_is_logged_and_retried_after_an_hour_across_restarts(children, clock, caplog):
     task = schedule.NightlyBackups()
     task.step()

@@ -52,7 +52,7 @@ def test_a_generated_client_starts_and_publishes_a_tournament(tmp_path):
         )
         assert done.returncode == 0, done.stdout + done.stderr
 
-    (tmp_path / "config.yaml").write_text("post_hooks: []\n")
+    (tmp_path / "config.yaml").write_text(f"post_hooks: []\nhttp_timeout: {WAIT_TIMEOUT:.0f}\n")
     with Site(tmp_path, WHOLE_MATCHES="0") as site:
         tokens = site.run("manage.py", "shell", "--command", SET_UP).split()[-2:]
         python(
