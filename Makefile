@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all mutants lint bench soak worker pins expected screenshots
+.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all slow-list durations mutants lint bench soak worker pins expected screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -44,9 +44,15 @@ test-mysql: ## Run the database tests on MySQL (needs micromamba, mamba or conda
 	@scripts/conda-programs.sh --no-pythons
 	@scripts/test.sh mysql
 
-test-all: test test-db ## Run all tests, including slow ones and those that need external programs
+test-all: ## Run every suite that has not passed with its present inputs (FRESH=1 runs all, ONLY=NAME one)
 	@scripts/setup.sh test-all
-	@scripts/test.sh rest
+	@scripts/test.sh all
+
+slow-list: ## Choose the tests that `make check` leaves out, by their recorded durations
+	@$(PYTHON_BIN) -m scripts.suites.durations --write-slow-list
+
+durations: ## Show the recorded durations of the longest suites and tests
+	@$(PYTHON_BIN) -m scripts.suites.durations
 
 mutants: ## Change the rules' code in thousands of ways, and check that the tests notice (ONLY=grades for one group)
 	@scripts/setup.sh check

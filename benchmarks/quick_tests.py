@@ -1,10 +1,9 @@
-"""Benchmark of the CPU time of the quick tests, compared with those of release 0.16.0.
+"""Benchmark of `make test` in a new clone, with its installation.
 
     python -m benchmarks quick_tests
 
-The last commit and the release each run their own tests in a new clone, as in CI. They run at the
-same time, so that both meet the same load. The time includes collection and child processes, but
-not the linters or the creation of the runtime image and the empty database.
+Its unit is the wall time of the quick tests of release 0.23.0 on the same machine. That includes
+their collection, but not the creation of the runtime image and the empty database.
 """
 
 from __future__ import annotations
@@ -13,40 +12,49 @@ import os
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from pymw_bridge.interpreter.cpus import usable_cpus
 
 ROOT = Path(__file__).resolve().parents[1]
-RELEASE, MAX_RATIO = "6d10c03d", 0.8
+RELEASE, MAX_RATIO = "6106fa79", 1.4
 _QUICK = "not (slow or stack or browser or numpy or system or conda)"
 _VARIABLES = {name: value for name, value in os.environ.items() if not name.startswith("PYTHON")}
 
 
 def run() -> Iterator[dict[str, Any]]:
-    workers = str(usable_cpus() + 1)
-    options = {RELEASE: ["-n", workers, "--dist", "worksteal"], "HEAD": ["--workers", workers]}
-    with tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor() as pool:
+    with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o755)  # some tests start programs as another user
-        clones = list(pool.map(lambda commit: _clone(commit, Path(folder, commit)), options))
-        before, after = pool.map(_cpu_seconds, clones, options.values())
-    yield {"name": "quick tests", "value": after, "unit": "s"}
-    yield {"name": "… relative to 0.16.0", "value": after / before, "at_most": MAX_RATIO}
+        release, head = (_clone(commit, Path(folder, commit)) for commit in (RELEASE, "HEAD"))
+        unit = _quick_tests(release)
+        yield {"name": "quick tests of 0.23.0", "value": unit, "unit": "s"}
+        seconds = _seconds(head, ["make", "test"], PYTHON=os.path.realpath(sys.executable))
+    yield {"name": "make test in a new clone", "value": seconds, "unit": "s"}
+    yield {"name": "… in units", "value": seconds / unit, "at_most": MAX_RATIO}
 
 
 def _clone(commit: str, clone: Path) -> Path:
     subprocess.run(["git", "clone", "-q", ROOT, clone], check=True)
     subprocess.run(["git", "checkout", "-q", commit], cwd=clone, check=True)
+    return clone
+
+
+def _quick_tests(clone: Path) -> float:
     (clone / ".venv").symlink_to(sys.prefix)
     (clone / "var").mkdir()
-    (clone / "var" / "images").symlink_to(ROOT / "var" / "images")
+    for name in ("images", "biome"):
+        (clone / "var" / name).symlink_to(ROOT / "var" / name)
     _python(clone, "compileall", "-q", "-x", "/(agents|starters)/", "pacman_engine", "pymw_bridge")
     _python(clone, "pacman_engine", "image", "build")
     _python(clone, "tests.migrated_db")
-    return clone
+    pytest = str(Path(sys.executable).with_name("pytest"))
+    with tempfile.TemporaryDirectory(dir=_python(clone, "tests.memory_folder")) as folder:
+        os.chmod(folder, 0o755)
+        options = ["-q", "-m", _QUICK, "--workers", str(usable_cpus() + 1)]
+        return _seconds(clone, [pytest, *options], TMPDIR=folder)
 
 
 def _python(clone: Path, *module: str) -> str:
@@ -54,13 +62,8 @@ def _python(clone: Path, *module: str) -> str:
     return subprocess.check_output(command, cwd=clone, env=_VARIABLES, text=True).strip()
 
 
-def _cpu_seconds(clone: Path, options: list[str]) -> float:
-    command = [Path(sys.executable).with_name("pytest"), "-q", "-m", _QUICK, *options]
-    with tempfile.TemporaryDirectory(dir=_python(clone, "tests.memory_folder")) as folder:
-        os.chmod(folder, 0o755)
-        variables = _VARIABLES | {"TMPDIR": folder}
-        with subprocess.Popen(command, cwd=clone, env=variables, stdout=sys.stderr) as process:
-            _, status, usage = os.wait4(process.pid, 0)
-    if status:
+def _seconds(clone: Path, command: list[str], **variables: str) -> float:
+    began = time.monotonic()
+    if subprocess.run(command, cwd=clone, env=_VARIABLES | variables, stdout=sys.stderr).returncode:
         raise SystemExit(f"The tests of {clone.name} failed, so their time would mislead.")
-    return usage.ru_utime + usage.ru_stime
+    return time.monotonic() - began

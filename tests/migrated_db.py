@@ -8,15 +8,18 @@ import os
 import subprocess
 import sys
 import tempfile
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 
+from pymw_bridge.interpreter.import_graph import module_file, sources
+from tests.saved_databases import SAVED_DATABASES
+
 ROOT = Path(__file__).resolve().parents[1]
-CACHE_DIR = ROOT / "var" / "test-tables"
+CACHE_DIR = ROOT / SAVED_DATABASES / "empty-sqlite"
 _INHERITED_VARIABLES = ("PATH", "HOME", "LANG", "LD_LIBRARY_PATH")
 _SOURCES = (
     "requirements.txt",
-    "tournament/**/migrations/*.py",
+    "constraints.txt",
     "tournament/core/database/*.py",
     "tournament/processes/startup.py",  # its signal handlers run with `migrate`
     "tournament/settings.py",
@@ -37,10 +40,11 @@ def _content() -> bytes:
 def migrated_db_bytes(checkout: Path, cache_dir: Path) -> bytes:
     """Return the contents of a freshly migrated SQLite file, cached in `cache_dir`.
 
-    The cache is rebuilt when a file that determines the empty database changes.
+    The cache is rebuilt when a migration, a module that one imports, or one of `_SOURCES` changes.
+    A broader key would make every edit wait for a migration.
     """
     digest = hashlib.sha256()
-    for path in sorted(path for pattern in _SOURCES for path in checkout.glob(pattern)):
+    for path in sorted(_sources(checkout)):
         digest.update(f"{path.relative_to(checkout)}\0".encode() + path.read_bytes())
     file = cache_dir / f"{digest.hexdigest()}.sqlite3"
     cache_dir.mkdir(parents=True, exist_ok=True)
@@ -51,6 +55,17 @@ def migrated_db_bytes(checkout: Path, cache_dir: Path) -> bytes:
                 older.unlink()
             _migrate(checkout, file)
         return file.read_bytes()
+
+
+def _sources(checkout: Path) -> set[Path]:
+    """Each imported module stands for its folder, because relative imports are not followed."""
+    migrations = (
+        ".".join(path.relative_to(checkout).with_suffix("").parts)
+        for path in checkout.glob("tournament/**/migrations/*.py")
+    )
+    imported = map(Path, sources(migrations, partial(module_file, checkout)))
+    folders = {f"{path.parent}/*.py" for path in imported if path.stem != "__init__"}
+    return {path for pattern in (*_SOURCES, *folders) for path in checkout.glob(pattern)}
 
 
 def _migrate(checkout: Path, file: Path) -> None:

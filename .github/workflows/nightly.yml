@@ -24,6 +24,7 @@ jobs:
         - /usr/share/miniconda:/usr/share/miniconda:ro # the runner's conda, which installs MySQL
     env:
       PYTHON: /usr/bin/python3
+      FRESH: "1" # no earlier pass counts
       REQUIRE_ALL: "1" # fail if a test cannot run
     steps:
       - name: Install Git and make

@@ -21,7 +21,6 @@ def worker(tmp_path_factory: pytest.TempPathFactory) -> WorkerFolder:
     return native_worker(tmp_path_factory.mktemp("native"))
 
 
-@pytest.mark.slow
 def test_the_build_is_reproducible(worker: WorkerFolder, tmp_path: Path) -> None:
     again = native_worker(tmp_path / "elsewhere")
     assert again.files == worker.files
@@ -40,7 +39,6 @@ def test_a_worker_consists_of_a_program_and_the_installed_wasmtime_library(
     assert (worker.folder / library.path).read_bytes() == ours.read_bytes()
 
 
-@pytest.mark.slow
 def test_a_library_for_the_wrong_platform_is_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

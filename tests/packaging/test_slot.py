@@ -192,7 +192,6 @@ def test_extra_command_line_arguments_are_ignored_in_a_slot(volunteer: Volunteer
     assert volunteer.result().ok
 
 
-@pytest.mark.slow
 def test_a_job_runs_on_a_file_system_without_locks(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setenv("NO_LOCKS", "1")
     volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS))
@@ -331,7 +330,6 @@ def test_a_compiled_image_is_not_read_again_unless_its_size_changes(volunteer: V
     assert "image_0123 is damaged or is not a runtime image" in temporary_exit_reason(volunteer)
 
 
-@pytest.mark.slow
 def test_one_job_compiles_the_image_and_the_others_wait_for_its_code(
     volunteer: Volunteer,
 ) -> None:
@@ -359,7 +357,6 @@ def test_a_world_writable_code_cache_is_not_used(volunteer: Volunteer) -> None:
     assert len(list((volunteer.slot / "pymw_code").glob("*.code"))) == 1
 
 
-@pytest.mark.slow
 def test_the_worker_exits_when_its_client_has_exited(tmp_path: Path) -> None:
     gone = subprocess.Popen(["true"])
     gone.wait()
@@ -371,7 +368,6 @@ def test_the_worker_exits_when_its_client_has_exited(tmp_path: Path) -> None:
     assert volunteer.exit_markers() == {}
 
 
-@pytest.mark.slow
 def test_the_worker_exits_without_heartbeats_if_the_client_pid_is_unknown(tmp_path: Path) -> None:
     volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS, pid=0))
     volunteer.heartbeat()

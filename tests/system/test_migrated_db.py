@@ -22,3 +22,14 @@ def test_the_database_is_migrated_again_only_when_a_migration_changes(tmp_path):
         assert migrated_db_bytes(tmp_path, tmp_path / "kept") == code
     assert (tmp_path / "runs").read_text() == "++"
     assert len(list((tmp_path / "kept").glob("*.sqlite3"))) == 1
+
+
+def test_a_module_that_a_migration_imports_counts_as_part_of_it(tmp_path):
+    (tmp_path / "tournament" / "migrations").mkdir(parents=True)
+    (tmp_path / "manage.py").write_text(MANAGE)
+    (tmp_path / "tournament" / "migrations" / "a.py").write_text("import tournament.keys")
+    (tmp_path / "tournament" / "keys.py").write_text("from . import names")
+    for code in ("first", "second"):
+        (tmp_path / "tournament" / "names.py").write_text(code)
+        migrated_db_bytes(tmp_path, tmp_path / "kept")
+    assert (tmp_path / "runs").read_text() == "++"

@@ -10,7 +10,7 @@ import pytest
 from tests.live_site import Site
 from tests.tournament.web.monitoring.conftest import AUTHORISED, TOKEN, parse
 
-pytestmark = [pytest.mark.slow, pytest.mark.stack]
+pytestmark = pytest.mark.stack
 
 READY = "/readyz?check=database&check=master&check=worker&check=work"  # the disk may be nearly full
 

@@ -125,7 +125,6 @@ def test_systemd_accepts_the_service_file(server: Server):
     assert (done.returncode, done.stderr) == (0, "")
 
 
-@pytest.mark.slow
 @pytest.mark.system
 def test_the_nightly_backup_works_before_the_first_upload_and_restores_everything(server: Server):
     wrapper = server.folder / "contest"

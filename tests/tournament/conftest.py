@@ -70,6 +70,12 @@ def database_file(transactional_db: None, tmp_path: Any) -> Iterator[None]:
 
 
 @pytest.fixture
+def light_isolation(light_isolation: None, settings: Any) -> None:
+    """Also change the site's setting, which was read before the variable was set."""
+    settings.ALLOW_LIGHT_ISOLATION = True
+
+
+@pytest.fixture
 def course(db: None) -> Course:
     """Return the default course, which every site has."""
     return Course.objects.get(pk=FIRST)

@@ -55,6 +55,7 @@ class Tab:
         self.answers: SimpleQueue[Any] = SimpleQueue()
         self.images: dict[str, Path] = {}
         self.pid = 0
+        self.missing_script: FileNotFoundError | None = None
 
     def ask(self, name: str, *arguments: object) -> Any:
         """Call a function of `tab.js` and return its result.
@@ -62,7 +63,9 @@ class Tab:
         Raise `Refused` if the function throws.
         """
         self.questions.put([name, *arguments])
-        answer = self.answers.get(timeout=5 * LONG_TIMEOUT)
+        answer = {} if self.missing_script else self.answers.get(timeout=5 * LONG_TIMEOUT)
+        if self.missing_script:  # The page will never answer.
+            raise self.missing_script
         if "error" in answer:
             raise Refused(answer["error"])
         return answer.get("value")
@@ -119,7 +122,11 @@ class Host:
 class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         if self.path.endswith(".js"):
-            self._send((ROOT / self.path[1:]).read_bytes(), "text/javascript")
+            try:
+                self._send((ROOT / self.path[1:]).read_bytes(), "text/javascript")
+            except FileNotFoundError as error:
+                self.server.tab.missing_script = error
+                self.server.tab.answers.put({})
         elif self.path.endswith(".wasm"):
             image = self.server.tab.images[Path(self.path).stem]
             self._send(image.read_bytes(), "application/wasm")

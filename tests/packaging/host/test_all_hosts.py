@@ -69,7 +69,6 @@ def play_attack(body, wit_world=None, limits=LIMITS):
     return replace(record, seconds=0)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", BODIES)
 def test_an_attack_ends_the_same_way_in_all_hosts(name, wit_world):
     limits = SHORT_LIMITS if name.startswith("loops") else LIMITS
@@ -81,7 +80,6 @@ def test_recursion_reaches_the_same_depth_in_all_hosts(body, wit_world):
     assert play_attack(body, wit_world) == play_attack(body)
 
 
-@pytest.mark.slow
 def test_the_native_host_has_the_same_stack_size_as_the_python_host(native_talk):
     assert play_attack(IN_C_ALONE, native_talk) == play_attack(IN_C_ALONE)
 

@@ -21,7 +21,6 @@ SECONDS = 2
 ROUNDS = 200
 
 
-@pytest.mark.slow
 def test_text_and_digest_functions_survive_fuzzing():
     sources = [SOURCES / "text.c", SOURCES / "digest.c", Path(__file__).with_name("fuzz.c")]
     fuzz = compiled("fuzz", sources, *SANITIZERS)

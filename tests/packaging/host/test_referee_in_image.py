@@ -110,7 +110,6 @@ def host_of(request, tab_in):
     return ours.get(request.param) or partial(Host, tab_in(request.param))
 
 
-@pytest.mark.slow
 def test_a_job_gives_the_same_result_apart_from_timing(slot, host_of, monkeypatch):
     host = host_of(slot, current_image())
     status, output = host.run()
@@ -126,7 +125,6 @@ def test_a_job_gives_the_same_result_apart_from_timing(slot, host_of, monkeypatc
     assert len(json.loads(host.checkpoint)["matches"]) == 3
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("rules", PRESETS)
 def test_all_hosts_agree_under_every_preset(rules, host_of, tmp_path, monkeypatch):
     sees_all = Rules.named(rules).sight == "all"

@@ -48,7 +48,6 @@ def files_for_guest(module: str) -> dict[str, str | bytes]:
     return content
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("module", MODULES)
 def test_the_agent_api_is_the_same_in_the_guest(module: str) -> None:
     source = f"""

@@ -127,7 +127,6 @@ def ctrl_c(*arguments: object) -> None:
     raise KeyboardInterrupt
 
 
-@pytest.mark.slow
 def test_every_command_of_the_guide_works(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

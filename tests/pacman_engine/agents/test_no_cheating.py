@@ -250,7 +250,6 @@ def honest() -> str:
     return digest
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", CHEATS)
 def test_a_cheat_changes_nothing_and_reveals_nothing(name: str, honest: str) -> None:
     for backend in ("none", "process"):

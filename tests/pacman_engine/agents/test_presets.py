@@ -48,7 +48,6 @@ def play(team, rules, length, opponent=None, layout=None):
     return replay
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("preset", PRESETS)
 def test_no_team_forfeits(preset):
     teams = list(TEAMS.values())
@@ -56,7 +55,6 @@ def test_no_team_forfeits(preset):
         play(team, preset, 240, opponent)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("preset", ["full-sight", "points-for-kills", "legacy"])
 def test_attackers_keep_eating(preset):
     scores = {name: play(TEAMS[name], preset, 1200)["score"] for name in ATTACKERS}
@@ -69,7 +67,6 @@ def test_attackers_eat_a_dot_on_the_border_under_legacy_rules(name):
     assert play(TEAMS[name], "legacy", 160, layout=Layout.parse(POCKET, "pocket"))["score"] >= 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["greedy", "homebound", "pathfinder", "capsule_hunter", "tactician"]
 )

@@ -61,7 +61,6 @@ def play_shared_rng(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tupl
 
 @pytest.mark.parametrize("rules", ["classic", "modern"])
 @pytest.mark.parametrize("name", STUDENT_LIKE_TEAMS)
-@pytest.mark.slow
 def test_a_shared_rng_game_is_exactly_reproducible(name: str, rules: str) -> None:
     games = [
         play_shared_rng(STUDENT_LIKE_TEAMS[name], find_team("baseline"), rules=rules)

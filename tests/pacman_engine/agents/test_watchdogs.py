@@ -122,7 +122,6 @@ TIMED = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", TIMED)
 def test_an_endless_search_is_stopped_by_its_timeout(name):
     record = play("def chooseAction(self, state):" + textwrap.indent(TIMED[name], "    "), 8)

@@ -57,7 +57,6 @@ class Agent(Agent):
 """
 
 
-@pytest.mark.slow
 def test_a_final_method_that_needs_a_full_match_is_accepted(monkeypatch):
     monkeypatch.setattr(upload_check, "FIRST_MOVES_SECONDS", 0.0)
     monkeypatch.setattr(upload_check, "MATCH_SECONDS", 0.0)
@@ -67,7 +66,6 @@ def test_a_final_method_that_needs_a_full_match_is_accepted(monkeypatch):
     assert len(report["replay"]["moves"]) == 4
 
 
-@pytest.mark.slow
 def test_a_crash_in_final_after_a_full_match_is_rejected(monkeypatch):
     monkeypatch.setattr(upload_check, "MAX_FAILING_SECONDS", 0.0)
     report, _ = checked(archive_of(PREAMBLE + ENDING.format(moves="self.motion")))
@@ -91,7 +89,6 @@ def test_the_callback_runs_in_the_calling_thread_and_can_cancel_the_check():
     assert threads == {threading.current_thread()}
 
 
-@pytest.mark.slow
 def test_a_fault_in_the_match_against_itself_rejects_with_the_students_lines():
     body = """
     agent.n = getattr(agent, 'n', 0) + 1

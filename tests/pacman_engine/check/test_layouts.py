@@ -41,7 +41,6 @@ def test_a_layout_specific_agent_is_checked_on_its_layout():
     assert (report["verdict"], report["board"], report["warnings"]) == ("ready", "own", [])
 
 
-@pytest.mark.slow
 def test_an_agent_that_fails_on_all_real_layouts_gets_a_warning():
     gates = [(x, y) for x in (15, 16) for y in range(1, 15)]
     report, _ = checked(archive_of(PREAMBLE + TO_A_GATE.format(gates=gates)))

@@ -69,7 +69,6 @@ def test_a_stale_report_is_not_sent_after_the_undecided_verdict(monkeypatch):
     assert verdicts == sorted(verdicts, key=[None, "undecided", "ready"].index)
 
 
-@pytest.mark.slow
 def test_a_slow_start_within_the_limit_is_accepted(monkeypatch):
     monkeypatch.setattr(supervisor, "FIRST_VERDICT_SECONDS", 0.1)
     report, seen = checked(archive_of("import time; time.sleep(1.0)\n" + SLOW_AND_GOOD))
@@ -84,7 +83,6 @@ def test_a_hanging_first_move_is_rejected_at_the_move_limit(monkeypatch):
     assert report["fault"]["kind"] == "move_time"
 
 
-@pytest.mark.slow
 def test_a_team_that_is_slow_but_within_the_rules_is_not_rejected_for_it(monkeypatch):
     monkeypatch.setattr(upload_check, "FIRST_MOVES_SECONDS", 1.0)
     monkeypatch.setattr(upload_check, "MATCH_SECONDS", 1.0)
@@ -161,7 +159,6 @@ def test_a_step_cut_off_by_the_wall_clock_is_skipped_not_failed(monkeypatch):
     assert report["time"]["moves"]
 
 
-@pytest.mark.slow
 def test_a_check_match_is_cut_off_after_its_time_budget(monkeypatch):
     monkeypatch.setattr(upload_check, "MATCH_SECONDS", 0.3)
     report, _ = checked(attacker("time.sleep(0.02); return 'Stop'"))
@@ -169,7 +166,6 @@ def test_a_check_match_is_cut_off_after_its_time_budget(monkeypatch):
     assert 1 <= len(report["replay"]["moves"]) < 100
 
 
-@pytest.mark.slow
 def test_the_check_in_the_sandbox_is_reproducible(runtime_image, unhurried):
     found = [checked(find_team("greedy"), "wasm")[0] for _ in range(2)]
     assert found[0] == found[1]
@@ -177,7 +173,6 @@ def test_the_check_in_the_sandbox_is_reproducible(runtime_image, unhurried):
     assert 0 < found[0]["time"]["median"] < 1
 
 
-@pytest.mark.slow
 def test_an_endless_start_up_runs_out_of_fuel_in_the_sandbox(runtime_image, monkeypatch):
     monkeypatch.setattr(supervisor, "FIRST_VERDICT_SECONDS", 0.1)
     limits = TimeLimits(startup=1.0)

@@ -21,8 +21,6 @@ from tests.pacman_engine.cli.cli_runner import run
 from tests.pacman_engine.match.timeout_teams import assert_names_line, marked_line, team
 from tests.pacman_engine.trials.trial_results import released_trial
 
-pytestmark = pytest.mark.slow
-
 SLEEP = "time.sleep(60)  # here"
 TEAM, BASELINE = team(act=SLEEP), find_team("baseline")
 BOARD = load_layout("glowworm")

@@ -84,7 +84,6 @@ def test_the_author_gets_fault_details_but_not_the_opponents_debug_log():
     assert list(play(opponent=None)["notes"]) == ["red", "blue"]
 
 
-@pytest.mark.slow
 def test_the_browser_check_matches_the_site_check():
     files = {"upload": TEAM.to_zip(), "opponent": find_team("baseline").to_zip()}
     report = send_request("check", files, layouts=[[BOARD.name, BOARD.text]])

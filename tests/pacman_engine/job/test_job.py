@@ -370,7 +370,6 @@ def test_the_result_used_for_forgery_tests_contains_a_fault(played):
     assert any(m["faults"] for m in played[1]["matches"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("value", [None, 7, -1, "x", True, 1.5, [], {}])
 def test_replacing_any_field_of_a_result_is_detected(played, value):
     spec, result = played

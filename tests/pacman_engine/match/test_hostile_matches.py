@@ -52,7 +52,6 @@ ATTACKS = {
 ENDLESS = {"hang", "sleep", "swallow", "flood", "alarm", "stopped"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("attack", "hostile_is_red"), [(name, n % 2 == 0) for n, name in enumerate(ATTACKS)]
 )

@@ -75,7 +75,6 @@ def repeat(replay, side, code, backend="none"):
     return play_match(match.spec, match.red, match.blue, limits=match.limits).replay
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", range(50))
 def test_unchanged_code_repeats_every_move_of_a_recorded_match(number):
     rng = random.Random(number)

@@ -139,7 +139,6 @@ def located_fault(archive, limits=LIMITS, options=None):
     return with_location(record.logs[Side.BLUE]["fault"], locate(archive, record, options))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES)
 def test_the_line_that_needs_fixing_is_blamed(case):
     cause, code = CASES[case]
@@ -152,14 +151,12 @@ def test_the_line_that_needs_fixing_is_blamed(case):
     assert ("infinite loop" in fault["message"]) == (cause is Cause.WHILE_LOOP)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("call", ["load", "create", "start", "final"])
 def test_timeouts_outside_a_move_are_located(call):
     archive = team(**{call: LOOP})
     assert_names_line(located_fault(archive), archive)
 
 
-@pytest.mark.slow
 def test_only_the_message_and_the_traceback_change():
     archive = team(act=LOOP)
     record = play(archive)
@@ -173,7 +170,6 @@ def test_only_the_message_and_the_traceback_change():
     assert record == before
 
 
-@pytest.mark.slow
 def test_options_and_the_second_agent_are_repeated():
     archive = team(
         create="Mine.stuck = options['stuck']",
@@ -182,7 +178,6 @@ def test_options_and_the_second_agent_are_repeated():
     assert_names_line(located_fault(archive, options={"stuck": 3}), archive)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "code",
     [
@@ -198,7 +193,6 @@ def test_a_forfeit_by_warnings_names_the_slow_code(code):
     assert "infinite" not in fault["message"]
 
 
-@pytest.mark.slow
 def test_a_slow_team_repeats_only_its_last_moves(monkeypatch):
     monkeypatch.setattr(timeout_search, "MAX_MOVES_SECONDS", 0.25)
     archive = team(1, act="time.sleep(0.1)\nwhile state.data.timeleft < 5:  # here\n    pass")
@@ -210,7 +204,6 @@ def test_a_slow_team_repeats_only_its_last_moves(monkeypatch):
     assert len(moves) <= 4
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("other", [{}, {"act": "1 / 0"}, {"load": "1 / 0"}, {"start": LOOP}])
 def test_no_line_is_blamed_unless_the_same_call_times_out_again(other, monkeypatch):
     monkeypatch.setattr(timeout_search, "MAX_SECONDS", 1.0)

@@ -86,7 +86,6 @@ def test_the_sample_match_contains_every_kind_of_event(match):
     assert any(a.scared and not a.is_pacman for state in states for a in state.agents)
 
 
-@pytest.mark.slow
 def test_every_cell_of_every_frame_shows_the_right_content(match):
     states = list(play_through(match))
     picture = FrameRenderer(states[0].layout)
@@ -96,7 +95,6 @@ def test_every_cell_of_every_frame_shows_the_right_content(match):
         assert wrong_cells(state, picture, image) == [], f"frame {number}"
 
 
-@pytest.mark.slow
 def test_gif_frames_match_individually_rendered_frames(match):
     states = list(play_through(match))
     picture = FrameRenderer(states[0].layout)
@@ -107,7 +105,6 @@ def test_gif_frames_match_individually_rendered_frames(match):
             assert image.crop(board).tobytes() == alone.crop(board).tobytes(), f"frame {number}"
 
 
-@pytest.mark.slow
 def test_the_header_is_updated_every_tenth_move_and_on_score_changes(match):
     states = list(play_through(match))
     names = {"red": match["red"], "blue": match["blue"]}
@@ -119,7 +116,6 @@ def test_the_header_is_updated_every_tenth_move_and_on_score_changes(match):
             assert image.crop(header).tobytes() == alone.crop(header).tobytes(), f"frame {number}"
 
 
-@pytest.mark.slow
 def test_a_long_match_stays_within_the_limits_of_time_and_size(play):
     replay = play("nightgarden", 23, 1200, 0.45)
     assert len(replay["moves"]) == 1200
@@ -138,7 +134,6 @@ def test_the_gif_loops_and_pauses_on_its_last_frame(match):
     assert 30 <= shown[1] <= 120
 
 
-@pytest.mark.slow
 def test_the_last_frame_has_a_banner_over_the_board(match):
     *_, before, last = frames(render_gif(match))
     x, y = FrameRenderer(load_layout(match["layout_name"])).middle()
@@ -223,7 +218,6 @@ def test_a_still_is_the_picture_of_its_move(match):
     assert still.convert("RGB").tobytes() == alone.convert("RGB").tobytes()
 
 
-@pytest.mark.slow
 def test_the_default_still_equals_the_last_gif_frame(match):
     *_, last = frames(render_gif(match))
     still = Image.open(BytesIO(render_still(match))).convert("RGB")

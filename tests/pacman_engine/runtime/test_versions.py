@@ -75,7 +75,6 @@ def spec_of(team, image):
     )
 
 
-@pytest.mark.slow
 def test_an_older_version_uses_its_own_metering_and_memory_limit(here, old, monkeypatch):
     register_old_version(monkeypatch)
     spec = spec_of(here, old)
@@ -89,7 +88,6 @@ def test_an_older_version_uses_its_own_metering_and_memory_limit(here, old, monk
     assert low_memory["logs"]["red"]["fault"]["message"].startswith("MemoryError")
 
 
-@pytest.mark.slow
 def test_a_result_records_its_pinned_engine_version(here, old, monkeypatch):
     register_old_version(monkeypatch)
     spec = spec_of(here, old)
@@ -100,7 +98,6 @@ def test_a_result_records_its_pinned_engine_version(here, old, monkeypatch):
     assert (*recorded, replay["evidence"]["runtime"]["engine_version"]) == ("old", "old", "old")
 
 
-@pytest.mark.slow
 def test_a_rerun_requires_an_engine_that_supports_the_version(here, old, monkeypatch, capsys):
     register_old_version(monkeypatch)
     (replay,) = [m["replay"] for m in play_job(spec_of(here, old))["matches"]][:1]

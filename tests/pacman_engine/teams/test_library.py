@@ -237,13 +237,11 @@ def test_bz2_imports_in_the_sandbox_and_says_that_it_cannot_compress():
     assert "not available in the sandbox" in log["fault"]["message"]
 
 
-@pytest.mark.slow
 def test_networkx_works_in_the_sandbox():
     log = log_of(course_teams.team(course_teams.ROUTES), "wasm", course_teams.networkx_library())
     assert printed(log)
 
 
-@pytest.mark.slow
 def test_a_failed_import_is_explained_in_time_despite_a_large_package():
     """networkx itself tries to import pandas, numpy and scipy when it converts a list."""
     library = course_teams.networkx_library()

@@ -45,7 +45,6 @@ def test_a_real_package_reads_its_own_version(runtime_image, tmp_path):
     assert find_library(tmp_path) == found
 
 
-@pytest.mark.slow
 def test_the_guides_planner_plans_in_the_sandbox(runtime_image):
     guide = (ROOT / "docs/instructor-reference.md").read_text("utf-8")
     code = re.search(r"```python\n(from pyperplan.*?)```", guide, re.DOTALL)[1]

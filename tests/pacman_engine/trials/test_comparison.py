@@ -38,7 +38,6 @@ def test_a_few_pairs_never_give_a_verdict():
     )
 
 
-@pytest.mark.slow
 def test_equal_versions_are_seldom_called_different_and_a_better_one_is_found():
     rng = random.Random(1)
     equal = Counter(simulate_comparison(rng, (1, 1, 1), (1, 1, 1))[0] for _ in range(60))
@@ -78,7 +77,6 @@ def test_stronger_opponents_are_suggested_if_both_versions_always_win():
     assert found["margin"] > 0
 
 
-@pytest.mark.slow
 def test_compare_gives_a_verdict_and_a_command_to_rerun_a_lost_match(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "v 7.py").write_text("def createTeam(*_): raise SystemExit")
@@ -98,7 +96,6 @@ def test_invalid_arguments_give_a_one_line_error(odd, capsys):
     assert capsys.readouterr().err.count("\n") == 1
 
 
-@pytest.mark.slow
 def test_both_versions_play_the_given_rules_with_the_library(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "minimax.py").write_bytes(course_teams.MINIMAX)

@@ -77,7 +77,6 @@ def test_the_suggested_command_plays_the_same_match(opponent, capsys):
     assert found["end"] == result["end"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("preset", PRESETS)
 def test_the_level_tells_a_weak_team_from_a_strong_one_under_every_preset(preset, short_trials):
     game = Game(Rules.named(preset), 400, GENEROUS_LIMITS)

@@ -121,7 +121,6 @@ def test_the_highest_priority_task_is_assigned_first(master, hands):
         worker.send_result(0)
 
 
-@pytest.mark.slow
 def test_the_task_of_a_lost_worker_is_reassigned_and_counts_once(master, hands, monkeypatch):
     task = master.submit_task(POW, (2, 5))
     lost, other = next(hands), next(hands)
@@ -137,7 +136,6 @@ def test_the_task_of_a_lost_worker_is_reassigned_and_counts_once(master, hands, 
     assert task.result(LIMIT) == 32
 
 
-@pytest.mark.slow
 def test_a_task_fails_after_losing_three_workers(master, hands, monkeypatch):
     task = master.submit_task(POW, (2, 5))
     for _ in range(3):
@@ -196,7 +194,6 @@ def test_files_that_were_not_offered_are_not_read(master, hands):
     assert worker.ask("piece", sha256="/etc/hostname", offset=0) == {}
 
 
-@pytest.mark.slow
 def test_two_masters_share_a_machine_and_each_gets_its_own_results(tmp_path, monkeypatch):
     monkeypatch.setattr(wakeups, "_POLL_INTERVAL", 0.1)
     with (
@@ -220,7 +217,6 @@ def test_two_masters_share_a_machine_and_each_gets_its_own_results(tmp_path, mon
     assert found == {name: [f"{name} {n}" for n in range(20)] for name in "ab"}
 
 
-@pytest.mark.slow
 def test_lost_wake_up_messages_are_sent_again(tmp_path, monkeypatch):
     monkeypatch.setattr(wakeups, "_POLL_INTERVAL", 0.1)
     broker = get_broker(MEMORY, "pymw")
@@ -239,7 +235,6 @@ def test_a_worker_learns_that_its_task_was_cancelled(master, interface, hands):
     assert worker.ask("beat", progress=0.5) == {"wanted": False}
 
 
-@pytest.mark.slow
 def test_workers_of_another_release_get_no_tasks_and_are_reported(tmp_path, monkeypatch):
     monkeypatch.setattr(interface_module, "_NO_WORKER_TIMEOUT", 0.0)
     newer = make_interface(tmp_path, program="newer")

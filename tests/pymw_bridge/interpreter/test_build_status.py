@@ -50,7 +50,6 @@ def test_a_failure_is_remembered_for_the_same_build_key(tmp_path):
     assert build.status() == BuildStatus(Phase.MISSING)
 
 
-@pytest.mark.slow
 def test_a_waiting_process_reports_the_progress_of_the_builder(tmp_path):
     command = [sys.executable, "-c", BUILDER_PROGRAM, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as worker:

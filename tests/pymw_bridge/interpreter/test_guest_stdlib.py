@@ -297,7 +297,6 @@ def test_a_thread_that_waits_for_the_blocked_main_thread_gets_an_error(wait):
     assert ran.fuel < 1.2 * FUEL_PER_SECOND
 
 
-@pytest.mark.slow
 def test_an_alarm_without_a_handler_stops_the_agent_with_a_message():
     ran = run_in_guest("import signal; signal.alarm(1)\nwhile True: pass")
     assert ran.fault is not None

@@ -53,7 +53,6 @@ def test_an_existing_image_is_not_built_again(store, monkeypatch):
     assert ensure(echo(), store) == image
 
 
-@pytest.mark.slow
 def test_a_failed_build_reports_the_error_and_stores_nothing(tmp_path):
     store = ImageStore(tmp_path / "images")
     broken = echo("def answer(:\n")
@@ -210,7 +209,7 @@ def test_code_behind_a_symlink_is_recompiled(code, tmp_path):
     assert code.read_bytes() == b"code"
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can make files of other users")
+@pytest.mark.root  # Only root can make files of other users.
 def test_code_of_another_user_is_not_loaded(code):
     code.write_bytes(b"foul")
     code.chmod(0o600)

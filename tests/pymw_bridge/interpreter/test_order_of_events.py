@@ -302,7 +302,6 @@ def run_natively(program: str) -> str:
     return done.stdout
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_events_occur_in_the_same_order_as_in_standard_python(name):
     program = HEAD + dedent(PROGRAMS[name])

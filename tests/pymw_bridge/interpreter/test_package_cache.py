@@ -58,7 +58,6 @@ def test_an_unwritable_cache_folder_disables_the_cache(tmp_path: Path) -> None:
     assert not (tmp_path / "other" / "abc").exists()
 
 
-@pytest.mark.slow
 def test_one_checkout_builds_a_package_while_the_others_wait_for_it(
     cache: PackageCache, tmp_path: Path
 ) -> None:

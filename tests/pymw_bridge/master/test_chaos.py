@@ -34,7 +34,6 @@ def submit(master, rng, number):
     return task, kind
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_each_task_ends_exactly_once(process_interface, make_master, seed):
     rng = random.Random(f"chaos {seed}")

@@ -52,7 +52,6 @@ plain = st.recursive(
 )  # fmt: skip
 
 
-@pytest.mark.slow
 @settings(max_examples=150, deadline=None)
 @given(values)
 def test_values_round_trip(value):

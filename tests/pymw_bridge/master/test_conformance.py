@@ -62,7 +62,7 @@ def test_a_number_is_rejected_as_an_executable(master):
         master.submit_task(1)
 
 
-@pytest.mark.parametrize("python", ["/there/is/no/python", "/bin/false", __file__])
+@pytest.mark.parametrize("python", ["/there/is/no/python", "/bin/false", __file__], ids=range(3))
 def test_a_wrong_interpreter_fails_the_task_without_hanging(process_interface, python):
     """Port of PyMW's `testBadPython`. The master must not wait for an interpreter that
     has failed.

@@ -35,7 +35,6 @@ def test_every_example_is_tested():
     assert sorted(path.stem for path in EXAMPLES.glob("*.py")) == sorted(name for name, *_ in RUNS)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("name", "words", "expected"), RUNS, ids=[name for name, *_ in RUNS])
 def test_an_example_runs_on_each_interface(name, words, expected, interface_name):
     done = run(name, "-i", interface_name, "-n", "2", *words)
@@ -44,7 +43,6 @@ def test_an_example_runs_on_each_interface(name, words, expected, interface_name
     assert "Traceback" not in done.stderr
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name, *_ in RUNS])
 def test_an_example_has_help_and_rejects_invalid_options(name):
     shown = run(name, "--help")

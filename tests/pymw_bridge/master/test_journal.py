@@ -221,7 +221,6 @@ def any_process_has(variable):
     return False
 
 
-@pytest.mark.slow
 def test_a_repeatedly_killed_program_computes_each_task_once(tmp_path, eventually):
     """Only a task whose completion was not yet recorded may run again."""
     temporary = tmp_path / "temporary"

@@ -124,7 +124,6 @@ def test_a_program_runs_on_the_interface_given_on_the_command_line(run, interfac
     assert without_effect == WITHOUT_EFFECT
 
 
-@pytest.mark.slow
 def test_a_program_runs_on_boinc(run, volunteers):
     output, without_effect = run(PRIMES, "-i", "boinc", "-p", volunteers)
     assert output == ["4 ganga apps fast", "15 47"]
@@ -138,7 +137,6 @@ def test_a_program_constructs_a_local_interface_itself(run, interface):
     assert without_effect == ["-p", *WITHOUT_EFFECT]
 
 
-@pytest.mark.slow
 def test_a_program_constructs_the_boinc_interface_itself(run, volunteers):
     """Each option without effect is reported only once."""
     assert run(LETTERS, "-i", "boinc", "-p", volunteers) == (["12 [1.0]", "True"], WITHOUT_EFFECT)

@@ -66,7 +66,6 @@ def test_only_modules_for_local_child_processes_can_unpickle():
     assert "codec.py" not in found
 
 
-@pytest.mark.slow
 def test_no_command_is_run_through_a_shell():
     for path in PACKAGE.rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text())):
@@ -213,7 +212,6 @@ def test_two_hundred_tasks_from_eight_threads(interface_name, make_master):
     assert max(thread_counts) <= before + len(threads) + 10
 
 
-@pytest.mark.slow
 def test_thousands_of_tasks(make_master):
     """The largest run reported for the original PyMW had 800 tasks."""
     master = make_master("multicore", workers=2)

@@ -65,7 +65,6 @@ if __name__ == "__main__":
 """
 
 
-@pytest.mark.slow
 def test_a_program_that_does_not_wait_exits_only_after_its_tasks(tmp_path):
     done, program = tmp_path / "done", tmp_path / "program.py"
     program.write_text(PROGRAM.format(done=str(done)))

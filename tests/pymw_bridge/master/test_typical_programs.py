@@ -450,7 +450,6 @@ def check_results(programs, results):
             assert results[name] == expected, name
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("interface", INTERFACES)
 def test_typical_programs_give_the_same_results_on_every_interface(
     interface, interface_of, tmp_path

@@ -44,7 +44,6 @@ def test_an_archive_with_many_files_can_play(backend):
     assert record.logs["red"]["stdout"] == "481\n"
 
 
-@pytest.mark.slow
 def test_a_zip_bomb_opened_in_the_sandbox_harms_only_its_own_team(backend):
     bomb = zipped({"zeros": bytes(600_000_000)})
     record = play(backend, hostile(BOMB, {"bomb.zip": bomb}))

@@ -41,7 +41,6 @@ The most expensive known loop has a ratio of about 4.5.
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", EXPENSIVE)
 def test_no_loop_costs_far_more_cpu_time_than_an_empty_loop(name):
     check(CACHED[name])

@@ -38,7 +38,6 @@ FLOODS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("text", FLOODS.values(), ids=FLOODS)
 @pytest.mark.parametrize(
     "way", ["guest_entry.answer = lambda request: text", "wit_world.host_write(1, text)"]

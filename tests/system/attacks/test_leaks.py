@@ -24,7 +24,6 @@ ENDINGS = (
 ROUNDS = 8
 
 
-@pytest.mark.slow
 def test_sixty_matches_with_various_endings_leak_no_resources():
     def rounds(count):
         for _ in range(count):

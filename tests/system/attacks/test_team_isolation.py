@@ -6,8 +6,6 @@ import re
 from dataclasses import replace
 from hashlib import blake2b
 
-import pytest
-
 from pacman_engine.match.referee import random_key
 from pacman_engine.observation import match_noise
 from pacman_engine.teams.faults import Side
@@ -134,7 +132,6 @@ class Agent(CaptureAgent):
     assert len(record.logs["red"]["warnings"]) == 5  # three warnings plus the teammate's two
 
 
-@pytest.mark.slow
 def test_the_same_attack_ends_the_same_way_twice():
     """On the `wasm` backend, even a match with an attack is deterministic."""
     bodies = [

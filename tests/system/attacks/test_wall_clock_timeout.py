@@ -38,7 +38,6 @@ def impatient(monkeypatch):
     return impatient
 
 
-@pytest.mark.slow
 def test_a_guest_that_takes_far_too_long_gives_no_result(impatient):
     play("wasm", hostile("return 'Stop'"), length=8)  # warm up, so that everything is loaded
     before = count_descriptors()

@@ -1,7 +1,4 @@
-"""Play loads the image with numpy if only the course's library needs it.
-
-The test has no `browser` marker, because it must run after that image has been built.
-"""
+"""Play loads the image with numpy if only the course's library needs it."""
 
 import pytest
 from playwright.sync_api import expect

@@ -13,7 +13,7 @@ from tests.live_site import Site
 from tests.system.browser.conftest import TIMEOUT_MS, screenshot
 from tests.system.browser.test_pages import HAS_TYPEFACE, INSPECT_PAGE, OVERFLOW
 
-pytestmark = [pytest.mark.stack, pytest.mark.browser]
+pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.xdist_group("pages")]
 
 
 @pytest.fixture(scope="module")

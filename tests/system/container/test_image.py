@@ -17,7 +17,7 @@ from tests.system.container.containers import Container, image_config, process_i
 from tournament.processes.doctor.mail import DOCKER_HOST_NAME
 from tournament.web.pages.student_package import WHEEL
 
-pytestmark = [pytest.mark.conda, pytest.mark.xdist_group(name="container")]
+pytestmark = [pytest.mark.conda, pytest.mark.container, pytest.mark.xdist_group("container")]
 
 PAGES = ["/", "/guide/installation/", "/static/guide/play.png", f"/kit/{WHEEL}"]
 FETCH = """

@@ -20,7 +20,7 @@ from tests.system.container.containers import process_in
 
 pytestmark = [
     pytest.mark.conda,
-    pytest.mark.skipif(os.geteuid() != 0, reason="only root can make files of other users"),
+    pytest.mark.root,  # Only root can make files of other users.
 ]
 
 FOLDER = "packaging/container/proxy"

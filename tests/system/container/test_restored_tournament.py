@@ -16,7 +16,7 @@ from tests.subprocesses import Program
 from tests.system.container import compose
 from tests.system.container.containers import process_in
 
-pytestmark = [pytest.mark.conda, pytest.mark.xdist_group(name="container")]
+pytestmark = [pytest.mark.conda, pytest.mark.container, pytest.mark.xdist_group("container")]
 
 SEED = (ROOT / "tests/seed_site.py").read_text()
 TEAMS = [

@@ -5,8 +5,6 @@ from __future__ import annotations
 import textwrap
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
-
 from pacman_engine.layout import load_layout
 from pacman_engine.match.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
@@ -53,7 +51,6 @@ def test_files_and_options_may_be_listed_in_any_order():
     assert play(FILES, reverse_order(OPTIONS)) == expected
 
 
-@pytest.mark.slow
 def test_concurrent_matches_in_one_process_equal_a_match_played_alone():
     expected = play(FILES, OPTIONS)
     with ThreadPoolExecutor(4) as threads:

@@ -1,4 +1,4 @@
-"""Tests that every installation builds the same runtime image and gets the same results."""
+"""Tests that every installation builds the same runtime image."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ import pytest
 from pacman_engine import numpy_image
 from pacman_engine.runtime import current_image, expected, images_folder
 from pymw_bridge.interpreter.build import rebuild
-from scripts.expected import demo_fingerprint
 from tests.live_site import ROOT
 
 ADVICE = "If you have changed the engine, run `make expected`."
@@ -22,17 +21,6 @@ def test_the_image_has_the_recorded_sha256():
     assert current_image().sha256 == expected.IMAGE, ADVICE
 
 
-def test_the_readme_states_the_recorded_fingerprint():
-    assert expected.DEMO_FINGERPRINT in (ROOT / "README.md").read_text("utf-8")
-
-
-@pytest.mark.stack
-@pytest.mark.long
-def test_the_demo_has_the_recorded_fingerprint(tmp_path):
-    assert demo_fingerprint(tmp_path) == expected.DEMO_FINGERPRINT, ADVICE
-
-
-@pytest.mark.slow
 def test_another_folder_environment_and_wording_give_the_same_image(tmp_path):
     copy = tmp_path / "a copy – elsewhere"  # noqa: RUF001
     for package in ("pacman_engine", "pymw_bridge"):
@@ -54,7 +42,7 @@ def test_another_folder_environment_and_wording_give_the_same_image(tmp_path):
     assert current_image().sha256 in done.stdout
 
 
-@pytest.mark.numpy
+@pytest.mark.usefixtures("numpy_image")
 def test_the_same_compiled_numpy_gives_the_same_image(tmp_path):
     """The copy's folders list their files in another order, on most file systems."""
     image = numpy_image.store().of_recipe(numpy_image.numpy_recipe().key)

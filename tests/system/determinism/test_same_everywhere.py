@@ -36,14 +36,12 @@ def here():
     return record(AGENTS, current_image())
 
 
-@pytest.mark.slow
 def test_there_are_twenty_teams_and_no_two_play_the_same_match(here):
     assert len(here) == len(AGENTS) == 20
     digests, evidences, _ = zip(*here.values(), strict=True)
     assert len(set(digests)) == len(set(evidences)) == 20
 
 
-@pytest.mark.slow
 def test_a_match_is_the_same_again_in_the_same_process(here):
     some = ["until 0.005 s are over", "a set of objects", "memory", "collecting garbage", "files"]
     assert record(some, current_image()) == {name: here[name] for name in some}
@@ -109,7 +107,6 @@ def images(open_folder):
     return folder
 
 
-@pytest.mark.slow
 def test_a_match_is_the_same_for_another_user_with_a_small_address_space(
     here, images, code_for_everybody
 ):

@@ -43,7 +43,6 @@ def play_against_baseline(team, backend, board, rules="modern", moves=120):
     return play_match(spec, *pair)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", TEAMS)
 def test_a_team_plays_the_same_game_in_the_sandbox_as_outside_it(name):
     records = [

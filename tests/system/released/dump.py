@@ -7,6 +7,7 @@ from pathlib import Path
 
 from django.db import connection
 
+from tests.saved_databases import run_script
 from tournament.core.database import json_columns
 
 _MYSQL_EQUIVALENTS = {
@@ -20,14 +21,10 @@ _MYSQL_EQUIVALENTS = {
 
 def load_dump(path: Path) -> None:
     script = path.read_bytes()
-    with connection.cursor() as cursor:
-        is_mysql = "MariaDB" not in connection.connection.get_server_info()
-        if is_mysql:
-            for pattern, replacement in _MYSQL_EQUIVALENTS.items():
-                script = re.sub(pattern, replacement, script)
-            assert b"json_valid" not in script
-        cursor.execute(script)
-        while cursor.nextset():  # raises the error of any statement that failed
-            pass
-    connection.close()
+    is_mysql = not connection.mysql_is_mariadb
+    if is_mysql:
+        for pattern, replacement in _MYSQL_EQUIVALENTS.items():
+            script = re.sub(pattern, replacement, script)
+        assert b"json_valid" not in script
+    run_script(connection, script)
     assert bool(json_columns.native_columns()) == is_mysql

@@ -1,6 +1,7 @@
 """Loads the data of a release with the current code and prints every difference.
 
     python -m tests.system.released.open_release ARCHIVE [--quick | --from-backup] [--work | --play]
+        [--repeat]
 
 The archive contains a site's `VAR_DIR` on SQLite, the same rows as a MariaDB dump (used when
 `DATABASE_URL` is set), downloaded exports, a PyMW journal with its program, a standalone BOINC
@@ -10,6 +11,8 @@ project, and `expected.json` with these keys:
     pages             status code of each URL, by user
     exports, private  URL of each public and each staff-only export in the archive
     held              cookies, links and keys that users hold, with text that must (not) appear
+    held_later        the same, once the queued work is done
+    mazes             the rows of a generated maze, by its name
     image, end        runtime image and final digests of the interrupted tournament
     after, mails      rows and email recipients once the queued work is done
     tokens, api       API tokens by name, and requests with their responses
@@ -51,10 +54,12 @@ from typing import Any
 import django
 from django.apps import apps
 from django.conf import settings
+from django.db import connection
 from django.shortcuts import resolve_url
 from django.test import Client
 
 from pacman_engine.runtime import images_folder
+from tests.saved_databases import dump_tables, migrate_once, run_script, server_name
 from tests.system.released.api_access import api_client, api_responses, saved_login
 from tests.system.released.backup import backup_without_image
 from tests.system.released.comparison import (
@@ -67,6 +72,7 @@ from tests.system.released.comparison import (
 from tests.system.released.course_game import course_file, default_games, libraries
 from tests.system.released.dump import load_dump
 from tests.system.released.nightly import nightly_backups
+from tests.system.released.passwords import remember_password_hashes
 from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
 from tournament.core.frame_stack import call_in_one_block
@@ -81,16 +87,18 @@ def main() -> int:
     parser.add_argument("--from-backup", action="store_true", help="restore it; skip the pages")
     parser.add_argument("--work", action="store_true", help="run the queued work")
     parser.add_argument("--play", action="store_true", help="also finish tournaments (old image)")
+    parser.add_argument("--repeat", action="store_true", help="skip pages and other files")
     options = parser.parse_args()
-    is_quick = options.quick or options.from_backup
+    is_quick = options.quick or options.from_backup or options.repeat
+    remember_password_hashes()
     with unpacked(Path(options.archive)) as (folder, expected):
         if options.from_backup:
             restore(folder, expected)
         else:
-            upgrade(folder)
+            upgrade(folder, saved_as=Path(options.archive).name)
         differences = list(site(folder, expected, with_pages=not is_quick))
         uses_sqlite = not os.environ.get("DATABASE_URL")
-        if uses_sqlite:  # the saved login and the other files do not depend on the database
+        if uses_sqlite and not options.repeat:  # It does not depend on the database.
             differences += saved_login(folder, expected)
         if "nightly" in expected and not is_quick:
             differences += nightly_backups(folder, expected["nightly"])
@@ -99,11 +107,13 @@ def main() -> int:
             differences += connected_site(expected, resume)
         elif resume:
             differences += resume(expected)
+        for held in filter(applies_today, expected.get("held_later", []) if resume else []):
+            differences += credential(held)
         differences += api_responses(expected, "regrading")
         if "game" in expected:  # comes after all comparisons of rows, because it adds a course
             differences += game(folder, expected)
         if uses_sqlite and not is_quick:
-            differences += files(folder)
+            differences += files(folder, expected)
     print(*differences or ["All of it is there."], sep="\n")
     return bool(differences)
 
@@ -117,14 +127,37 @@ def unpacked(archive: Path) -> Iterator[tuple[Path, dict[str, Any]]]:
         yield Path(name), json.loads(Path(name, "expected.json").read_text("utf-8"))
 
 
-def upgrade(folder: Path) -> None:
-    """Migrate the unpacked site and configure Django for it."""
-    (folder / "site").chmod(0o700)
-    _configure(folder / "site", images_folder())
+def upgrade(folder: Path, saved_as: str = "") -> None:
+    """Migrate the unpacked site and configure Django for it.
+
+    Pass `saved_as` only if the site is as the release left it. The result is then kept for reuse.
+    """
+    var, on_server = folder / "site", bool(os.environ.get("DATABASE_URL"))
+    var.chmod(0o700)
+    _configure(var, images_folder())
     django.setup()
-    if os.environ.get("DATABASE_URL"):
-        load_dump(folder / "site.sql")
-    run("manage.py", "migrate", "--no-input")
+
+    def migrate() -> None:
+        if on_server:
+            load_dump(folder / "site.sql")
+        run("manage.py", "migrate", "--no-input")
+
+    def migrate_and_save(saved: Path) -> None:
+        migrate()
+        shutil.copytree(var, saved / "site")  # `migrate` also queues work there.
+        if on_server:
+            (saved / "tables.sql").write_bytes(dump_tables(connection))
+
+    def load(saved: Path) -> None:
+        shutil.rmtree(var)
+        shutil.copytree(saved / "site", var)
+        if on_server:
+            run_script(connection, (saved / "tables.sql").read_bytes())
+
+    if saved_as:
+        migrate_once(f"{saved_as}-{server_name(connection)}", migrate_and_save, load)
+    else:
+        migrate()
     logging.disable(logging.WARNING)  # some requests are expected to be rejected
 
 
@@ -283,10 +316,13 @@ def versions() -> Iterator[str]:
         yield from difference(f"the version of {team} that plays", found, newest)
 
 
-def files(folder: Path) -> Iterator[str]:
-    """Yield a message for each problem with the release's other files: replays, course files, the
-    PyMW journal and the standalone BOINC project.
+def files(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
+    """Yield a message for each problem with the release's other files: mazes, replays, course
+    files, the PyMW journal and the standalone BOINC project.
     """
+    if mazes := expected.get("mazes"):
+        shown = run("-m", "pacman_engine", "layouts", *mazes)
+        yield from (f"{name} is another maze" for name, rows in mazes.items() if rows not in shown)
     replays = sorted((folder / "exports").glob("replay-*.json"))
     run("-m", "pacman_engine", "verify", *replays, *folder.glob("rules/*.json"))
     run("-m", "pacman_engine", "gif", replays[0], folder / "film.gif")

@@ -21,6 +21,7 @@ WITHOUT_OLD_IMAGE = {
     "lti.Transfer",
     "notices.NoticeMail",
     "notices.StaffMessageMail",
+    "similarity.SimilarityCheck",
 }
 """Models whose queued work a worker can finish without the release's runtime image."""
 MANAGE = [sys.executable, "-u", "manage.py"]

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -12,11 +12,18 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from pymw_bridge.atomic_file import write_atomically
 from tests import wine
 from tests.live_site import ROOT
 
 PYTHONS = ROOT / "var" / "pythons"
 USER = "Zoë Müller"
+STEPS = Path(__file__).with_name("steps")
+COMPUTERS = [f"{system}-{age}" for system in ("linux", "windows") for age in ("oldest", "newest")]
+WITH_SITE_FILES = ("commands_that_new_prints", "site_and_run_say_what_they_need")
+"""The steps in `without_site.py` that need the site's files in the package."""
+_TOOLS = ("pytest", "debugpy")
+_DEPENDENCIES = ("wasmtime", "componentize-py", "Pillow", "platformdirs")
 _WINDOWS_ONLY = ("colorama",)  # pytest needs it there, but `pip download` asks this system
 
 
@@ -41,6 +48,17 @@ class Computer:
         assert done.returncode == 0, output
         return output
 
+    def install(self, wheel: str) -> None:
+        self.run(self.python, "-m", "venv", "pacman")
+        self.run(self.script("pip"), "install", wheel)
+        self.run(self.script("pip"), "install", "--no-compile", *pinned(*_TOOLS))
+
+    def take_steps(self, files: list[str], selection: str, **variables: str) -> None:
+        """Run the tests in `steps/` that match both `selection` and `$STEPS`, as for `-k`."""
+        chosen = f"({selection}) and ({os.environ.get('STEPS') or 'test'})"
+        options = [*(self.path(STEPS / name) for name in files), "-k", chosen, "--durations=5"]
+        print(self.run(self.script("pytest"), *options, **variables))
+
     def script(self, name: str) -> Path:
         """Return a program of the virtual environment that the Get started page creates."""
         return self.home / "pacman" / (f"Scripts/{name}.exe" if self.is_windows else f"bin/{name}")
@@ -55,10 +73,10 @@ def pinned(*names: str) -> list[str]:
 
 
 @contextmanager
-def new_computer(name: str, folder: Path, packages: list[str]) -> Iterator[Computer]:
-    """Yield a computer on which pip finds `packages` without a network."""
+def new_computer(name: str, folder: Path) -> Iterator[Computer]:
+    """Yield a computer on which pip finds the packages that students need without a network."""
     installed, is_windows = PYTHONS / name, name.startswith("windows")
-    wheels = _download(installed, packages, is_windows=is_windows)
+    wheels = _download(installed, pinned(*_TOOLS, *_DEPENDENCIES), is_windows=is_windows)
     environment = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "USER": USER, "PIP_NO_INDEX": "1"}
     if not is_windows:
         (home := folder / USER).mkdir()
@@ -72,7 +90,8 @@ def new_computer(name: str, folder: Path, packages: list[str]) -> Iterator[Compu
         version = ("add", r"HKCU\Software\Wine", "/v", "Version", "/d", "win10", "/f")
         subprocess.run(["wine", "reg", *version], env=environment, input=b"", check=True)
         wine.add_missing_library(drive / "windows" / "system32")
-        shutil.copy(wine.SOURCES / "sitecustomize.py", installed / "Lib")
+        start_up = wine.SOURCES / "sitecustomize.py"
+        write_atomically(installed / "Lib" / start_up.name, start_up.read_bytes())
         yield Computer(drive / "users" / USER, installed / "python.exe", environment, is_windows)
 
 
@@ -81,5 +100,7 @@ def _download(installed: Path, packages: list[str], *, is_windows: bool) -> Path
     options = ["--only-binary=:all:", f"--python-version={version}", f"--dest={installed}/wheels"]
     options += ["--platform=win_amd64", *_WINDOWS_ONLY] * is_windows
     pip = [sys.executable, "-m", "pip", "download", "--quiet", "-c", ROOT / "constraints.txt"]
-    subprocess.run([*pip, *options, *packages], check=True)
+    with (installed / "wheels.lock").open("w") as lock:  # Two suites use each Python.
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        subprocess.run([*pip, *options, *packages], check=True)
     return installed / "wheels"

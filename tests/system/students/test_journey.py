@@ -1,4 +1,4 @@
-"""A student's whole work, with the oldest and the newest Python, on Linux and on Windows's Python.
+"""A student's work in a course, with the oldest and the newest Python, on Linux and under Wine.
 
 The steps are tests of their own, in `steps/`, which run on the student's computer. Run one of them
 by naming it in `STEPS`, as for pytest's `-k`.
@@ -6,16 +6,14 @@ by naming it in `STEPS`, as for pytest's `-k`.
 
 from __future__ import annotations
 
-import os
-from pathlib import Path
+import shutil
 
 import pytest
 
 from tests.live_site import Site
-from tests.system.students.computers import new_computer, pinned
+from tests.system.students.computers import COMPUTERS, WITH_SITE_FILES, new_computer
 from tournament.web.pages.student_package import WHEEL
 
-STEPS = Path(__file__).with_name("steps")
 CREATE_COURSE = """
 import sys
 from datetime import timedelta
@@ -45,30 +43,30 @@ print(create_token(user=bob, name="Laptop", scopes=["submit"], expires_at=expiry
 """
 
 
-def play_a_tournament(site: Site) -> None:
-    ready = "SELECT COUNT(*) FROM agents_agent WHERE state = 'ready'"
-    site.wait_for(lambda: site.value(ready) == 2, "both teams are checked")
-    site.run("-m", "tests.seed_site", "start", "Week 1", "120", "server")
-    state = "SELECT state FROM tournaments_tournament"
-    site.wait_for(lambda: site.value(state) == "finished", "the tournament has finished")
+@pytest.fixture(scope="module")
+def course(tmp_path_factory):
+    """Return a stopped site that has played a tournament, a copy of its data, and a token."""
+    folder = tmp_path_factory.mktemp("course")
+    with Site(folder) as site:
+        token = site.run("-c", CREATE_COURSE, site.url, str(folder / "myTeam.py")).strip()
+        ready = "SELECT COUNT(*) FROM agents_agent WHERE state = 'ready'"
+        site.wait_for(lambda: site.value(ready) == 2, "both teams are checked")
+        site.run("-m", "tests.seed_site", "start", "Week 1", "120", "server")
+        state = "SELECT state FROM tournaments_tournament"
+        site.wait_for(lambda: site.value(state) == "finished", "the tournament has finished")
+    return site, site.var.rename(folder / "saved"), token
 
 
 @pytest.mark.conda
 @pytest.mark.stack
 @pytest.mark.long
-@pytest.mark.parametrize("age", ["oldest", "newest"])
-@pytest.mark.parametrize("system", ["linux", "windows"])
-def test_a_student_works_on_their_own_computer(system, age, tmp_path):
-    tools = pinned("pytest", "debugpy")
-    packages = [*tools, *pinned("wasmtime", "componentize-py", "Pillow", "platformdirs")]
-    with new_computer(f"{system}-{age}", tmp_path, packages) as computer, Site(tmp_path) as site:
-        token = site.run("-c", CREATE_COURSE, site.url, str(tmp_path / "myTeam.py")).strip()
-        play_a_tournament(site)
-
-        computer.run(computer.python, "-m", "venv", "pacman")
-        computer.run(computer.script("pip"), "install", f"{site.url}/kit/{WHEEL}")
-        computer.run(computer.script("pip"), "install", "--no-compile", *tools)
-        files = [computer.path(STEPS / name) for name in ("without_site.py", "with_site.py")]
-        options = ["-k", os.environ.get("STEPS", ""), "--durations=5"]
-        course = {"COURSE_URL": site.url, "COURSE_TOKEN": token}
-        print(computer.run(computer.script("pytest"), *files, *options, **course))
+@pytest.mark.parametrize("name", COMPUTERS)
+def test_a_student_works_in_a_course_from_their_own_computer(name, course, tmp_path):
+    site, saved, token = course
+    shutil.rmtree(site.var, ignore_errors=True)
+    shutil.copytree(saved, site.var)
+    with new_computer(name, tmp_path) as computer, site:
+        computer.install(f"{site.url}/kit/{WHEEL}")
+        selection = " or ".join(["with_site.py", *WITH_SITE_FILES])
+        variables = {"COURSE_URL": site.url, "COURSE_TOKEN": token}
+        computer.take_steps(["with_site.py", "without_site.py"], selection, **variables)

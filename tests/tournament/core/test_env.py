@@ -147,7 +147,6 @@ def test_mysql_uses_utf8mb4_and_the_given_socket(tmp_path, password):
     assert database["OPTIONS"]["unix_socket"] == "/run/db.sock"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "value", "sentence"),
     [

@@ -33,7 +33,7 @@ from tournament.results.notices.services import Notification, notify_users
 from tournament.urls import COURSE_URLS, SITE_URLS
 from tournament.web.common.private_courses import is_open_view
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 REAL_NAME = "Quintavius"
 MEMBER = ("quokka", REAL_NAME)

@@ -18,7 +18,6 @@ from tournament.pipeline.dispatch import claims, result_storage
 pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
 
 
-@pytest.mark.slow
 def test_a_team_can_be_removed_while_a_rerun_job_is_being_stored(ada, monkeypatch):
     enter_teams(make_tournament(state=TournamentState.RUNNING), make_teams(3))
     Job.objects.update(former={"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []})

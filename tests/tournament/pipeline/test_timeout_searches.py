@@ -27,7 +27,7 @@ from tournament.results.replays.models import Gif
 
 from .real_tournament import make_builtin_teams, run_master, started_tournament
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 ARCHIVE = team(act="time.sleep(60)  # here")
 PLACE = f"myTeam.py line {marked_line(ARCHIVE)}"

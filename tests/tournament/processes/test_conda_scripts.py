@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
+from scripts.suites.definitions import STAGES
 from tests.live_site import ROOT
+from tests.subprocesses import Program, await_gone
 
 INSTALL = ("scripts/conda-programs.sh",)
-RUN_TESTS = ("scripts/test.sh", "rest")
+RUN_TESTS = ("scripts/test.sh", "all")
 
 
 class Checkout:
@@ -43,6 +46,10 @@ class Checkout:
 
     def calls(self, text: str) -> list[str]:
         return [line for line in (self.folder / "calls").read_text().splitlines() if text in line]
+
+    def stages(self) -> set[str]:
+        (call,) = self.calls("-m scripts.suites")
+        return set(call.split()) & set(STAGES)
 
 
 @pytest.fixture
@@ -95,15 +102,14 @@ def test_the_tests_run_on_mysql_if_it_is_installed(checkout: Checkout) -> None:
     checkout.run(*INSTALL)
     done = checkout.run(*RUN_TESTS)
     assert done.returncode == 0
-    assert checkout.calls("-m tests.mysql")
-    assert checkout.calls(" or conda")
+    assert {"mysql", "conda"} <= checkout.stages()
     assert INSTALL[0] not in done.stdout
 
 
 def test_tests_that_could_not_run_are_reported_at_the_end(checkout: Checkout) -> None:
     done = checkout.run(*RUN_TESTS)
     assert done.returncode == 0
-    assert not checkout.calls("-m tests.mysql")
+    assert not {"mysql", "conda"} & checkout.stages()
     summary = done.stdout.rpartition("\n\n")[2]
     assert "MySQL" in summary
     assert INSTALL[0] in summary
@@ -111,3 +117,14 @@ def test_tests_that_could_not_run_are_reported_at_the_end(checkout: Checkout) ->
 
 def test_tests_that_could_not_run_are_a_failure_if_all_are_required(checkout: Checkout) -> None:
     assert checkout.run(*RUN_TESTS, REQUIRE_ALL="1").returncode == 1
+
+
+def test_stopping_the_script_stops_the_tests(checkout: Checkout) -> None:
+    os.mkfifo(pipe := checkout.folder / "pipe")
+    wait = f'[ "$2" != scripts.suites ] || {{ echo $$; exec cat "{pipe}"; }}'
+    checkout.add_stub(".venv/bin/python", wait)
+    with Program([str(checkout.folder / "scripts/test.sh"), "check"]) as script, pipe.open("w"):
+        runner = int(script.await_line(r"^\d+$")[0])
+        script.process.terminate()
+        await_gone(runner)
+        assert script.await_end() != 0

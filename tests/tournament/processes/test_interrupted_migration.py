@@ -14,7 +14,7 @@ import pytest
 from tests import mariadb
 from tests.live_site import ROOT
 
-pytestmark = [pytest.mark.slow, pytest.mark.system, pytest.mark.xdist_group("migration")]
+pytestmark = [pytest.mark.system, pytest.mark.xdist_group("migration")]
 
 INTERRUPTED = """
 import os, sys, django

@@ -46,7 +46,6 @@ def older_store(settings, runtime_image, finish_work):
     shutil.move(backup, settings.VAR / "store")
 
 
-@pytest.mark.slow
 def test_doctor_lists_missing_files_and_regenerates_them(older_store, finish_work):
     before = Match.objects.values_list("digest", "replay_sha256").order_by("number")
     was = list(before)

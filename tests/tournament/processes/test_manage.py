@@ -26,7 +26,6 @@ def manage(tmp_path: Path, *arguments: str, **environment: str) -> subprocess.Co
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("command", ["check", "up", "web", "master", "worker", "demo", "doctor"])
 @pytest.mark.parametrize(
     ("name", "value", "sentence"),

@@ -40,7 +40,6 @@ def migration_count(path):
         return database.execute("SELECT count(*) FROM django_migrations").fetchone()[0]
 
 
-@pytest.mark.slow
 def test_an_older_database_is_backed_up_and_migrated(run, tmp_path):
     assert "Upgrading" not in run("-c", UPGRADE).stdout
     file = tmp_path / "var" / "site.sqlite3"
@@ -55,7 +54,6 @@ def test_an_older_database_is_backed_up_and_migrated(run, tmp_path):
     assert (migration_count(copy), migration_count(file)) == (before, now)
 
 
-@pytest.mark.slow
 def test_a_database_from_a_newer_version_is_rejected(run, tmp_path):
     copy_migrated_db(tmp_path / "var")
     with closing(sqlite3.connect(tmp_path / "var" / "site.sqlite3")) as database:
@@ -95,7 +93,6 @@ def schema_and_rows(path):
         }
 
 
-@pytest.mark.slow
 def test_a_quickly_created_database_equals_a_migrated_one_and_is_upgraded_later(run, tmp_path):
     quickly = UPGRADE.replace("bring_up_to_date", "prepare_quickly")
     assert run("-c", quickly).returncode == 0

@@ -81,7 +81,6 @@ def test_the_numpy_image_is_built_only_on_request(no_image, settings, monkeypatc
         building.wait()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("command", ["up", "worker", "master"])
 def test_up_worker_and_master_do_not_start_without_an_image(tmp_path, command):
     blocked = tmp_path / "file"

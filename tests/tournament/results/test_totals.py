@@ -137,7 +137,6 @@ def cancel(rng):
 EVENTS = [play, play_all, end, take_out, reinstate, requeue, distrust, drop, count_again, cancel]
 
 
-@pytest.mark.slow
 @settings(max_examples=8)
 @given(events=st.lists(st.sampled_from(EVENTS), min_size=4, max_size=12), seed=st.integers(0, 999))
 def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed):

@@ -121,7 +121,6 @@ def test_a_failed_build_changes_nothing(key):
     assert not keyring().public_key
 
 
-@pytest.mark.slow
 @pytest.mark.system
 def test_building_again_gives_the_app_that_is_already_published(settings):
     release("deploy", "--platform", own_platform())

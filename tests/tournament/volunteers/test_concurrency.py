@@ -56,7 +56,6 @@ class AcceptingValidator:
         return [Finding(digest="a lie") for _ in jobs]
 
 
-@pytest.mark.slow
 def test_a_host_distrusted_during_validation_gets_no_canonical_result(
     ada, bob, monkeypatch, tmp_path
 ):
@@ -92,7 +91,6 @@ def test_a_host_distrusted_during_validation_gets_no_canonical_result(
     assert not Workunit.objects.get(pk=unit.pk).canonical
 
 
-@pytest.mark.slow
 def test_distrusting_two_colluding_hosts_at_once_requeues_their_job(ada, bob, eve, monkeypatch):
     make_played_tournament(teams=2)
     job = Job.objects.get()
@@ -118,7 +116,6 @@ def test_distrusting_two_colluding_hosts_at_once_requeues_their_job(ada, bob, ev
     assert job.state == JobState.WAITING
 
 
-@pytest.mark.slow
 def test_two_users_joining_opposing_teams_at_once_are_both_excluded(bob, vic):
     tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
     (job,) = enter_teams(tournament, make_teams(2))
@@ -168,7 +165,6 @@ def while_it_asks(monkeypatch):
     return ask
 
 
-@pytest.mark.slow
 def test_a_volunteer_dismissed_during_a_request_gets_no_work(ada, bob, while_it_asks):
     publish_app()
     submit_workunits()
@@ -178,7 +174,6 @@ def test_a_volunteer_dismissed_during_a_request_gets_no_work(ada, bob, while_it_
     assert not Result.objects.filter(server_state=ServerState.IN_PROGRESS).exists()
 
 
-@pytest.mark.slow
 def test_a_user_joining_a_team_during_a_request_does_not_get_its_job(bob, while_it_asks):
     tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
     (job,) = enter_teams(tournament, make_teams(2))
@@ -212,7 +207,6 @@ def test_joining_a_team_does_not_wait_for_unrelated_workunits(bob):
     assert in_time == [LOCKS_ROWS]
 
 
-@pytest.mark.slow
 def test_abandoning_results_locks_in_the_same_order_as_the_master(bob, monkeypatch):
     unit = make_workunit()
     make_sent_result(unit, make_host(bob))

@@ -68,12 +68,9 @@ def broken_links(client):
     return broken, views
 
 
-SLOW_ROLES = (Audience.ASSISTANT, Audience.INSTRUCTOR, Audience.OWNER)
-
-
 @pytest.mark.parametrize(
     "role",
-    [pytest.param(one, marks=pytest.mark.slow if one in SLOW_ROLES else ()) for one in Audience],
+    list(Audience),
 )
 def test_every_link_works_for_the_role_that_sees_it(term, people, role):
     broken, views = broken_links(people[role])

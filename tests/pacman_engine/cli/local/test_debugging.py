@@ -85,7 +85,6 @@ class Stops(bdb.Bdb):
         self.set_continue()
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("slow_clock")
 @pytest.mark.parametrize(
     "command",
@@ -115,7 +114,6 @@ def test_breakpoints_stop_in_a_single_file_whatever_its_name():
     assert debugger.stops == {(path, FIRST_LINE)}
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("slow_clock")
 def test_debug_stops_too_and_does_not_claim_that_a_timeout_is_gone(monkeypatch, capsys):
     _, helper = make_team()
@@ -131,7 +129,6 @@ def test_debug_stops_too_and_does_not_claim_that_a_timeout_is_gone(monkeypatch, 
     assert debugger.stops == {(helper, HELPER_LINE)}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first", ["choose(1, 2)", "import broken", "return 'Up'"])
 def test_an_error_is_reported_as_without_a_debugger(first):
     main, _ = make_team(first)
@@ -213,7 +210,6 @@ def test_an_editor_keeps_its_breakpoint_hook_and_is_told_about_the_sandbox(monke
 
 
 @pytest.mark.system
-@pytest.mark.slow
 def test_debugpy_stops_in_the_user_s_files_without_a_forfeit():
     main, helper = make_team("if self.index == 2: breakpoint()")
     arguments, variables = ["play", "--red", "mine", *MATCH, *NONE], {"PYTHONPATH": str(ROOT)}

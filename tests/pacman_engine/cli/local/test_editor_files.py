@@ -113,7 +113,6 @@ def test_a_folder_that_only_encloses_a_team_is_not_changed(folder, tmp_path):
     assert files_in(tmp_path) == before
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES)
 def test_the_team_can_be_imported_in_pytest_a_script_and_an_interactive_session(folder, style):
     main(["new", "mine", "--style", style])
@@ -125,7 +124,6 @@ def test_the_team_can_be_imported_in_pytest_a_script_and_an_interactive_session(
     python(folder, "-c", script)  # Like a notebook, this has only the working directory.
 
 
-@pytest.mark.slow
 def test_the_command_of_the_debug_configuration_plays_a_team_that_hides_modules(folder):
     main(["new", "mine"])
     (launch,) = json.loads((folder / ".vscode/launch.json").read_text())["configurations"]

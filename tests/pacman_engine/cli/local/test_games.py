@@ -146,7 +146,6 @@ def test_a_team_that_trains_against_itself_keeps_one_set_of_files():
     assert Path("mine/count.txt").read_text() == "rbr"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("sandbox", ["none", "process", "wasm"])
 def test_each_training_match_has_the_files_of_the_previous_one(sandbox, monkeypatch, capsys):
     monkeypatch.setenv(OPT_IN_VARIABLE, "1")
@@ -158,7 +157,6 @@ def test_each_training_match_has_the_files_of_the_previous_one(sandbox, monkeypa
     assert capsys.readouterr().err.count("count.txt") == 1
 
 
-@pytest.mark.slow
 def test_the_number_of_cores_does_not_change_the_result(monkeypatch):
     monkeypatch.delenv("PYTHONHASHSEED", raising=False)
     make_team("raise ValueError(hash('a set of strings is ordered by this'), random.random())")
@@ -169,7 +167,6 @@ def test_the_number_of_cores_does_not_change_the_result(monkeypatch):
     assert one["first_opponent_forfeit"]
 
 
-@pytest.mark.slow
 def test_ctrl_c_reports_the_finished_matches_and_keeps_their_files(tmp_path, request):
     hangs = "print('hanging', file=sys.__stdout__, flush=True) or sum(iter(int, 1))"
     make_team(f"({hangs}) if os.path.exists('count.txt') and self.index < 2 else {COUNTS}")

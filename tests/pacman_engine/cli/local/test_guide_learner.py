@@ -7,14 +7,11 @@ import re
 import shlex
 from pathlib import Path
 
-import pytest
-
 from tests.pacman_engine.cli.cli_runner import run
 
 RECIPES = (Path(__file__).parents[4] / "docs" / "recipes.md").read_text("utf-8")
 
 
-@pytest.mark.slow
 def test_the_learner_wins_far_more_often_after_training(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (code,) = re.findall(r"```python\n(# myTeam\.py.*?)```", RECIPES, flags=re.DOTALL)

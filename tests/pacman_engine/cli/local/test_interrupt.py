@@ -40,7 +40,6 @@ def child_cpu_seconds():
     return used.ru_utime + used.ru_stime
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("command", [["play", "--blue", "baseline", "--red"], ["check"]])
 def test_ctrl_c_does_not_wait_for_the_team_to_run_out_of_fuel(tmp_path, command):
     (tmp_path / "myTeam.py").write_text(ENDLESS)

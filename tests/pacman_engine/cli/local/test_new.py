@@ -16,7 +16,6 @@ def _somewhere(monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES)
 def test_the_starter_passes_the_check_and_beats_two_opponents(capsys, request, style):
     if style != STYLES[0]:  # Both styles make the same moves.

@@ -69,7 +69,6 @@ def disturb_uploads(gateway, disturb, times=1):
     gateway.intercept = intercept
 
 
-@pytest.mark.slow
 def test_a_working_team_is_accepted_and_a_broken_one_rejected(
     cli, gateway, folder, on_wait, finish_work, runtime_image
 ):
@@ -89,7 +88,6 @@ def test_a_working_team_is_accepted_and_a_broken_one_rejected(
         assert done.out.index("NameError") < done.out.index("myTeam.py, line 3")
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("short_trials")
 def test_the_command_under_a_trial_error_reproduces_it(
     cli, gateway, folder, on_wait, finish_work, runtime_image, settings

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from itertools import count, cycle, islice
 
-import pytest
-
 from pacman_engine.match.analysis import analyse
 from pacman_engine.match.replay import Replay, Winner
 from pacman_engine.teams.faults import Side
@@ -26,7 +24,6 @@ def next_loss(code: str, seeds: count[int]) -> tuple[Replay, Side]:
     raise AssertionError("The team never loses.")
 
 
-@pytest.mark.slow
 def test_the_planted_weakness_is_named_in_16_of_20_losses_and_no_sentence_is_false():
     seeds, missed = count(), []
     for name, (code, patterns) in islice(cycle(WEAKNESSES.items()), 20):

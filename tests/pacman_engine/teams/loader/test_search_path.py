@@ -162,7 +162,6 @@ def loaded(backend, main, source, files):
     return in_guest_thread(load)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("backend", BACKENDS)
 def test_files_and_modules_are_found_as_in_a_local_run(backend):
     before = os.getcwd(), sys.path[:], sys.meta_path[:]

@@ -361,7 +361,6 @@ SAME_TRACEBACK_CASES = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SAME_TRACEBACK_CASES)
 def test_the_sandbox_names_the_same_lines_as_a_process_does(name):
     logs = [played(CASES[name].team, backend=backend)[1] for backend in BACKENDS]
@@ -392,7 +391,6 @@ HANGS = {
 SHORT = {"move_time": {"move": 0.3}, "final": {"final": 0.3}}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("backend", BACKENDS)
 @pytest.mark.parametrize("place", HANGS)
 def test_a_hanging_team_forfeits_even_if_it_catches_every_exception(place, backend):

@@ -118,7 +118,6 @@ def assert_memory_fault(fault):
     assert parse_hint(hint_for(fault)).code is HintCode.OUT_OF_MEMORY
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("way", AT_ONCE)
 def test_sudden_memory_exhaustion_is_reported_in_every_phase(way):
     assert_memory_fault(fault_of(AT_ONCE[way]))

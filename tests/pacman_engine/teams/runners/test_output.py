@@ -93,7 +93,6 @@ class Agent(CaptureAgent):
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("backend", ["wasm", "native"])
 def test_a_timed_out_move_keeps_its_output_and_drawings(backend):
     record = played(ENDLESS_MOVE, backend, TimeLimits(startup=LONG_TIMEOUT, move=0.5))

@@ -16,8 +16,6 @@ from pymw_bridge.boinc.task_documents import WorkunitDocument
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 
-pytestmark = pytest.mark.slow  # builds a runtime image
-
 
 @pytest.fixture(scope="session")
 def image() -> Any:

@@ -14,7 +14,6 @@ from pymw_bridge.boinc.task_documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND, WASMTIME
 from tests.packaging.host.native_host import Host
 
-pytestmark = pytest.mark.slow  # builds a runtime image
 READS = """
 import random, sys
 def f(x, *, progress):

@@ -26,7 +26,6 @@ def at_home(project, monkeypatch):
     return project
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("interface", ["boinc", "fallback"])
 def test_pi_is_estimated_by_volunteers(at_home, capsys, interface):
     main = runpy.run_path(str(EXAMPLES / "monte_pi.py"))["main"]

@@ -62,7 +62,6 @@ def workunit_of(project, key):
     return project.store.workunits_by_key([key])[key]
 
 
-@pytest.mark.slow
 def test_without_hosts_a_task_falls_back_after_the_timeout(make_project, clock, start, eventually):
     project = make_project(clock=clock)
     master, boinc = start(project, clock)
@@ -118,7 +117,6 @@ def test_a_task_that_no_host_may_compute_falls_back_at_once(make_project, clock,
     assert project.store.workunits_by_key(["k"]) == {}
 
 
-@pytest.mark.slow
 def test_a_task_running_on_a_host_does_not_fall_back(make_project, clock, start, eventually):
     project = make_project(clock=clock)
     master, boinc = start(project, clock)

@@ -20,8 +20,6 @@ from tests.pymw_bridge.boinc.interface.test_example_programs import EXAMPLES
 from tests.pymw_bridge.master import jobs
 from tests.pymw_bridge.master.test_typical_programs import PROGRAMS, check_results, results_of
 
-pytestmark = pytest.mark.slow  # builds a runtime image
-
 
 @pytest.fixture(scope="module")
 def image():
@@ -93,7 +91,6 @@ class SandboxInterface:
             task.task_finished(task.failure(result.error["message"], exc_type=result.error["type"]))
 
 
-@pytest.mark.slow
 def test_everyday_programs_run_in_the_interpreter(image, tmp_path):
     with Master(SandboxInterface(image)) as master:
         check_results(PROGRAMS, results_of(master, PROGRAMS, tmp_path))

@@ -35,7 +35,6 @@ def test_a_task_is_computed_by_a_host(project, make_master, running_hosts):
     assert (status["hosts"], status["over"], status["tasks_in_flight"]) == (1, 1, 0)
 
 
-@pytest.mark.slow
 def test_many_tasks_are_submitted_in_bulk(project, make_master, running_hosts):
     """A thousand workunits are created in one transaction, and shared files are stored once."""
     master = make_master()
@@ -159,7 +158,6 @@ def test_a_task_that_was_cancelled_may_be_submitted_again(project, make_master, 
     assert again.result(timeout=LONG_TIMEOUT) == 5
 
 
-@pytest.mark.slow
 def test_aborting_a_workunit_externally_fails_its_task(project, make_master):
     master = make_master()
     task = master.submit_task(jobs.null, key="k")
@@ -281,7 +279,6 @@ def test_close_does_not_wait_for_the_next_poll(project, monkeypatch):
     assert not closing.is_alive()
 
 
-@pytest.mark.slow
 def test_unclaimed_output_files_are_deleted(make_project, make_master, running_hosts):
     project = make_project(delete_delay=0.2)
     first = make_master(project)
@@ -311,7 +308,6 @@ def test_a_result_in_progress_is_not_sent_to_a_second_host(project, make_master,
         assert result.server_state is ServerState.OVER
 
 
-@pytest.mark.slow
 def test_two_masters_with_the_same_task_key_both_get_the_result(
     project, make_master, running_hosts
 ):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from pymw_bridge import Master
 from pymw_bridge.boinc.states import FileDeleteState
 from pymw_bridge.interfaces.boinc import BoincInterface
@@ -14,7 +12,6 @@ from tests.timeouts import LONG_TIMEOUT
 DAY = 86_400.0
 
 
-@pytest.mark.slow
 def test_a_task_whose_workunit_was_purged_is_computed_again(make_project, running_hosts):
     clock = Clock()
     project = make_project(clock=clock, purge_delay=2 * DAY)

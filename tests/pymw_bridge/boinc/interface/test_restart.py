@@ -62,7 +62,6 @@ def test_a_new_master_reattaches_to_a_workunit_in_progress(
     assert workunit_of(project, "k").id == before.id
 
 
-@pytest.mark.slow
 def test_a_task_that_finished_between_masters_returns_at_once(project, left, make_master):
     work_without_a_master(project, project.host("ann"))
     task = make_master().submit_task(jobs.identity, (5,), key="k")
@@ -77,7 +76,6 @@ def test_a_delivered_result_is_not_computed_again(project, make_master, running_
     assert len(host.computed) == 1
 
 
-@pytest.mark.slow
 def test_a_task_that_failed_is_computed_again_when_resubmitted(
     project, make_master, running_hosts, tmp_path
 ):

@@ -49,7 +49,6 @@ def results_of(project, key):
     return project.store.results_of([number]).get(number, [])
 
 
-@pytest.mark.slow
 def test_the_server_confirms_a_result_that_volunteers_agree_on(
     open_project, make_master, running_hosts
 ):
@@ -67,7 +66,6 @@ def test_the_server_confirms_a_result_that_volunteers_agree_on(
     )
 
 
-@pytest.mark.slow
 def test_a_wrong_result_is_detected_and_its_host_is_distrusted(
     open_project, make_master, running_hosts
 ):
@@ -93,7 +91,6 @@ def test_the_server_takes_only_results_reserved_for_trusted_hosts(open_project, 
     assert master.status()["interface"]["server"] == {"computing": 0, "at_once": 1}
 
 
-@pytest.mark.slow
 def test_a_task_on_the_server_can_read_data_files_and_print(
     make_project, make_master, running_hosts, tmp_path
 ):
@@ -109,7 +106,6 @@ def test_a_task_on_the_server_can_read_data_files_and_print(
     assert (printing.stdout, printing.stderr) == ("stdout test", "stderr test")
 
 
-@pytest.mark.slow
 def test_the_server_loses_no_result_to_a_full_disk(
     open_project, make_master, running_hosts, monkeypatch
 ):
@@ -131,7 +127,6 @@ def test_the_server_loses_no_result_to_a_full_disk(
     assert master.status()["interface"]["server"]["computing"] == 0
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("patience", "kind", "words"),
     [(None, WorkunitFailed, "too many hosts failed"), (600.0, TaskError, "^division by zero$")],
@@ -230,14 +225,12 @@ def compute_all(project, resources, fatal):
     return store.calls
 
 
-@pytest.mark.slow
 def test_the_server_loses_no_result_to_a_store_outage_at_any_call(alone):
     calls = compute_all(*alone(), 0)
     for fatal in range(1, calls + 1):
         compute_all(*alone(), fatal)
 
 
-@pytest.mark.slow
 def test_the_server_computes_a_workunit_that_no_host_takes_in_time(
     make_project, make_master, eventually, tmp_path
 ):
@@ -272,7 +265,6 @@ def test_a_non_json_value_raises_on_the_server():
         compute(document.dump(), "", progress=lambda share: None)
 
 
-@pytest.mark.slow
 def test_the_server_stops_computing_with_its_master(open_project, make_master, running_hosts):
     master = make_master(open_project)
     hosts = [

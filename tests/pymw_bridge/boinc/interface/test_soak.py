@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 
-import pytest
-
 from pymw_bridge import Master
 from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.interfaces.boinc import BoincInterface
@@ -35,7 +33,6 @@ def flaky_hosts(project):
         )
 
 
-@pytest.mark.slow
 def test_a_thousand_tasks_on_twenty_flaky_hosts_end_exactly_once(make_project, running_hosts):
     clock = Clock()
     project = make_project(

@@ -7,8 +7,6 @@ import signal
 import sys
 from pathlib import Path
 
-import pytest
-
 from tests.pymw_bridge.boinc.official.fake_server import KEY, Project, served
 from tests.pymw_bridge.boinc.official.hosts import VolunteerLoop
 from tests.subprocesses import Program
@@ -48,7 +46,6 @@ class KillingProject(Project):
             return reply
 
 
-@pytest.mark.slow
 def test_a_repeatedly_killed_master_loses_and_duplicates_no_tasks(tmp_path):
     project = KillingProject()
     environment = {"PYTHONPATH": str(Path(__file__).parents[4]), "PYMW_OFFICIAL_KEY": KEY}

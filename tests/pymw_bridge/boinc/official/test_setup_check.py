@@ -80,7 +80,6 @@ def test_the_check_passes_when_a_host_computes_the_test_task(project, check, wit
     assert "A host computed" in output
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("trap", ["deletes_early", "deletes_soon"])
 def test_early_deletion_of_outputs_is_reported(project, check, without_image, trap):
     setattr(project, trap, True)
@@ -90,7 +89,6 @@ def test_early_deletion_of_outputs_is_reported(project, check, without_image, tr
     assert "delete_delay_hours in config.xml" in output
 
 
-@pytest.mark.slow
 def test_a_project_without_hosts_is_reported(check, without_image):
     code, output = check("--job", "1")
     assert code == 1

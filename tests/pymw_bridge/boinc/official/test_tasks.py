@@ -43,7 +43,6 @@ def poll_now(master):
     master._adapter.interface.poll_now()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("what", ["lose", "drop", "crash"])
 def test_each_task_is_computed_once_despite_lost_messages_and_crashes(
     project, make_master, running_hosts, what
@@ -85,7 +84,6 @@ def test_tasks_wait_while_the_project_is_in_maintenance(project, make_master, ru
         assert results(tasks) == [0, 1]
 
 
-@pytest.mark.slow
 def test_results_arrive_although_new_tasks_are_refused(project, make_master):
     master = make_master()
     tasks = submit(master, 1)
@@ -117,7 +115,6 @@ def test_a_task_with_an_oversized_file_waits_until_the_limit_is_raised(
         assert task.result(timeout=LONG_TIMEOUT) == 0
 
 
-@pytest.mark.slow
 def test_an_output_deleted_too_early_fails_the_task_with_a_hint(
     project, make_master, running_hosts
 ):
@@ -180,7 +177,6 @@ def test_an_interrupted_submission_is_repeated(
     assert len(project.jobs) == 4
 
 
-@pytest.mark.slow
 def test_a_delivered_result_is_not_computed_again(project, make_master, running_hosts):
     for _ in range(3):
         master = make_master()
@@ -191,7 +187,6 @@ def test_a_delivered_result_is_not_computed_again(project, make_master, running_
     assert len(project.jobs) == 3
 
 
-@pytest.mark.slow
 def test_a_task_that_failed_is_computed_again_when_resubmitted(
     project, make_master, running_hosts, tmp_path
 ):
@@ -270,7 +265,6 @@ def test_a_task_that_failed_on_hosts_reports_their_exit_statuses(
     assert good.result(timeout=LONG_TIMEOUT) == 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("failures", [2, 4])
 def test_a_task_fails_after_every_volunteer_has_failed_it_twice(project, make_master, failures):
     project.people = 2
@@ -307,7 +301,6 @@ def wait_for_checks(project, job):
     wait_until(lambda: project.asked.count("query_job") >= enough or job.error)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("others", ["queued", "running"])
 def test_a_failed_job_is_not_resubmitted_while_hosts_have_other_work(project, make_master, others):
     tasks, failed = one_failed_job(project, make_master(poll=0.002), 2)
@@ -320,7 +313,6 @@ def test_a_failed_job_is_not_resubmitted_while_hosts_have_other_work(project, ma
     assert results(tasks) == [0, 1]
 
 
-@pytest.mark.slow
 def test_a_failed_job_is_resubmitted_when_busy_hosts_take_newer_jobs(project, make_master):
     master = make_master(poll=0.002)
     _, failed = one_failed_job(project, master, 2)
@@ -368,7 +360,6 @@ class Bomb:
         return (pytest.fail, ("it was unpickled",))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("output", [b"", b"nonsense", pickle.dumps(Bomb()), b"\x1f\x8b\x08\x00cut"])
 def test_a_task_fails_after_three_unreadable_outputs(project, make_master, output):
     master = make_master()
@@ -423,7 +414,6 @@ def test_terms_may_name_another_app(project, make_master, running_hosts):
     assert sorted(project.batches[batch].app for batch in made) == ["other", "pymw"]
 
 
-@pytest.mark.slow
 def test_one_poll_covers_many_tasks(project, make_master):
     master = make_master(poll=1000.0)
     tasks = submit(master, 250)
@@ -449,7 +439,6 @@ def test_a_shared_file_is_uploaded_once(project, make_master, running_hosts, tmp
     assert project.asked.count("upload_files") == 2  # 20 files, then the rest and the image
 
 
-@pytest.mark.slow
 def test_an_oversized_task_fails_without_affecting_others(project, make_master, running_hosts):
     project.max_request_bytes = 100_000
     master = make_master()

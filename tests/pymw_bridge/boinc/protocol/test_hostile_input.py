@@ -148,7 +148,6 @@ def test_the_number_of_calls_grows_linearly_with_the_input(name: str) -> None:
         assert more <= 2.1 * less + 20
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SHAPES)
 def test_a_long_repeated_pattern_is_parsed_in_linear_time(name: str) -> None:
     """Detect quadratic rescanning inside a single call, which counting calls would miss.

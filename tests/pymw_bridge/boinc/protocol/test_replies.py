@@ -170,7 +170,6 @@ def test_a_reply_is_written_with_one_element_per_line() -> None:
     ]
 
 
-@pytest.mark.slow
 @given(scheduler_replies)
 @settings(max_examples=40, deadline=None)
 def test_a_reply_survives_a_round_trip(reply: SchedulerReply) -> None:

@@ -50,7 +50,6 @@ def test_the_longest_name_fits() -> None:
     assert lines_of(out) == [f"<a>{'n' * MAX_NAME_BYTES}</a>"]
 
 
-@pytest.mark.slow
 @given(st.text(st.characters(codec="utf-8"), max_size=400), st.integers(0, 300))
 @settings(deadline=None)
 def test_text_is_truncated_to_the_limit_at_a_character_boundary(text: str, most: int) -> None:

@@ -114,7 +114,6 @@ FAILURES = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("part", "error"), FAILURES)
 def test_a_daemon_interrupted_at_any_call_reaches_the_same_final_state(
     tmp_path, undisturbed, part, error

@@ -75,7 +75,6 @@ def the_results(kinds):
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("end", ENDS, ids=lambda end: "-".join(end) or "open")
 @pytest.mark.parametrize("limits", LIMITS, ids=lambda limits: "-".join(map(str, limits.values())))
 def test_invariants_hold_for_all_states_of_up_to_two_results(limits, end):
@@ -85,13 +84,11 @@ def test_invariants_hold_for_all_states_of_up_to_two_results(limits, end):
 
 
 @pytest.mark.parametrize("end", ENDS[:4], ids=lambda end: "-".join(end) or "open")
-@pytest.mark.slow
 def test_invariants_hold_for_all_states_of_three_results(end):
     for kinds in combinations_with_replacement(KINDS, 3):
         check(a_workunit(max_total_results=4, max_error_results=1, **end), the_results(kinds))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("end", ENDS[:2], ids=lambda end: "-".join(end) or "open")
 def test_invariants_hold_for_common_states_of_four_results(end):
     for kinds in combinations_with_replacement(FEW_KINDS, 4):

@@ -424,7 +424,7 @@ def open_folder():
     shutil.rmtree(folder)
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="the other tests run as an ordinary user already")
+@pytest.mark.root  # Otherwise the other tests run as an ordinary user already.
 def test_a_non_root_user_gets_the_same_jail_through_a_user_namespace(open_folder):
     if not can_be_started_by_others(PLAIN_PYTHON):
         pytest.skip("there is no Python 3.11 here that other users may start")

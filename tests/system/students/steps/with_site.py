@@ -17,12 +17,13 @@ GUIDE = (Path(__file__).parents[4] / "docs" / "getting-started.md").read_text("u
 (GUIDE_TEST,) = re.findall(r"```python\n(# test_myTeam.py.*?)```", GUIDE, flags=re.DOTALL)
 FIXED = COURSE_TEAM.replace('raise ValueError("fix me")', "pass")
 TEAM = "my tëam"
+STORED_IMAGES = "import pacman_engine.runtime as r; print([*r.images_folder().glob('*.wasm')])"
 
 
 @pytest.fixture(scope="module", autouse=True)
 def _logged_in():
     """Log in without a runtime image, so that the site's is downloaded."""
-    Path(engine("image", "path").strip()).unlink()
+    assert run(sys.executable, "-c", STORED_IMAGES).strip() == "[]"
     engine("login", os.environ["COURSE_URL"], typed=f"{os.environ['COURSE_TOKEN']}\n")
     yield
     engine("logout")

@@ -55,7 +55,6 @@ def test_a_site_with_one_course_has_no_course_prefix_in_its_urls(owner):
     assert "/courses/" not in text_of(owner.get("/", follow=True))
 
 
-@pytest.mark.slow
 def test_no_page_of_a_course_shows_or_links_to_another_course(
     bob, bobs_team, robotics, ida, client_of
 ):

@@ -9,8 +9,8 @@ import pytest
 import time_machine
 from django.utils import timezone
 
-from tests.conftest import PASSWORD
 from tests.live_site import free_port
+from tests.site_fixtures import PASSWORD
 from tests.tournament.built_once import built_once
 from tests.tournament.classroom.rosters.import_helpers import (
     import_roster,

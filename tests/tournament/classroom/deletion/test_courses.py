@@ -104,7 +104,6 @@ def test_all_rows_of_the_course_go_and_those_of_another_stay(
     assert list(Host.objects.values()) == hosts
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_removed", [False, True])
 def test_no_url_shows_anything_of_a_deleted_course(
     is_removed, samples, next_course, course, oda, ida, bob, vic, client_of

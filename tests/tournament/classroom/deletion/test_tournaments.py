@@ -126,7 +126,6 @@ def test_only_the_rows_of_the_tournament_are_deleted(rivals, ada, bob, monkeypat
 
 @pytest.mark.database
 @pytest.mark.parametrize("position", [0, 1, 2])
-@pytest.mark.slow
 def test_totals_and_ratings_equal_those_of_a_site_that_never_had_it(
     position, rivals, ada, anonymous, clock
 ):

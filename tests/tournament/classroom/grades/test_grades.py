@@ -76,7 +76,6 @@ def test_absent_students_get_no_grade_unless_the_scheme_gives_zero(grading, riva
     assert values(grading) == {"bob": 0, "eve": 0, "vic": 0}
 
 
-@pytest.mark.slow
 def test_more_scheduled_tournaments_raise_the_confidence_against_a_baseline(clock, rivals, staff):
     keys = [make_baselines(1)[0].pk]
     staff.post("/series/new/", FORM | {"last_day": "2026-10-28"})

@@ -145,7 +145,6 @@ def final(instructor, key):
     return summary, marks | {"I": 0}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("key", PRESETS)
 def test_the_grades_of_a_preset_match_its_summary_in_this_course_and_the_next(
     key, clock, course, ada, client_of, make_user, runtime_image
@@ -170,7 +169,6 @@ def test_the_grades_of_a_preset_match_its_summary_in_this_course_and_the_next(
             course = Course.objects.get(name=name)
 
 
-@pytest.mark.slow
 def test_a_copied_plan_is_played_and_graded_like_the_original(
     clock, course, ada, client_of, make_user, runtime_image
 ):

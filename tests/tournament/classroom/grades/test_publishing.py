@@ -201,7 +201,6 @@ def test_an_incomplete_selection_publishes_nothing(grading, staff, rivals):
     assert staff.post(f"/gradings/{grading.pk}/publish/", form).status_code == 422
 
 
-@pytest.mark.slow
 @pytest.mark.database
 def test_grades_of_a_series_follow_the_visibility_of_its_runs(clock, rivals, staff, course, bob):
     staff.post("/series/new/", FORM | {"last_day": "2026-11-28"})

@@ -32,7 +32,6 @@ def test_every_grade_of_a_short_random_term_follows_the_rules(start_term):
     start_term("Autumn", AUTUMN, 2, seed=0, releases=OFTEN).play_league()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(1, 5))
 def test_the_same_facts_give_the_same_grades_whenever_they_are_released(start_term, seed):
     outcomes = []
@@ -47,7 +46,6 @@ def test_the_same_facts_give_the_same_grades_whenever_they_are_released(start_te
     assert outcomes[0] == outcomes[1]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", [5, 6])
 def test_final_grades_are_corrected_and_then_left_alone_by_the_next_course(start_term, seed):
     term = start_term("Autumn", AUTUMN, 3, seed=seed, releases=OFTEN)

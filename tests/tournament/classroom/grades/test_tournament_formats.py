@@ -50,7 +50,6 @@ def test_reaching_the_final_never_lowers_the_grade_for_points(with_students):
     assert max(one.value for one in grades if not one.entry.in_final_since) < 100
 
 
-@pytest.mark.slow
 def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
     teams, (baseline,) = with_students(9), make_baselines(1)
     tournament = finished([*teams, baseline], play_jobs, system="groups", group_size=3, finalists=2)

@@ -193,7 +193,6 @@ def test_an_identity_is_exported_and_deleted_with_its_account(moodle):
     assert signed_in(launch(moodle, moodle.anna)) not in (signed_in(page), None)
 
 
-@pytest.mark.slow
 def test_two_tabs_create_one_account(database_file, moodle):
     users = set()
     run_concurrently(*[lambda: users.add(signed_in(launch(moodle, moodle.anna)))] * 4)

@@ -27,7 +27,6 @@ from tournament.classroom.lti import connections, platforms
 from tournament.classroom.lti.models import Connection, Platform, SentGrade, Transfer
 from tournament.domain.courses.models import Course
 
-pytestmark = pytest.mark.slow
 DISCONNECT = "/instructor/course/disconnect/"
 
 

@@ -56,7 +56,6 @@ def test_a_join_link_leads_through_moodle_and_back(join_link, moodle, client):
     assert path_of(launch(moodle, moodle.lin, client)) == "/courses/first/my-team/"
 
 
-@pytest.mark.slow
 def test_every_entrance_returns_to_the_wanted_page(staff, moodle):
     import_roster(staff, "Name,Email\nAnna Mueller,other@uni.example")
     invitation = f"/join/{student('other').token}/"
@@ -74,7 +73,6 @@ def test_every_entrance_returns_to_the_wanted_page(staff, moodle):
         assert launch(moodle, moodle.anna, page.client).wsgi_request.get_full_path() == wanted
 
 
-@pytest.mark.slow
 def test_a_launch_ends_on_no_page_of_another_course_or_person(staff, moodle, robotics, make_user):
     import_roster(staff, "Name,Email\nOther Person,other@uni.example\n,nameless@uni.example")
     lin = launch(moodle, moodle.lin).client
@@ -108,7 +106,6 @@ def test_a_launch_ends_on_no_page_of_another_course_or_person(staff, moodle, rob
     assert page.client.get("/instructor/").status_code == 403
 
 
-@pytest.mark.slow
 def test_the_next_user_of_a_browser_does_not_inherit_a_page(join_link, moodle, client, bob):
     submit(client.get(SIGN_IN, {"next": join_link}), username="bob", password=PASSWORD)
     assert (
@@ -116,7 +113,6 @@ def test_the_next_user_of_a_browser_does_not_inherit_a_page(join_link, moodle, c
     )
 
 
-@pytest.mark.slow
 def test_the_button_follows_the_activity_and_the_course_page_is_offered_too(staff, moodle, client):
     moodle.replace_activity(FIRST, is_deleted=True)
     assert escape(moodle.course_url(FIRST)) in client.get(SIGN_IN).text
@@ -124,7 +120,6 @@ def test_the_button_follows_the_activity_and_the_course_page_is_offered_too(staf
     assert links(client.get(SIGN_IN)) == [moodle.link_url(FIRST)]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("short_names", [("AI-1", "AI-2"), ("AI", "AI"), (None, None)])
 def test_sections_with_one_title_can_be_told_apart(short_names, platform, connect, client):
     platform.titles[SECOND] = platform.titles[FIRST]
@@ -136,7 +131,6 @@ def test_sections_with_one_title_can_be_told_apart(short_names, platform, connec
     assert all((name or "") in label for name, label in zip(short_names, labels, strict=True))
 
 
-@pytest.mark.slow
 def test_the_way_back_stays_on_this_site_and_skips_background_requests(moodle, client):
     client.cookies["lti-next"] = "//other.example/"
     assert path_of(launch(moodle, moodle.anna, client)) == "/courses/first/my-team/"
@@ -145,7 +139,6 @@ def test_the_way_back_stays_on_this_site_and_skips_background_requests(moodle, c
     assert path_of(launch(moodle, moodle.anna, page.client)) == "/play/"
 
 
-@pytest.mark.slow
 def test_each_section_has_a_link_and_other_courses_have_none(moodle, connect, client, robotics):
     connect(SECOND)
     Connection.objects.filter(context_id=FIRST).update(link_id="")  # as after an upgrade
@@ -158,7 +151,6 @@ def test_each_section_has_a_link_and_other_courses_have_none(moodle, connect, cl
     assert (links(page), "Is your course in Moodle?" in page.text) == ([], True)
 
 
-@pytest.mark.slow
 @in_canvas
 def test_canvas_is_entered_at_the_institutions_course_page(platform, client):
     page = client.get(SIGN_IN)
@@ -175,7 +167,6 @@ def stray(staff, make_user):
     return user
 
 
-@pytest.mark.slow
 def test_a_launch_asks_before_it_gives_a_namesake_a_second_account(stray, moodle):
     client = Client()
     client.get(SIGN_IN, {"next": "/play/"})
@@ -187,7 +178,6 @@ def test_a_launch_asks_before_it_gives_a_namesake_a_second_account(stray, moodle
     assert signed_in(launch(moodle, moodle.lin))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("given", "family"), [("Soren", "Dordevic"), ("Djordjevic", "SOEREN A.")])
 def test_a_name_that_was_typed_without_its_letters_gets_the_question_too(
     given, family, stray, staff, moodle
@@ -197,7 +187,6 @@ def test_a_name_that_was_typed_without_its_letters_gets_the_question_too(
     assert (signed_in(page), path_of(page)) == (None, "/lti/account/")
 
 
-@pytest.mark.slow
 def test_a_sync_offers_to_merge_an_account_that_the_platform_does_not_know(stray, staff, moodle):
     second = signed_in(submit(launch(moodle, moodle.anna)))
     page = staff.get(SYNC)
@@ -208,7 +197,6 @@ def test_a_sync_offers_to_merge_an_account_that_the_platform_does_not_know(stray
     assert not staff.get(SYNC).context["review"].unmatched
 
 
-@pytest.mark.slow
 def test_a_student_can_set_a_password_after_the_platform_closes(
     moodle, client, mailoutbox, settings
 ):

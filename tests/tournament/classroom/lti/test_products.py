@@ -11,8 +11,6 @@ from tournament.classroom.lti.messages import read_error
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.mark.parametrize(("maximum", "rescales"), [(40, True), (40, False), (7, True), (130, True)])
 def test_a_new_maximum_keeps_own_and_teachers_grades_apart(maximum, rescales, book, moodle):

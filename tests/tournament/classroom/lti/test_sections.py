@@ -32,7 +32,6 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.courses.models import Enrolment
 
-pytestmark = pytest.mark.slow
 DISCONNECT = "/instructor/course/disconnect/"
 
 

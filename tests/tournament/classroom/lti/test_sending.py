@@ -45,7 +45,6 @@ def test_a_release_leads_to_a_preview_and_to_confirmed_grades(book, moodle):
         assert "2 of 2 grades are in Moodle" in book.staff.get(url).text
 
 
-@pytest.mark.slow
 def test_assistants_see_the_outcome_but_cannot_send(book, report, people):
     book.send(report)
     urls = (f"/gradings/{report.pk}/sent/", f"/gradings/{report.pk}/send/", TOTAL)
@@ -82,7 +81,6 @@ def test_a_teachers_grade_is_overwritten_only_if_ticked_and_feedback_is_kept(boo
     assert (entry.score, entry.feedback) == (17.5, f"Well done <3\n{old}")
 
 
-@pytest.mark.slow
 def test_hidden_or_formatted_feedback_needs_a_tick(book, report, moodle):
     book.send(report)
     book.enter(report, amuller=19)
@@ -101,7 +99,6 @@ def test_formatted_feedback_keeps_its_text_and_loses_an_old_explanation():
     assert read_comment("if a<b and c>d", "New")[0].comment == "if a<b and c>d"
 
 
-@pytest.mark.slow
 def test_an_excuse_or_a_removed_grade_erases_nothing(book, report, moodle):
     book.send(report)
     book.enter(report, amuller="EX", lwei="")
@@ -131,7 +128,6 @@ def test_each_grade_that_does_not_arrive_has_its_reason(book, moodle, bob):
     assert sum(f'"{tutor}"' in request.body for request in moodle.requests) == 1
 
 
-@pytest.mark.slow
 def test_two_accounts_of_one_student_get_no_grade_until_they_are_merged(book, moodle, make_user):
     make_user("anna", email="amuller@uni.example")
     Enrolment.objects.filter(user__username="anna").update(lti_id=moodle.anna, login="anna")
@@ -139,7 +135,6 @@ def test_two_accounts_of_one_student_get_no_grade_until_they_are_merged(book, mo
     assert moodle.grades(CREATED) == {"lwei": 3}
 
 
-@pytest.mark.slow
 def test_grades_are_scaled_into_the_activitys_column_where_an_override_stays(book, report, moodle):
     moodle.manages_columns = False
     moodle.add_activity_column()
@@ -150,7 +145,6 @@ def test_grades_are_scaled_into_the_activitys_column_where_an_override_stays(boo
     assert len(book.preview(report).context["plan"].risky) == 1
 
 
-@pytest.mark.slow
 def test_the_chosen_column_is_remembered_and_a_new_maximum_rescales(book, report, moodle):
     moodle.add_activity_column()
     book.send(report, {"column": moodle.column_url(ACTIVITY)})
@@ -160,7 +154,6 @@ def test_the_chosen_column_is_remembered_and_a_new_maximum_rescales(book, report
     assert (moodle.grades(ACTIVITY)["amuller"], len(moodle.columns)) == (35, 1)
 
 
-@pytest.mark.slow
 def test_two_columns_with_one_name_do_not_share_a_destination(book, report, moodle):
     book.send(report)
     quiz = book.add("Quiz", amuller=5)
@@ -169,7 +162,6 @@ def test_two_columns_with_one_name_do_not_share_a_destination(book, report, mood
     assert [moodle.grades(one)["amuller"] for one in moodle.columns] == [17.5, 5]
 
 
-@pytest.mark.slow
 def test_a_platform_that_hides_its_columns_scales_the_grades_itself(book, report, moodle):
     moodle.add_activity_column()
     launch(moodle, moodle.anna)
@@ -182,7 +174,6 @@ def test_a_platform_that_hides_its_columns_scales_the_grades_itself(book, report
     assert "does not accept grades" in book.preview(report).text
 
 
-@pytest.mark.slow
 def test_a_locked_column_is_not_retried_for_ever(book, report, moodle):
     moodle.locked.add(CREATED)
     assert ["locked" in reason for reason in reasons(book.send(report)).values()] == [True, True]
@@ -192,7 +183,6 @@ def test_a_locked_column_is_not_retried_for_ever(book, report, moodle):
 
 
 @pytest.mark.parametrize("status", [500, 503, None])
-@pytest.mark.slow
 def test_an_outage_halfway_only_delays_the_rest(status, book, report, moodle):
     page = submit(book.preview(report))
     moodle.intercept = lambda request: moodle.scores and (status, "", {})
@@ -205,7 +195,6 @@ def test_an_outage_halfway_only_delays_the_rest(status, book, report, moodle):
     assert len(moodle.scores) == 2
 
 
-@pytest.mark.slow
 def test_a_long_outage_ends_the_transfer_with_a_reason(book, report, moodle):
     page = submit(book.preview(report))
     moodle.intercept = lambda request: (503, "", {})
@@ -228,7 +217,6 @@ def test_changes_on_either_side_after_the_preview_are_not_overwritten(book, repo
     assert moodle.grades(CREATED) == {"amuller": 6, "lwei": 0}
 
 
-@pytest.mark.slow
 def test_a_deleted_column_ends_the_transfer_and_is_then_created_again(book, report, moodle):
     book.send(report)
     book.enter(report, amuller=1)
@@ -238,7 +226,6 @@ def test_a_deleted_column_ends_the_transfer_and_is_then_created_again(book, repo
     assert "2 of 2" in book.send(report).text
 
 
-@pytest.mark.slow
 def test_sending_twice_creates_one_column_and_never_two_workers(book, report, moodle):
     page = book.preview(report)
     submit(page)
@@ -250,7 +237,6 @@ def test_sending_twice_creates_one_column_and_never_two_workers(book, report, mo
     assert (len(moodle.columns), len(moodle.scores)) == (1, 2)
 
 
-@pytest.mark.slow
 def test_the_total_has_only_released_grades(book, report, moodle):
     moodle.add("Olive", "Absent", "olive")
     sync(book.staff)
@@ -266,7 +252,6 @@ def test_the_total_has_only_released_grades(book, report, moodle):
     assert moodle.grades(CREATED) == {"amuller": 68.75, "lwei": 25, "olive": 25}
 
 
-@pytest.mark.slow
 def test_grades_whose_results_are_hidden_again_are_not_sent(book, moodle):
     cup = make_played_tournament(2)
     column = Grading.objects.create(
@@ -294,7 +279,6 @@ def test_sent_grades_go_with_their_student_column_and_course(book, report, moodl
     assert not (Connection.objects.exists())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("seed", "product"), list(enumerate([Moodle] * 5 + [Canvas] * 2)))
 def test_random_failures_lose_and_duplicate_nothing(seed, book, platform, monkeypatch):
     chance = random.Random(seed)

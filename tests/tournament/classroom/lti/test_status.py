@@ -41,7 +41,6 @@ def test_new_weights_make_exactly_the_changed_totals_outdated(book, report, mood
     assert "0 of 2 grades" in book.status()
 
 
-@pytest.mark.slow
 def test_every_other_cause_of_a_new_total_is_noticed(book, report, moodle):
     quiz = book.add("Quiz", amuller=10, lwei=0)
     book.send(None, {"missing": "zero"})
@@ -56,7 +55,6 @@ def test_every_other_cause_of_a_new_total_is_noticed(book, report, moodle):
     assert not book.preview(None, {"missing": ""}).context["selection"].missing_as_zero
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "reason"),
     [
@@ -73,7 +71,6 @@ def test_a_loss_that_a_preview_sees_is_no_longer_counted(change, reason, book, r
     assert reason in reasons(book.staff.get(path_of(page)))["amuller"]
 
 
-@pytest.mark.slow
 def test_grades_that_others_replace_in_the_only_column_are_not_counted(book, report, moodle):
     moodle.manages_columns = False
     moodle.add_activity_column()
@@ -84,7 +81,6 @@ def test_grades_that_others_replace_in_the_only_column_are_not_counted(book, rep
     assert set(reasons(book.staff.get(path_of(page)))) == {"amuller"}
 
 
-@pytest.mark.slow
 def test_a_merge_keeps_the_record_of_what_was_sent(book, report, make_user):
     book.send(report)
     pair = {"kept": make_user("anna").enrolments.get(), "duplicate": student("amuller")}
@@ -92,7 +88,6 @@ def test_a_merge_keeps_the_record_of_what_was_sent(book, report, make_user):
     assert "2 of 2 grades" in book.status()
 
 
-@pytest.mark.slow
 def test_archiving_warns_of_grades_that_are_not_in_the_platform(book, report, moodle):
     assert end_of_term(book) == ["The “Report” grades have not been sent to Moodle."]
     moodle.locked.add((CREATED, moodle.lin))
@@ -103,7 +98,6 @@ def test_archiving_warns_of_grades_that_are_not_in_the_platform(book, report, mo
     assert end_of_term(book) == []
 
 
-@pytest.mark.slow
 @in_both
 def test_the_preview_predicts_each_course_total(book, report, platform):
     platform.add("Olive", "Absent", "olive")
@@ -125,7 +119,6 @@ def test_the_preview_predicts_each_course_total(book, report, platform):
     assert predicted == {user_id: platform.course_total(user_id) for user_id in predicted}
 
 
-@pytest.mark.slow
 def test_the_prediction_has_every_grade_that_moodle_counts(book, report, moodle):
     quiz, oral = book.add("Quiz", amuller=5), book.add("Oral", lwei=2)
     book.send(report)
@@ -140,7 +133,6 @@ def test_the_prediction_has_every_grade_that_moodle_counts(book, report, moodle)
     assert "0 of 2" in book.staff.get(f"/gradings/{report.pk}/sent/").text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_slow", [False, True])
 def test_no_total_is_predicted_without_all_columns(is_slow, book, report, moodle, monkeypatch):
     book.send(report)
@@ -153,7 +145,6 @@ def test_no_total_is_predicted_without_all_columns(is_slow, book, report, moodle
     assert "1 of 1" in book.finish(submit(page)).text
 
 
-@pytest.mark.slow
 def test_the_dashboard_mentions_grades_until_nothing_is_left_to_do(book, report, moodle):
     assert dashboard(book) == ["The “Report” grades have not been sent to Moodle."]
     make_tournament()  # ends the checklist
@@ -190,7 +181,6 @@ def test_the_total_is_not_sent_on_top_of_its_columns(book, report, moodle):
     assert path_of(page) == TOTAL
 
 
-@pytest.mark.slow
 def test_an_overlap_is_confirmed_once_for_each_column(book, report, moodle):
     submit(book.preview(None))  # the total's column does not exist yet
     assert book.preview(report).context["plan"].overlaps == ["Term grade"]
@@ -202,7 +192,6 @@ def test_an_overlap_is_confirmed_once_for_each_column(book, report, moodle):
     assert (set(plan.overlaps), plan.was_overlap_allowed) == ({"Report", "Term grade"}, False)
 
 
-@pytest.mark.slow
 def test_a_column_that_was_deleted_here_is_pointed_out(book, report):
     quiz = book.add("Quiz", amuller=10)
     book.send(quiz)
@@ -210,7 +199,6 @@ def test_a_column_that_was_deleted_here_is_pointed_out(book, report):
     assert book.preview(report).context["totals"].abandoned == "“Quiz”"
 
 
-@pytest.mark.slow
 def test_namesakes_can_be_told_apart(book, moodle):
     Enrolment.objects.filter(login="amuller").update(first_name="Lin", last_name="Wei")
     report = book.add(amuller=1, lwei=1)

@@ -8,7 +8,6 @@ from tests.tournament.classroom.lti.steps import in_both
 from tests.tournament.classroom.lti.two_terms import TwoTerms
 
 
-@pytest.mark.slow
 @in_both
 @pytest.mark.parametrize("seed", range(2))
 def test_launches_and_the_record_of_grades_stay_right(seed, book, platform):

@@ -101,14 +101,10 @@ CASES = [
     pytest.param(
         Case(example("clear-wins"), 21, clear_wins, {"T01": "31.67", "T02": "0.00"}),
         id="clear-wins",
-        marks=pytest.mark.slow,
     ),
     pytest.param(
         Case(QUALIFIER, 33, qualifier, {"T01": "3.00", "T33": "0.00"}),
         id="qualifier",
-        marks=pytest.mark.slow,
     ),
-    pytest.param(
-        Case(KNOCKOUT, 32, in_order, {"T01": "8.00"}), id="knockout", marks=pytest.mark.slow
-    ),
+    pytest.param(Case(KNOCKOUT, 32, in_order, {"T01": "8.00"}), id="knockout"),
 ]

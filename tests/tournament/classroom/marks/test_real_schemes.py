@@ -64,7 +64,6 @@ def test_students_read_the_calculation_and_extra_credit_counts(site, client_of, 
     assert b",17" in staff.get("/instructor/gradebook.csv").getvalue()
 
 
-@pytest.mark.slow
 def test_stages_add_up_over_two_columns(site):
     """T33 fails to qualify, and T34 qualifies but is not among the best 32."""
 

@@ -11,7 +11,7 @@ import pytest
 from django.apps import apps
 from django.core.management import CommandError, call_command
 
-from tests.conftest import PASSWORD
+from tests.site_fixtures import PASSWORD
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry, text_of
 from tests.tournament.factories import enter_teams, finish_job, make_tournament, store_totals
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent

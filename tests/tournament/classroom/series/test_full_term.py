@@ -35,7 +35,6 @@ NIGHTLY = FORM | {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.django_db(transaction=True)
 def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, runtime_image):

@@ -76,7 +76,7 @@ def match_url(staff):
 
 
 @pytest.mark.database
-@pytest.mark.parametrize("count", [10, pytest.param(1000, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("count", [10, 1000])
 def test_a_disguised_copy_is_the_only_finding(staff, count):
     add(staff, public(count))
     assert matches(staff) == [("Copiers", "repo7 (web.zip)")]

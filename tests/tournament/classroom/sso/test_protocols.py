@@ -12,8 +12,8 @@ from django.urls import reverse
 from lxml import etree
 from onelogin.saml2.xml_utils import OneLogin_Saml2_XML
 
-from tests.conftest import PASSWORD
 from tests.live_site import Site
+from tests.site_fixtures import PASSWORD
 from tests.tournament.classroom.sso.fake_idp import FakeIdentityProvider
 from tournament.classroom.sso.claims import NO_IDENTIFIER
 from tournament.core.sso_settings import MAIL, STABLE_IDENTIFIERS

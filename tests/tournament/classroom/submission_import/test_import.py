@@ -81,7 +81,6 @@ def test_each_sample_is_imported_once_into_a_course_without_a_roster(staff, sett
     assert staged_files(settings) == []
 
 
-@pytest.mark.slow
 def test_imported_submissions_pass_their_check(
     staff, runtime_image, finish_work, django_capture_on_commit_callbacks, settings
 ):
@@ -159,7 +158,6 @@ def test_the_instructor_decides_what_counts_after_a_deadline(staff, closed, answ
     assert closed.events.exists() == bool(teams)
 
 
-@pytest.mark.slow
 def test_500_submissions_need_few_queries(staff):
     numbers = range(100_000, 100_500)
     add_roster(staff, *(f"Given{n},Family{n},s{n}@uni.example,{n}," for n in numbers))

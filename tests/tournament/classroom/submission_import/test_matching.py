@@ -67,7 +67,6 @@ def test_a_clear_match_joins_a_new_team_without_questions(staff, row, download):
     ],
     ids=range(13),
 )
-@pytest.mark.slow
 def test_a_doubtful_match_must_be_answered_and_is_asked_only_once(staff, rows, download):
     add_roster(staff, *rows)
     before, review = members(), Review(staff, download)

@@ -86,7 +86,7 @@ def test_different_names_stay_apart(wanted, name, expected):
     assert NameIndex([(1, name)]).find(wanted) == [1] * (expected == Likeness.SAME)
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2, 3))])
+@pytest.mark.parametrize("seed", range(4))
 def test_every_import_and_search_accepts_the_same_spellings(seed, enrol, course):
     chance = random.Random(seed)
     names = spellings.people(chance, 12)

@@ -64,7 +64,6 @@ def machine(
         yield given
 
 
-@pytest.mark.slow
 def test_a_lab_machine_renders_gifs_and_stills(machine: list[str], monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(pacman_engine.render, "render_gif", lambda replay: replay["a"].encode())
     monkeypatch.setattr(pacman_engine.render, "render_still", lambda replay: b"still")
@@ -72,7 +71,6 @@ def test_a_lab_machine_renders_gifs_and_stills(machine: list[str], monkeypatch: 
     assert machine == [lab_workers.DRAW]
 
 
-@pytest.mark.slow
 @pytest.mark.django_db
 @pytest.mark.usefixtures("runtime_image")
 def test_a_lab_machine_checks_an_upload_and_reports_progress(

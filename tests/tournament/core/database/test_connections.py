@@ -8,7 +8,6 @@ from collections import Counter
 
 import pytest
 from django.core import checks
-from django.db import connection
 
 from tests.timeouts import LONG_TIMEOUT
 from tests.tournament.threads import run_concurrently
@@ -139,10 +138,7 @@ def test_the_per_process_limit_is_derived_from_the_server_limit(
     assert (limit.allowed >= limit.needed) == (each >= MIN_PER_PROCESS)
 
 
-needs_mysql = pytest.mark.skipif(connection.vendor != "mysql", reason="needs a database server")
-
-
-@needs_mysql
+@pytest.mark.database_server
 @pytest.mark.django_db
 def test_doctor_warns_when_the_settings_need_too_many_connections(settings):
     def warnings() -> list[str]:
@@ -155,7 +151,7 @@ def test_doctor_warns_when_the_settings_need_too_many_connections(settings):
     assert re.findall(r"\d+", warning) == ["151", "534", "64"]
 
 
-@needs_mysql
+@pytest.mark.database_server
 @pytest.mark.django_db(transaction=True)
 def test_a_thread_releases_its_connection_while_reading_the_request(monkeypatch):
     monkeypatch.setattr(request_scope, "pool", None)

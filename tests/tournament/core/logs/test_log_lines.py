@@ -61,7 +61,6 @@ def test_other_output_of_a_process_becomes_a_log_line(line):
     assert dated(dated(line)).partition(" ")[2] == line  # only one date
 
 
-@pytest.mark.slow
 @pytest.mark.stack
 def test_up_writes_only_json_and_reports_a_killed_process(tmp_path, settings):
     with running() as mail_server:

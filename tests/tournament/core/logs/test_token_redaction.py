@@ -55,7 +55,6 @@ def test_the_printed_output_of_a_process_contains_no_token():
     assert json.loads(as_json("web", line))["message"] == f"Using {REDACTED}"
 
 
-@pytest.mark.slow
 @pytest.mark.stack
 def test_gunicorn_logs_no_token(tmp_path):
     token = new_token("https://contest.example")

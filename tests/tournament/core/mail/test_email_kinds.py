@@ -7,7 +7,7 @@ import re
 import pytest
 from django.test import Client
 
-from tests.conftest import PASSWORD
+from tests.site_fixtures import PASSWORD
 from tests.tournament.classroom.rosters.import_helpers import text_of
 from tests.tournament.simulated_term import DAY, HOUR
 from tournament.classroom.privacy.deletion import delete_person

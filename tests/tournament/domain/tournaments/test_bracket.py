@@ -41,7 +41,6 @@ def test_the_seeds_finish_in_order_if_the_better_seed_always_wins():
 
 
 @pytest.mark.parametrize("third_place", [False, True])
-@pytest.mark.slow
 def test_a_team_loses_at_most_once_before_the_match_for_third_place(third_place):
     for teams in SIZES:
         rng = random.Random(teams)

@@ -159,7 +159,6 @@ def test_an_overloaded_worker_yields_no_result_and_the_job_is_retried(machine):
     assert not Match.objects.exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("lie", ["other_image", "other_backend", "forged_fuel"])
 def test_a_result_from_a_different_runtime_is_rejected(machine, lie, light_isolation):
     machine(lie)
@@ -183,7 +182,6 @@ def test_a_job_that_failed_once_is_retried_and_counts_once(machine, tmp_path):
     assert (Match.objects.count(), Gif.objects.count()) == (3, 1)
 
 
-@pytest.mark.slow
 def test_a_result_that_cannot_be_stored_fails_the_job_but_not_the_master(monkeypatch):
     def refuse(**_):
         raise IntegrityError("no such row")
@@ -196,7 +194,6 @@ def test_a_result_that_cannot_be_stored_fails_the_job_but_not_the_master(monkeyp
     assert "could not be stored" in job.reason
 
 
-@pytest.mark.slow
 def test_a_full_disk_only_delays_storing_the_result(monkeypatch):
     full = [OSError(28, "No space left on device")] * 2
 
@@ -269,7 +266,6 @@ def test_requeueing_a_running_job_restarts_it(machine, dispatcher, ada):
     assert (job.state, job.attempt, dispatcher.in_flight) == (JobState.RUNNING, 2, 1)
 
 
-@pytest.mark.slow
 def test_a_paused_tournament_finishes_running_jobs_and_starts_no_others(dispatcher, ada):
     tournament = started_tournament(
         make_builtin_teams("baseline", "greedy", "wanderer", "homebound"), length=12
@@ -282,7 +278,6 @@ def test_a_paused_tournament_finishes_running_jobs_and_starts_no_others(dispatch
     assert states == ["done"] * 4 + ["waiting"] * 2
 
 
-@pytest.mark.slow
 def test_the_jobs_of_a_dead_master_are_played_by_the_next_one_once():
     tournament = started_tournament(make_builtin_teams("baseline", "greedy", "wanderer"), length=12)
     claims.claim_jobs(owner="host/boot/1/2/gone", limit=2)

@@ -84,7 +84,6 @@ def test_a_corrupt_archive_is_a_host_failure_and_costs_no_team_anything():
     assert [line.tally.jobs for line in standings(tournament)] == [0, 0]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("interface", ["generic", "inline"])
 def test_every_local_interface_can_play_a_tournament(interface, settings):
     settings.PYMW_INTERFACE = interface

@@ -257,7 +257,6 @@ def test_a_late_submission_replaces_its_teams_pairings_but_no_team_can_join(cup)
     assert (ranks(cup), cup.state) == ([4, 2, 3, 1], "finished")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(12))
 def test_after_any_changes_exactly_the_brackets_pairings_count(seed):
     rng = random.Random(seed)

@@ -77,7 +77,6 @@ def tournament_of(teams, system, **options):
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 @pytest.mark.parametrize("system", WITH_ONE_SIDED_ENTRIES)
 def test_other_teams_results_stand(db, system, seed):
@@ -162,7 +161,6 @@ def test_a_replaced_submission_keeps_its_pairings_but_not_its_forfeits(db, anony
 
 
 @pytest.mark.parametrize("system", WITH_ONE_SIDED_ENTRIES)
-@pytest.mark.slow
 def test_results_can_count_for_all_after_a_one_sided_entry(db, system):
     teams = make_teams(4)
     cup = tournament_of([*teams, *make_baselines(1)], system)

@@ -176,7 +176,6 @@ def test_a_round_that_cannot_be_created_pauses_the_tournament(db):
     assert "pairings could not be created" in event.sentence
 
 
-@pytest.mark.slow
 def test_the_real_master_plays_round_after_round(database_file):
     teams = make_builtin_teams("wanderer", "greedy", "baseline")
     cup = started_tournament(teams, system="swiss", rounds=2, length=8)
@@ -185,7 +184,6 @@ def test_the_real_master_plays_round_after_round(database_file):
     assert Tournament.objects.get().state == "finished"
 
 
-@pytest.mark.slow
 @pytest.mark.database
 def test_a_fixed_submission_gets_new_swiss_opponents(db):
     teams = make_teams(13)

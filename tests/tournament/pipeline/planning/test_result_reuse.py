@@ -63,7 +63,6 @@ def test_new_code_and_a_new_secret_get_new_seeds():
     assert len({spec["matches"][0]["seed"] for spec in specs}) == 3
 
 
-@pytest.mark.slow
 def test_copied_results_have_the_same_standings_faults_and_gifs(finish_work):
     teams = make_builtin_teams("baseline", "crasher", "greedy")
     first = incremental(teams, length=100)
@@ -90,7 +89,6 @@ def test_copied_results_have_the_same_standings_faults_and_gifs(finish_work):
     ]
 
 
-@pytest.mark.slow
 def test_only_pairings_with_a_different_spec_are_played_again():
     teams = make_builtin_teams("baseline", "greedy", "wanderer")
     incremental(teams)
@@ -107,7 +105,6 @@ def test_only_pairings_with_a_different_spec_are_played_again():
     }
 
 
-@pytest.mark.slow
 def test_a_result_from_another_runtime_image_is_reused_and_keeps_its_image(monkeypatch):
     teams = make_builtin_teams("baseline", "greedy")
     first = incremental(teams)
@@ -122,7 +119,6 @@ def test_a_result_from_another_runtime_image_is_reused_and_keeps_its_image(monke
     assert (job.state, job.spec["runtime"]["image"]) == (JobState.DONE, first.image)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "schedule",
     [{"system": System.SWISS, "rounds": 2}, {"system": System.GROUPS, "group_size": 3}],

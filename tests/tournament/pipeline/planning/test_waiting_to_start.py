@@ -100,7 +100,6 @@ def test_a_start_waits_for_a_check_and_uses_the_newest_ready_version(cup, owls, 
     )
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_the_master_starts_and_plays_a_waiting_tournament(bob, bobs_team):
     make_builtin_teams("greedy")

@@ -51,7 +51,6 @@ def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any
     return set_phase
 
 
-@pytest.mark.slow
 def test_an_upload_that_imports_numpy_waits_for_the_build(
     numpy: Any, bobs_team: Any, bob: User, client_of: Any
 ) -> None:
@@ -97,7 +96,6 @@ def test_a_check_does_not_wait_if_numpy_is_unused_or_its_build_failed(
     assert agent.state == "ready"
 
 
-@pytest.mark.slow
 def test_agents_that_were_checked_with_numpy_do_not_start_without_it(
     numpy: Any, bobs_team: Any, eves_team: Any, bob: User, eve: User
 ) -> None:
@@ -123,7 +121,6 @@ def test_new_tournaments_use_the_numpy_image_once_it_is_built(
     assert current_image_or_none() == with_numpy
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "uses"),
     [

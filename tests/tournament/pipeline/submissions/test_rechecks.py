@@ -176,7 +176,6 @@ def test_accepted_code_can_be_submitted_again_for_a_level_on_a_new_ladder(
     assert upload_once(team=bobs_team, user=bob, filename="myTeam.py", data=SOURCE)[1] == is_new
 
 
-@pytest.mark.slow
 def test_a_team_that_needs_the_library_is_accepted_and_its_trial_keeps_the_game(
     course, ada, bob, bobs_team, settings
 ):
@@ -201,7 +200,6 @@ def test_a_team_that_needs_the_library_is_accepted_and_its_trial_keeps_the_game(
     assert "plans" in Recheck.objects.get().fault["message"]
 
 
-@pytest.mark.slow
 def test_practice_plays_the_game_that_the_course_had_when_it_was_requested(course, bob, bobs_team):
     change_game(course, None, rules="legacy", length=8, library=LIBRARY)
     code = b"import plans\nassert plans.DEPTH\n" + SOURCE

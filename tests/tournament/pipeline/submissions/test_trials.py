@@ -72,7 +72,6 @@ def crashed(match: dict[str, Any]) -> dict[str, Any]:
     return {**match, **end, "fault": CRASH, "warnings": [WARNING]}
 
 
-@pytest.mark.slow
 def test_a_late_crash_is_reported_and_the_version_stays_ready(
     bobs_team: Team, bob: User, client_of: Any, runtime_image: Any
 ) -> None:
@@ -91,7 +90,6 @@ def test_a_late_crash_is_reported_and_the_version_stays_ready(
     assert Agent.objects.get().state == "ready"
 
 
-@pytest.mark.slow
 def test_the_pages_follow_the_trial_until_its_level_is_final(trial, client_of, bob):
     client, report = client_of(bob), trial.report
     for number in range(8):
@@ -145,7 +143,6 @@ def test_trials_are_a_registered_kind_of_work() -> None:
     assert trials.KIND in {kind.name for kind in work.kinds()}
 
 
-@pytest.mark.slow
 def test_trials_can_be_disabled(
     bobs_team: Team, bob: User, settings: Any, runtime_image: Any
 ) -> None:

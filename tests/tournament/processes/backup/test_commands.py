@@ -17,7 +17,6 @@ from tests.tournament.processes.backup.conftest import Site
 from tournament.processes.backup import archive, manifest
 from tournament.processes.backup.guard import MARKER
 
-pytestmark = pytest.mark.slow
 WITHOUT_IMAGE = {"SANDBOX": "process", "ALLOW_LIGHT_ISOLATION": "1"}
 SSO = {
     "OIDC_ISSUER": "https://login.uni.example",

@@ -12,7 +12,7 @@ from tests.tournament.processes.backup.conftest import Site
 from tests.tournament.processes.test_interrupted_migration import INTERRUPTED
 from tests.tournament.processes.test_interrupted_migration import Site as Database
 
-pytestmark = [pytest.mark.slow, pytest.mark.system, pytest.mark.xdist_group("going-back")]
+pytestmark = [pytest.mark.system, pytest.mark.xdist_group("going-back")]
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,6 @@ from tests.tournament.processes.backup.conftest import Site
 from tests.tournament.processes.backup.test_commands import WITHOUT_IMAGE
 from tournament.processes.backup import archive
 
-pytestmark = pytest.mark.slow
 IMPATIENT_MASTER = """
 import os, sys, django
 django.setup()

@@ -15,7 +15,6 @@ from tests.live_site import ROOT
 from tests.tournament.processes.backup.conftest import Site
 from tournament.processes.backup import archive, manifest
 
-pytestmark = pytest.mark.slow
 LARGE = 8 * archive.CHUNK
 FAILING = """
 import django

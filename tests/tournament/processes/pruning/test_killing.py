@@ -15,7 +15,6 @@ from tests.tournament.processes.pruning.helpers import released
 from tournament.core.files import store
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.usefixtures("practice")
 def test_prune_can_be_killed_at_every_step(settings, tmp_path):

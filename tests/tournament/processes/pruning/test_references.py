@@ -136,7 +136,6 @@ def used_site(
     return tournament
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_fully_used_site_loses_no_file(used_site, client_of, bob, tmp_path):
     assert all(any(reference.read()) for reference in REFERENCES)

@@ -7,12 +7,9 @@ import os
 import subprocess
 import sys
 
-import pytest
-
 from tests.live_site import ROOT
 from tests.migrated_db import copy_migrated_db
 
-pytestmark = pytest.mark.slow
 SCRIPT = """
 import json, os, django; django.setup()
 from tournament.core.background import work

@@ -19,7 +19,6 @@ from tests.pymw_bridge.celery.brokers import Redis, running
 from tests.subprocesses import Program
 from tests.tournament.processes.run.command import SAMPLES, Workspace
 
-pytestmark = pytest.mark.slow
 CRASHES_IN_MATCHES = """
 from captureAgents import CaptureAgent
 def createTeam(first, second, isRed):

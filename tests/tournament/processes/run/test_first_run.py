@@ -116,7 +116,6 @@ def test_bad_references_are_refused(files, path):
         read_references(options("--references", path))
 
 
-@pytest.mark.slow
 def test_the_rules_and_layouts_are_named_before_the_matches_and_only_while_they_apply(workspace):
     size = "(state.getWalls().width, state.getWalls().height) != (10, 4)"
     picky = course_teams.MINIMAX.decode().replace(
@@ -139,7 +138,6 @@ def test_the_rules_and_layouts_are_named_before_the_matches_and_only_while_they_
     assert notes("--rules", "full-sight", "--layouts", "meadow") == []
 
 
-@pytest.mark.slow
 def test_a_library_that_cannot_be_imported_stops_the_run_before_any_check(workspace):
     for name in ("Owls", "Bats"):
         workspace.add(name)
@@ -148,7 +146,6 @@ def test_a_library_that_cannot_be_imported_stops_the_run_before_any_check(worksp
     assert workspace.query("SELECT * FROM agents_agent") == []
 
 
-@pytest.mark.slow
 def test_the_similarity_report_is_private_and_forgets_dropped_references(workspace):
     def pages(folder):
         return " ".join(one.read_text("utf-8") for one in folder.rglob("*.html"))
@@ -172,7 +169,6 @@ def test_the_similarity_report_is_private_and_forgets_dropped_references(workspa
     assert "repo1" not in pages(report)
 
 
-@pytest.mark.slow
 def test_the_guides_group_stage_feeds_a_knockout(workspace):
     for number in range(16):
         workspace.add(f"Team {number}", "greedy", f"# {number}")
@@ -185,7 +181,6 @@ def test_the_guides_group_stage_feeds_a_knockout(workspace):
     assert (len(ranks[0]), set(ranks[1])) == (16, set(ranks[0][:8]))
 
 
-@pytest.mark.slow
 def test_a_run_plays_49_matches_against_a_baseline(workspace):
     workspace.add("Owls")
     workspace.run(

@@ -75,7 +75,6 @@ def test_the_game_s_lines_mention_the_usual_length_and_other_mazes_once():
     assert len(game.game_lines(options("--length", "1200"), settings, None)) == 2
 
 
-@pytest.mark.slow
 def test_a_changed_game_checks_and_plays_again(workspace, capsys):
     def play(*arguments, **more):
         return workspace.run("--layouts", "glowworm", "--workers", "1", *arguments, **more).stdout

@@ -11,7 +11,6 @@ import pytest
 
 from tests.subprocesses import Program, await_gone, descendants
 
-pytestmark = pytest.mark.slow
 OPTIONS = ("--rounds", "4", "--length", "200", "--workers", "1")
 PAIRINGS = 12
 GROW_UNTIL_IT_FITS = """

@@ -64,7 +64,6 @@ def test_marks_that_cannot_be_given_stop_the_run_before_any_match(run, config, f
     assert not Job.objects.exists()
 
 
-@pytest.mark.slow
 def test_other_marks_and_ranks_need_no_further_match(workspace):
     workspace.add("Owls", "greedy")
     workspace.add("=Bats", "wanderer")

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.pacman_engine.match.timeout_teams import marked_line, team
 
 from .test_command import all_text
-
-pytestmark = pytest.mark.slow
 
 
 def test_the_line_of_a_timeout_is_in_the_private_logs_only(workspace):

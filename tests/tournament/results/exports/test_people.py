@@ -14,7 +14,7 @@ from django.apps import apps
 from django.db import transaction
 from django.utils import timezone
 
-from tests.conftest import PASSWORD
+from tests.site_fixtures import PASSWORD
 from tests.tournament.factories import enter_teams, finish_job, make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent

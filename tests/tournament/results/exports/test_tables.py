@@ -45,7 +45,6 @@ def test_a_formula_is_escaped(text):
     assert escape_formula(text) == f"'{text}"
 
 
-@pytest.mark.slow
 @given(st.text())
 def test_escaping_leaves_no_formula_and_changes_nothing_else(text):
     assert not escape_formula(text).startswith(("=", "+", "-", "@", "\t", "\r"))

@@ -65,7 +65,6 @@ def test_a_new_submission_keeps_the_teams_rank_and_movement(field):
     assert (line.is_rated, line.likely_ranks, line.rating.rated_version) == (False, None, 1)
 
 
-@pytest.mark.slow
 def test_hidden_and_unrated_tournaments_leave_no_trace(field):
     play_and_rate(field)
     upset = play_and_rate(field, upset=True, rounds=3)

@@ -54,7 +54,6 @@ def upload(team):
     return agent
 
 
-@pytest.mark.slow
 @pytest.mark.database
 def test_a_bug_fix_starts_unrated_and_recovers_in_one_tournament(rivals, bob, client_of):
     owls, field = rivals[0], [*rivals, *make_teams(3)]
@@ -157,7 +156,6 @@ def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkey
         assert "Choose two different" in text(anonymous, f"/leaderboard/compare/?{odd}")
 
 
-@pytest.mark.slow
 def test_every_page_with_an_interval_mentions_the_layouts(rivals, bob, client_of):
     cup = play_and_rate([*rivals, *make_teams(2)])
     duel = "/leaderboard/compare/?team=early-birds&team=night-owls"

@@ -42,7 +42,6 @@ def master(project):
     made.leave()
 
 
-@pytest.mark.slow
 def test_the_projects_hosts_play_a_tournament(project, master):
     cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="project")
     master.until(finished(cup), SimpleNamespace(step=lambda: play_all(project)))
@@ -50,7 +49,6 @@ def test_the_projects_hosts_play_a_tournament(project, master):
     assert (job.status, len(job.outputs)) == ("DONE", 2)
 
 
-@pytest.mark.slow
 def test_the_server_plays_a_job_whose_results_were_forged(project, master):
     def lie():
         while job := project.next_job():

@@ -19,7 +19,7 @@ from tournament.core.files import store
 from tournament.domain.tournaments.models import Fault, Job
 from tournament.volunteers.jobs.output_check import MAX_OUTPUT_BYTES
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture

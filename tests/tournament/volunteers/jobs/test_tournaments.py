@@ -75,7 +75,6 @@ def test_volunteers_produce_the_same_results_as_the_server(project, master):
     assert AuditEvent.objects.filter(sentence__contains="identical matches").exists()
 
 
-@pytest.mark.slow
 def test_the_server_confirms_a_result_from_two_new_hosts(project, master):
     cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     newcomers = [project.host("vera"), project.host("viktor")]
@@ -85,7 +84,6 @@ def test_the_server_confirms_a_result_from_two_new_hosts(project, master):
     assert job.hosts == sorted([server.pk, *(host.hostid for host in newcomers)])
 
 
-@pytest.mark.slow
 def test_an_agent_fault_must_be_confirmed_by_the_server(project, master):
     cup = started_tournament(make_builtin_teams("baseline", "crasher"), computed_by="volunteers")
     hosts = [project.host("vera"), project.host("viktor")]
@@ -107,7 +105,6 @@ def test_a_host_that_forges_a_result_is_distrusted_and_ignored(project, master):
     assert {host.hostid for host in hosts[1:]} <= set(job.hosts)
 
 
-@pytest.mark.slow
 def test_a_job_computed_only_by_a_distrusted_host_is_rerun(project, master):
     """The host's results were accepted without confirmation, so distrusting the host requeues its
     jobs.
@@ -129,7 +126,6 @@ def test_a_job_computed_only_by_a_distrusted_host_is_rerun(project, master):
     assert any("identical matches" in sentence for sentence in sentences)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("computed_by", ["server", "volunteers"])
 def test_server_only_and_unsupported_jobs_are_not_sent_to_hosts(project, master, computed_by):
     if computed_by == "volunteers":
@@ -141,7 +137,6 @@ def test_server_only_and_unsupported_jobs_are_not_sent_to_hosts(project, master,
     assert host.computed == []
 
 
-@pytest.mark.slow
 def test_the_server_plays_a_job_that_no_host_takes_in_time(project, settings):
     settings.VOLUNTEER_PATIENCE = 0.1
     cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
@@ -153,7 +148,6 @@ def test_the_server_plays_a_job_that_no_host_takes_in_time(project, settings):
     assert Job.objects.get().hosts == [Host.objects.get(user=None).pk]
 
 
-@pytest.mark.slow
 def test_until_submissions_close_only_trusted_hosts_compute(project, master):
     started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="deadline")
     stranger, friend = project.host("vera"), trusted(project.host("viktor"))
@@ -173,7 +167,6 @@ def test_a_volunteer_gets_no_job_of_their_own_team(project, master):
     assert Result.objects.filter(user=user).count() == 0
 
 
-@pytest.mark.slow
 def test_joining_a_team_withdraws_its_job_from_the_users_host(project, master):
     teams = make_builtin_teams("baseline", "greedy")
     cup = started_tournament(teams, computed_by="trusted")
@@ -197,7 +190,6 @@ def test_a_former_member_gets_no_job_of_an_agent_they_uploaded(project, master):
     assert author.computed == []
 
 
-@pytest.mark.slow
 def test_a_new_master_reattaches_to_running_workunits(project, master):
     cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     hosts = [project.host("vera", slow=3), project.host("viktor", slow=3)]

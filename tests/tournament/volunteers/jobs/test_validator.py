@@ -209,7 +209,6 @@ def _died():
     return future
 
 
-@pytest.mark.slow
 def test_the_maximum_agent_output_fits_into_a_valid_result(examine):
     output = OutputByCall(MAX_LENGTH)
     for move in range(MAX_LENGTH // 2 + 6):

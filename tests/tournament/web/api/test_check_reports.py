@@ -42,7 +42,6 @@ def test_a_queued_check_has_a_position_and_is_cheap_to_poll(
     assert [step["state"] for step in report["steps"]] == ["waiting"] * 5
 
 
-@pytest.mark.slow
 def test_a_rejection_has_the_line_the_hint_and_the_output(api, runtime_image, settings):
     source = SOURCE.replace(
         b"return random", b"print('thinking')\n        xrange(3)\n        random"

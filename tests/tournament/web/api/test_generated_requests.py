@@ -18,7 +18,7 @@ from tests.tournament.web.api.clients import API, api_client, token_for
 from tests.tournament.web.api.endpoints import ENDPOINTS
 from tests.tournament.web.api.operations import document, find_operation, operations
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 EXAMPLES = int(os.environ.get("API_EXAMPLES", "6"))
 """The most valid cases for each request in `ENDPOINTS`. There are as many invalid cases."""

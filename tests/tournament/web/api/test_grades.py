@@ -171,7 +171,6 @@ def test_an_assistant_reads_grades_but_does_not_publish_them(grading, vic, cours
     assert problem_of(add_scheme(assistant)) == (403, "forbidden")
 
 
-@pytest.mark.slow
 def test_the_lists_make_no_more_queries_as_they_grow(staff, grading, cup, bob, make_user):
     paths = ["gradings", "gradebook", "my-grades"]
     urls = [f"{API}/courses/first/{path}" for path in paths]

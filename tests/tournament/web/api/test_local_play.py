@@ -232,7 +232,6 @@ def test_a_match_that_cannot_be_opened_gets_one_message(login, tournament, capsy
     assert len(messages) == 4
 
 
-@pytest.mark.slow
 def test_view_and_debug_open_a_tournament_match(login, rivals, requests, monkeypatch, capsys):
     Path("mine.py").write_text(TALKER)
     rivals[0].agents.update(sha256=store.put(find_team("mine.py").to_zip()))
@@ -267,7 +266,6 @@ def test_view_and_debug_open_a_tournament_match(login, rivals, requests, monkeyp
     assert {"Authorization" in headers for headers in requests} == {False}
 
 
-@pytest.mark.slow
 def test_a_local_match_equals_the_server_s(login, rivals, runtime_image, arena, tmp_path):
     images = tmp_path / "images"
     (images / "compiled").mkdir(mode=0o700, parents=True)
@@ -305,7 +303,6 @@ def test_a_local_match_equals_the_server_s(login, rivals, runtime_image, arena, 
     assert [path.stem for path in images.glob("*.wasm")] == [runtime_image.sha256]
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("bobs_team")
 def test_check_uses_the_site_s_layouts_and_its_command_repeats_the_trial(login, arena, capsys):
     change("full-sight", 400, [arena.name])
@@ -324,7 +321,6 @@ def test_check_uses_the_site_s_layouts_and_its_command_repeats_the_trial(login, 
     assert (again["rules"], again["length"]) == ("full-sight", 400)
 
 
-@pytest.mark.slow
 def test_many_matches_use_the_course_s_settings(runtime_image, login, capsys):
     teams = ("--red", "greedy", "--blue", "wanderer", "--layout", "Café arena", "--length", "12")
     assert run("play", *teams, "--games", "2", "--cores", "1", "--json", "games.json") == 0
@@ -333,7 +329,6 @@ def test_many_matches_use_the_course_s_settings(runtime_image, login, capsys):
     assert [layout["name"] for layout in found["layouts"]] == ["Café arena"]
 
 
-@pytest.mark.slow
 def test_compare_plays_with_the_course_s_settings(runtime_image, login, monkeypatch, capsys):
     played, games, play = [], [], compare.play_in_parallel
 

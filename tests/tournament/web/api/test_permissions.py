@@ -60,7 +60,6 @@ def test_each_role_can_send_exactly_the_permitted_requests(api_samples, clients)
     assert violations(ENDPOINTS, api_samples, clients) == []
 
 
-@pytest.mark.slow
 def test_the_matching_pages_are_open_to_the_same_roles(api_samples, people):
     pages = {one.matching_page for one in ENDPOINTS if one.page}
     assert violations(pages, api_samples, people) == []
@@ -78,7 +77,6 @@ def test_a_token_needs_exactly_the_endpoints_scope(api_samples, users):
             assert problem_of(response) == (403, "missing-scope"), endpoint.path
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("results", ["public", "hidden"])
 def test_staff_without_the_staff_scope_get_what_a_student_gets(api_samples, course, eve, results):
     def responses():
@@ -99,7 +97,6 @@ def test_staff_without_the_staff_scope_get_what_a_student_gets(api_samples, cour
     assert responses() == as_student
 
 
-@pytest.mark.slow
 def test_owning_another_course_grants_no_access(api_samples, course, ida):
     create_course(name="Robotics", owner=ida)
     client = api_client(ida)
@@ -110,7 +107,6 @@ def test_owning_another_course_grants_no_access(api_samples, course, ida):
         assert problem_of(response) == (404, "not-found"), endpoint.path
 
 
-@pytest.mark.slow
 def test_an_archived_course_is_read_only_as_on_its_pages(api_samples, clients, people):
     Course.objects.update(archived_at=timezone.now())
     closed = [one for one in COURSE_ENDPOINTS if one.method != "get" or one.open_to == INSTRUCTORS]
@@ -120,7 +116,6 @@ def test_an_archived_course_is_read_only_as_on_its_pages(api_samples, clients, p
     assert violations(pages, api_samples, people) == []
 
 
-@pytest.mark.slow
 def test_a_private_course_is_open_only_to_its_people(api_samples, course, clients, users):
     Course.objects.update(is_private=True)
     endpoints = [replace(one, is_concealed=False) for one in COURSE_ENDPOINTS]

@@ -29,7 +29,7 @@ from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.results.ratings import queue
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture

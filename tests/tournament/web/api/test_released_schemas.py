@@ -7,7 +7,7 @@ import pytest
 
 from pacman_engine.layout import layout_names
 from pacman_engine.rules.options import PRESETS
-from tests.system.test_released_data import WITH_API
+from tests.system.released.releases import WITH_API
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.api.operations import document
 from tests.tournament.web.api.released.summary import summarise

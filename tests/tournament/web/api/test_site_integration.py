@@ -90,7 +90,6 @@ def test_metrics_name_the_endpoint_but_no_text_from_the_client(settings):
     }
 
 
-@pytest.mark.slow
 def test_the_site_starts_without_importing_the_apis_libraries(tmp_path):
     program = (
         "import sys, django; django.setup()\n"

@@ -94,7 +94,6 @@ def test_the_links_in_the_rules_lead_to_sections_of_the_guide(anonymous):
     assert [link for link in links if f'id="{link[1]}"' not in pages[link[0]]] == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES)
 def test_the_starter_wins_a_lively_first_match_without_warnings(style):
     team = TeamArchive({"myTeam.py": starter(style).encode()}, "myTeam.py")

@@ -9,7 +9,6 @@ from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.domain.tournaments.models import Extension, Match, PlannedExtension
 
 
-@pytest.mark.slow
 def test_every_link_in_the_table_works_for_its_visitor(league, client_of, eve):
     league.play(DAYS[0])
     league.release()

@@ -33,7 +33,7 @@ def counted(client, league):
     }
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2, 3))])
+@pytest.mark.parametrize("seed", range(4))
 def test_every_students_grade_is_the_average_of_a_rows_highlighted_marks(
     league, rivals, course, make_user, seed
 ):

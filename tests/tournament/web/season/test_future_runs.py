@@ -30,11 +30,7 @@ def stored():
     [
         pytest.param(DAYS[0], 9, marks=pytest.mark.database),
         (DAYS[1], -9),
-        *(
-            pytest.param(day, shift, marks=pytest.mark.slow)
-            for day in DAYS[:2]
-            for shift in (-2, 1)
-        ),
+        *((day, shift) for day in DAYS[:2] for shift in (-2, 1)),
     ],
 )
 def test_a_moved_run_is_played_once_with_its_extra_time(league, eves_team, bob, day, shift):

@@ -171,7 +171,6 @@ def test_unusable_parameters_give_an_ordinary_page(league, query):
     assert len(league.table(query=query)["Team"]) == 5
 
 
-@pytest.mark.slow
 def test_a_large_season_is_split_into_light_pages(clock, rivals, staff, client_of, eve):
     make_baselines(1)
     make_teams(118, "A-team-with-a-long-name")

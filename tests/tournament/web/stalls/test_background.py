@@ -69,7 +69,6 @@ def test_a_task_whose_worker_hangs_is_reported_once_its_lease_expires(stalls, cl
     assert len(stalls()) == 1
 
 
-@pytest.mark.slow
 def test_a_long_queue_that_moves_is_not_reported(stalls, clock):
     for check in uploads(12):
         claimed = work.claim(Check, check.pk)

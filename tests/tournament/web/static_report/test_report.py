@@ -92,7 +92,6 @@ def test_the_standings_are_the_sites_exports(cup, out, client):
 
 
 @pytest.mark.parametrize("system", ["round_robin", "swiss", "groups", "baselines"])
-@pytest.mark.slow
 def test_every_format_with_removals_annulments_rulings_and_lost_files(system, out, tmp_path):
     cup = tournament_with_replays(5, rounds=2)
     Team.objects.filter(slug="team-000").update(is_baseline=True)
@@ -184,7 +183,6 @@ def test_the_number_of_queries_does_not_grow(tmp_path):
     assert counts[0] == counts[1]
 
 
-@pytest.mark.slow
 def test_a_large_cross_table_is_split_into_pages(out):
     write_report(tournament_with_replays(33), out)
     pages = [page.read_text("utf-8") for page in out.glob("cross-table*.html")]

@@ -10,7 +10,7 @@ from django.contrib.messages import get_messages
 from django.urls import reverse
 from django.utils.http import urlsafe_base64_encode
 
-from tests.conftest import PASSWORD
+from tests.site_fixtures import PASSWORD
 from tests.tournament.classroom.people.test_merging import merge
 from tests.tournament.web.api.clients import API, api_client
 from tournament.classroom.privacy.deletion import delete_person

@@ -149,7 +149,6 @@ def switch(staff, page, preset, **changes):
     return staff.post(f"{NEW}?preset={preset}", form_with(page, "name") | changes | button)
 
 
-@pytest.mark.slow
 def test_an_untouched_form_becomes_the_chosen_preset(staff):
     page = staff.get(NEW)
     for key in ("league", "final", "practice", "final", "league", "baselines", "graded-league"):

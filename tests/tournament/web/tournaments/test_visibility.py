@@ -94,10 +94,7 @@ def finish_gifs():
     [
         ("round_robin", "hidden"),
         ("round_robin", "frozen"),
-        *(
-            pytest.param(one, "frozen", marks=pytest.mark.slow)
-            for one in ("swiss", "groups", "knockout")
-        ),
+        *((one, "frozen") for one in ("swiss", "groups", "knockout")),
     ],
 )
 def test_no_student_page_depends_on_withheld_results(
@@ -155,9 +152,7 @@ def test_recent_losses_do_not_depend_on_withheld_results(
     assert 'id="losses"' in fetch_text(student, "/my-team/")
 
 
-@pytest.mark.parametrize(
-    "revealed", [pytest.param(n, marks=() if n == 2 else pytest.mark.slow) for n in range(6)]
-)
+@pytest.mark.parametrize("revealed", range(6))
 def test_no_student_page_depends_on_results_that_the_projector_has_not_shown(
     clock, rivals, client_of, ada, bob, revealed
 ):

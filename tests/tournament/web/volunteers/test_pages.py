@@ -94,7 +94,6 @@ def queries(client, path):
     return [query["sql"] for query in captured]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("who", "name"), SEEN_BY)
 def test_the_query_count_does_not_grow_with_the_rows(
     who, name, project_data, url_for, client_of, ada, bob
