@@ -10,7 +10,7 @@ from scripts.suites.definitions import Definitions
 from scripts.suites.records import Record
 
 SLOW_LIST = Path("tests", "slow_tests.txt")
-QUICK_SHARE = 0.39
+QUICK_SHARE = 0.45
 """The share of the time of all tests in `make check` and `make test-slow` that the former gets."""
 _HEADING = (
     "# The tests that `make check` leaves to `make test-slow`. `make slow-list` writes this file.\n"
