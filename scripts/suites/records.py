@@ -1,4 +1,4 @@
-"""What is remembered about a suite between runs: its passes and its durations."""
+"""A suite's passes and durations, stored between runs."""
 
 from __future__ import annotations
 
