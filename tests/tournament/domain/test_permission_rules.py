@@ -96,6 +96,15 @@ def test_a_visitor_is_asked_to_sign_in_and_a_user_is_denied():
         permissions.require(person("student"), Resource.LOGS, TEAM)
 
 
+def test_a_refusal_names_the_archived_course_only_if_that_is_the_reason():
+    archived = {"name": "AI 2026", "archived_at": datetime(2026, 3, 1, tzinfo=UTC)}
+    with pytest.raises(permissions.CourseArchived, match="AI 2026"):
+        permissions.require(person("instructor", **archived), Resource("manage"), COURSE)
+    with pytest.raises(PermissionDenied) as refusal:
+        permissions.require(person("student", **archived), Resource("manage"), COURSE)
+    assert not isinstance(refusal.value, permissions.CourseArchived)
+
+
 @pytest.mark.parametrize("role", ["student", "assistant", "instructor", "owner"])
 def test_dropping_staff_rights_keeps_the_team_and_enrols_nobody(role):
     user = person(role, TEAM)
