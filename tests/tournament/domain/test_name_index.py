@@ -2,7 +2,13 @@
 
 import pytest
 
-from tournament.domain.accounts.name_search import Likeness, NameIndex, likeness, name_words
+from tournament.domain.accounts.name_search import (
+    Identified,
+    Likeness,
+    NameIndex,
+    likeness,
+    name_words,
+)
 
 PEOPLE = ["Anna Berg", "Berg, Anna Maria", "Anna", "Anna Lund", "Eva Holm", ""]
 
@@ -31,6 +37,8 @@ def test_a_name_is_split_into_words_without_case_accents_or_punctuation(text, wo
         ("Jorg Bar Muller Gotz Jager", "Jörg Bär Müller Götz Jäger"),
         ("MuellerJoerg", "Jörg Müller"),
         ("Mingwang Xiao", "Wang Xiao Ming"),
+        ("علي كريمي", "علی کریمی"),
+        ("فاطمة موسى", "فاطمه مـوسی"),
     ],
 )
 def test_the_spellings_of_a_name_are_the_same_in_both_directions(typed, written):
@@ -51,6 +59,48 @@ def test_the_spellings_of_a_name_are_the_same_in_both_directions(typed, written)
 )
 def test_a_search_finds_everyone_with_a_name_that_is_alike_enough(least, count):
     assert NameIndex(enumerate(PEOPLE)).find("Anna Berg", least) == list(range(count))
+
+
+@pytest.mark.parametrize(
+    ("typed", "names", "closest"),
+    [
+        ("li  WEI", ["Wei Li", "Li Wei"], [1]),
+        ("Wei, Li", ["Wei Li", "Li Wei"], [0, 1]),
+        ("Anna Berg", ["ANNA BERG", "Berg Anna", "Anna Berg"], [0, 2]),
+        ("O\N{RIGHT SINGLE QUOTATION MARK}Neil, Zoë", ["Zoe O'Neil", "Zoë O'Neil"], [1]),
+        ("Jorg Mueller", ["Jörg Müller", "Jörg Mueller"], [1]),
+        ("Joerg Mueller", ["Jörg Müller", "Jörg Mueller"], [0, 1]),
+        ("Wang Xiao Ming", ["Xiaoming Wang", "Xiao Ming Wang"], [1]),
+        ("Hưng Trần", ["Hùng Trần", "Hung Tran"], [1]),
+        ("Hùng Hưng", ["Hưng Hung"], [0]),
+        ("Thuý Le", ["Thúy Lê", "Thùy Lê"], [0]),
+        ("ŞTEFAN IŞIK", ["Ștefan Işık"], [0]),  # noqa: RUF001
+        ("ŞAHİN Ali", ["Ali Şahin"], [0]),
+        ("Ðặng Thi", ["Đặng Thị"], [0]),
+        ("Федоровский Иван", ["Фёдоровский Иван"], [0]),
+        ("HùngTran", ["Hùng Trần"], [0]),
+        ("Hùng Trần", ["HùngTran"], [0]),
+        ("José Garcia", ["Jose García"], [0]),
+        ("🦉", ["🦇", "🦉"], [1]),
+        ("Lin An", ["Li Nan"], []),
+    ],
+)
+def test_the_closest_spelling_identifies_a_person(typed, names, closest):
+    assert NameIndex(enumerate(names)).identify(typed) == Identified(closest)
+
+
+@pytest.mark.parametrize(
+    ("typed", "name"),
+    [
+        ("Hưng Tran", "Trần Hùng"),
+        ("Hưng Lê", "Hừng Lê"),
+        ("HưngTrần", "Hùng Trần"),
+        ("Søren Berg", "Sören Berg"),
+    ],
+)
+def test_a_word_with_other_accents_may_be_someone_elses(typed, name):
+    for wanted, stored in ((typed, name), (name, typed)):
+        assert NameIndex([(1, stored)]).identify(wanted) == Identified([1], has_other_accents=True)
 
 
 def test_namesakes_are_found_once_each_and_in_their_order():

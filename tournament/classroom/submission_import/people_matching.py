@@ -109,8 +109,12 @@ class SubmitterMatcher:
         if numbered:
             doubt = f"“{label}” has the platform ID of {numbered[0]}, but a different name."
             return PersonMatch(label, tuple(_distinct(named + numbered)), doubt=doubt)
-        if named:
-            return PersonMatch(label, tuple(named), "name", _name_doubt(label, named[0], given))
+        found = self._index.identify(person.name)
+        if closest := [one for one in found.people if one.full_name] or named:
+            doubt = _name_doubt(label, closest[0], given)
+            if found.has_other_accents:
+                doubt = f"“{label}” has other accents than {' or '.join(map(str, closest))}."
+            return PersonMatch(label, tuple(closest), "name", doubt)
         similar = _distinct(self._similar(words) + self._accounts(USERNAME, given["login"]))
         doubt = f"The name “{label}” is only a partial match." if similar else ""
         return PersonMatch(label, tuple(similar), doubt=doubt)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
-from tournament.domain.accounts.name_search import NameIndex
+from tournament.domain.accounts.name_search import Identified, NameIndex
 from tournament.domain.accounts.names import clean_email
 from tournament.domain.agents.models import MergedAccount
 from tournament.domain.courses.models import Enrolment
@@ -59,6 +59,10 @@ class PersonIndex:
     def named(self, text: str) -> list[Enrolment]:
         """Search the names under which staff see people. Without a name, that is an identifier."""
         return self._names.find(text)
+
+    def identify(self, text: str) -> Identified[Enrolment]:
+        """Like `named`, for a name that has no identifier beside it. The closest spelling wins."""
+        return self._names.identify(text)
 
     @cached_property
     def _names(self) -> NameIndex[Enrolment]:

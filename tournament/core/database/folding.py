@@ -13,9 +13,18 @@ from django.db.models import CharField, Func, QuerySet
 _MAX_WORDS = 5
 # The marks that writers leave out. In Japanese or Thai, for example, a mark makes another name.
 _ACCENTS = re.compile("[\u0300-\u036f\u0591-\u05bd\u05bf-\u05c7\u064b-\u065f\u0670]")
-_LETTERS = {"ð": "d", "þ": "th", "ŋ": "n", "ə": "e"} | dict.fromkeys(
-    "\u2018\u2019\u02bb\u02bc", "'"
-)
+_LETTERS = {
+    "ð": "d",
+    "þ": "th",
+    "ŋ": "n",
+    "ə": "e",
+    **dict.fromkeys("\u2018\u2019\u02bb\u02bc", "'"),
+    # Persian and Arabic keyboards have different characters for the letters kaf, yeh and heh.
+    "\u06a9": "\u0643",
+    **dict.fromkeys("\u06cc\u0649", "\u064a"),
+    **dict.fromkeys("\u06d5\u0629", "\u0647"),
+    "\N{ARABIC TATWEEL}": "",
+}
 # Unicode does not decompose letters such as ł, ø and æ, but their names say what they are made of.
 _LATIN = re.compile(r"LATIN SMALL \w+ (?:OPEN |DOTLESS |BARRED )?(\w\w?)(?: WITH .*| BAR)?")
 

@@ -1,15 +1,17 @@
 """The comparison of people's names, however they were typed.
 
-Case, accents, punctuation, spaces and the order of words make no difference. A name is only a hint,
-so the caller decides whether a match needs a question.
+Case, accents, punctuation, spaces and the order of words make no difference to a likeness. They
+only decide between several people who are alike. A name is only a hint, so the caller decides
+whether a match needs a question.
 """
 
 from __future__ import annotations
 
 import re
 import unicodedata
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
 from enum import IntEnum
 from functools import cached_property
 from itertools import islice, product
@@ -25,6 +27,10 @@ _SECOND_SPELLING = str.maketrans(
 )
 # These keep the work small for a cell that has a sentence instead of a name.
 _MAX_SPELLINGS, _MAX_ROTATIONS = 16, 8
+# Characters that people type for each other: a comma and a cedilla below, two kinds of D with a
+# stroke, and the Turkish i's, which a change of case confuses.
+_SAME_ACCENTS = str.maketrans({"\u0326": "\u0327", "ð": "đ", "\u0131": "i"})
+_LATIN_LETTER = re.compile("i\u0307|([a-z\u00df-\u02af\u1e00-\u1eff])([\u0300-\u036f]*)")
 
 
 class Likeness(IntEnum):
@@ -37,13 +43,34 @@ class Likeness(IntEnum):
     SAME = 4
 
 
+@dataclass(frozen=True)
+class Identified(Generic[T]):
+    """If `has_other_accents`, the name may be someone else's, as Hưng is not Hùng."""
+
+    people: list[T]
+    has_other_accents: bool = False
+
+
 def name_words(text: str) -> list[str]:
-    """Return the folded words. `\\w` would cut the words of Indian scripts at their vowel signs."""
-    folded = fold(text).replace("'", "")
-    if folded.isascii():
-        return re.findall("[a-z0-9]+", folded)
-    kinds = ((one, unicodedata.category(one)) for one in folded)
+    """Return the folded words."""
+    return _split(fold(text))
+
+
+def _split(text: str) -> list[str]:
+    """`\\w` would cut the words of Indian scripts at their vowel signs."""
+    if text.isascii():
+        return re.findall("[a-z0-9]+", text.replace("'", ""))
+    kinds = ((one, unicodedata.category(one)) for one in text if fold(one) != "'")
     return "".join(one if kind[0] in "LMN" else " " * (kind != "Cf") for one, kind in kinds).split()
+
+
+def _accents(word: str) -> list[str]:
+    """Return the accents of a decomposed word in any position, because Thúy is also Thuý.
+
+    Only Latin letters count. In Russian or Arabic, writers omit some marks and keep others.
+    """
+    letters = _LATIN_LETTER.findall(word.translate(_SAME_ACCENTS))
+    return sorted(one for letter in letters for one in "".join(letter) if not one.isascii())
 
 
 def likeness(wanted: str, name: str) -> Likeness:
@@ -58,13 +85,27 @@ class NameIndex(Generic[T]):
 
     def find(self, text: str, least: Likeness = Likeness.SAME) -> list[T]:
         """Only a search for the same name is indexed. Any other compares every name."""
-        wanted, candidates = _Name(text), self._names
-        if least == Likeness.SAME:
-            places = {at for key in wanted.keys for at in self._places.get(key, ())}
-            candidates = [self._names[at] for at in sorted(places)]
+        wanted = _Name(text)
+        candidates = self._candidates(wanted) if least == Likeness.SAME else self._names
         return list(
             dict.fromkeys(one for one, name in candidates if wanted.likeness(name) >= least)
         )
+
+    def identify(self, text: str) -> Identified[T]:
+        """Return the people with the same name whose spelling is the closest to `text`.
+
+        Anna Mueller is another spelling of Anna Müller, unless someone is called exactly that.
+        """
+        wanted, found = _Name(text), defaultdict(list)
+        for person, name in self._candidates(wanted):
+            if wanted.exact == name.exact or wanted.likeness(name) == Likeness.SAME:
+                found[wanted.distance(name)].append(person)
+        closest = min(found, default=_Distance.EXACT)
+        return Identified([*dict.fromkeys(found[closest])], closest == _Distance.OTHER_ACCENTS)
+
+    def _candidates(self, wanted: _Name) -> list[tuple[T, _Name]]:
+        places = {at for key in wanted.keys for at in self._places.get(key, ())}
+        return [self._names[at] for at in sorted(places)]
 
     @cached_property
     def _places(self) -> dict[str, list[int]]:
@@ -75,8 +116,19 @@ class NameIndex(Generic[T]):
         return places
 
 
+class _Distance(IntEnum):
+    """How two spellings of the same name differ. Case and the kind of spaces never count."""
+
+    EXACT = 0
+    ORDER = 1  # or punctuation
+    ACCENTS_OMITTED = 2
+    RESPELT = 3  # as Mueller for Müller, or Xiaoming for Xiao Ming
+    OTHER_ACCENTS = 4
+
+
 class _Name:
     def __init__(self, text: str) -> None:
+        self._text = text
         plain = other = name_words(text)
         if not text.isascii():
             lower = unicodedata.normalize("NFKC", text).casefold()
@@ -95,10 +147,41 @@ class _Name:
             return Likeness.FEWER_WORDS
         return Likeness.MORE_WORDS if other._is_part_of(self) else Likeness.ONE_WORD
 
+    def distance(self, other: _Name) -> _Distance:
+        """The two names must be the same."""
+        if self.exact == other.exact:
+            return _Distance.EXACT
+        if self._written == other._written:
+            return _Distance.ORDER
+        if self._has_other_accents(other):
+            return _Distance.OTHER_ACCENTS
+        mine, theirs = (sorted(word[0] for word in one._words) for one in (self, other))
+        return _Distance.ACCENTS_OMITTED if mine == theirs else _Distance.RESPELT
+
     @property
     def keys(self) -> set[str]:
         """Two names that are the same share a key."""
-        return self._sorted | self._joined
+        return self._sorted | self._joined | {self.exact}
+
+    @cached_property
+    def exact(self) -> str:
+        lower = unicodedata.normalize("NFKD", self._text).casefold()
+        return " ".join(unicodedata.normalize("NFKD", lower).split())
+
+    @cached_property
+    def _written(self) -> list[str]:
+        return sorted(_split(self.exact))
+
+    def _has_other_accents(self, other: _Name) -> bool:
+        """Return True if a word has accents in both names, but not the same ones."""
+        accented = [(word, found) for word in self._written if (found := _accents(word))]
+        for word, mine in accented:
+            alike = [_accents(one) for one in other._written if fold(one) == fold(word)]
+            if alike and all(alike) and mine not in alike:
+                return True
+        # With other spaces, the words cannot be paired. One name must then have all the accents.
+        ours, theirs = Counter(_accents(self.exact)), Counter(_accents(other.exact))
+        return len(self._written) != len(other._written) and not (ours <= theirs or theirs <= ours)
 
     @cached_property
     def _sorted(self) -> set[str]:

@@ -6,11 +6,12 @@ import unicodedata
 GIVEN = """Łukasz/Lukasz Søren/Soren/Soeren Đorđe/Dorde/Djordje Þórður/Thordur Åse/Ase/Aase
     Jürgen/Jurgen/Juergen İlkay/Ilkay Ægir/Aegir Ħaġar/Hagar Thị/Thi Ștefan/Stefan Kɔfi/Kofi
     Ɗanjuma/Danjuma Keʻala/Keala/Ke'ala Áŋŋel/Annel Lœtitia/Loetitia Ἑλένη/Ελενη Фёдор/Федор
-    مُحَمَّد/محمد שָׂרָה/שרה राम 민준 ｻｸﾗ/サクラ Zoë/Zoe"""  # noqa: RUF001
+    مُحَمَّد/محمد שָׂרָה/שרה राम 민준 ｻｸﾗ/サクラ Zoë/Zoe علی/علي"""  # noqa: RUF001
 FAMILY = """Wójcik/Wojcik Bjørnstad/Bjornstad/Bjoernstad Weiß/Weiss Yıldız/Yildiz Nguyễn/Nguyen
     Dvořák/Dvorak Məmmədov/Memmedov/Mammadov O’Brien/O'Brien/OBrien Núñez/Nunez Erdős/Erdos
     Bērziņš/Berzins Ƙano/Kano Ruoŧŧa/Ruotta Ọláyínká/Olayinka Saint-Exupéry/SaintExupery
-    Müller/Muller/Mueller Παππάς/ΠΑΠΠΑΣ Ёлкин/Елкин शर्मा 김 王 ゴトウ แก้ว Đặng/Dang"""  # noqa: RUF001
+    Müller/Muller/Mueller Παππάς/ΠΑΠΠΑΣ Ёлкин/Елкин शर्मा 김 王 ゴトウ แก้ว Đặng/Dang
+    کریمی/كريمي"""  # noqa: RUF001
 
 
 def people(chance, count):

@@ -1,6 +1,8 @@
 """Tests that every import and search finds a person by the same spellings of their name."""
 
 import random
+import unicodedata
+from itertools import product
 from unittest.mock import Mock
 
 import pytest
@@ -22,7 +24,7 @@ from tournament.classroom.tables.import_questions import Questions
 from tournament.classroom.tables.person_index import PersonIndex
 from tournament.classroom.tables.table_reader import Table
 from tournament.core.errors import Refusal
-from tournament.domain.accounts.name_search import Likeness, NameIndex, likeness
+from tournament.domain.accounts.name_search import Identified, Likeness, NameIndex, likeness
 from tournament.domain.agents.enrolled_people import people
 
 COLUMNS = [Meaning.FIRST, Meaning.LAST, Meaning.EMAIL, Meaning.NUMBER]
@@ -105,12 +107,54 @@ def test_every_import_and_search_accepts_the_same_spellings(seed, enrol, course)
         assert ([step.person for step in plan.steps], plan.questions) == ([student], [])
 
 
+@pytest.mark.parametrize("seed", range(20))
+def test_a_name_that_is_typed_exactly_finds_its_owner_among_all_other_spellings(seed):
+    chance, names = random.Random(seed), {}
+    for given, family in spellings.people(chance, 24):
+        for words in product(given, family):
+            for name in (" ".join(words), " ".join(reversed(words))):
+                names[unicodedata.normalize("NFKC", name).casefold()] = name
+    stored = chance.sample(sorted(names.values()), len(names) * 2 // 3)
+    index = NameIndex(enumerate(stored))
+    for at, name in enumerate(stored):
+        typed = unicodedata.normalize(chance.choice(["NFC", "NFD"]), name)
+        assert index.identify(f" {typed.replace(' ', '  ')} ") == Identified([at])
+
+
+def test_every_import_gives_students_with_similar_names_their_own_rows(enrol, course):
+    names = [("Anna", "Müller"), ("Anna", "Mueller"), ("Thúy", "Lê"), ("Thùy", "Lê")]
+    students, marks = enrol(*names), StudentFinder(course.pk)
+    for student, (given, family) in zip(students, names, strict=True):
+        for name in (f"{given} {family}", f"{family}, {given}".upper()):
+            assert marks.find({Meaning.NAME: name}) == [(name, student, True)]
+            assert submitter(students, name).person == student
+
+
 def test_two_students_whom_a_spelling_fits_are_never_chosen_between(enrol, course):
-    students = enrol(("Łukasz", "Wójcik"), ("Lukasz", "Wojcik"))
-    with pytest.raises(Refusal, match="2 students"):
-        StudentFinder(course.pk).find({Meaning.NAME: "Lukasz Wojcik"})
-    match = submitter(students, "Lukasz Wojcik")
+    students = enrol(("Thúy", "Lê"), ("Thùy", "Lê"))
+    with pytest.raises(Refusal, match=r"Thuy Le.*Thùy Lê.*Thúy Lê"):
+        StudentFinder(course.pk).find({Meaning.NAME: "Thuy Le"})
+    match = submitter(students, "Thuy Le")
     assert (match.person, list(match.candidates)) == (None, students)
+
+
+@pytest.mark.parametrize("is_the_student", [True, False])
+def test_a_name_with_other_accents_needs_an_answer(enrol, course, client_of, ada, is_the_student):
+    students = hung, anna = enrol(("Hùng", "Trần"), ("Anna", "Berg"))
+    match = submitter(students, "Hưng Trần")
+    assert (match.person, match.candidates, "Hưng" in match.doubt) == (None, (hung,), True)
+
+    staff, url = client_of(ada), "/instructor/gradebook/columns/new/"
+    form = {"name": "Report", "maximum": 20, "cells": "Name,Report\nHưng Trần,12\nAnna Berg,13"}
+    plan = staff.post(url, form | {"skips_unknown": "on"}).context["plan"]
+    (question,) = plan.questions
+    assert (question.answer, "Hưng Trần" in question.text) == ("", True)
+    assert staff.post(url, form | {"confirmed": plan.digest}).status_code == 422
+
+    form[question.name] = list(question.choices)[0 if is_the_student else -1]
+    assert staff.post(url, form | {"skips_unknown": "on"}).status_code == 302
+    marked = {one.person for one in course.gradings.get().overrides.all()}
+    assert marked == ({hung, anna} if is_the_student else {anna})
 
 
 def test_a_name_alone_claims_no_roster_entry_and_gets_no_exported_grade(enrol, course):

@@ -107,7 +107,8 @@ def plan_import(
     grading: Grading, sheet: MarksFile, answers: Mapping[str, object] | None = None
 ) -> Plan:
     """Check every row. `answers` has the instructor's answers, by the name of the question."""
-    finder, questions = StudentFinder(grading.course_id), Questions(answers)
+    questions = Questions(answers)
+    finder = StudentFinder(grading.course_id, questions)
     layout = layout_of(sheet, finder, grading.name)
     plan = Plan(grading, questions.asked, other_omissions=list(sheet.unread))
     candidates = marks_candidates(layout)
@@ -119,7 +120,7 @@ def plan_import(
         return plan
     _describe_columns(plan, layout, columns, out_of)
     _read_rows(plan, layout, columns, finder, out_of)
-    if not (plan.awards or plan.problems):
+    if plan.is_complete and not plan.awards:
         plan.problems.append(
             f"No student of this course has marks in {layout.title(columns.marks)}."
         )

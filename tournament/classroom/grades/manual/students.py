@@ -8,6 +8,7 @@ from functools import cached_property
 from tournament.classroom.grades.platform_export.matching import NOBODY, find_person
 from tournament.classroom.tables.headings import IDENTIFYING, Meaning
 from tournament.classroom.tables.identifiers import extract_email
+from tournament.classroom.tables.import_questions import Questions, field_name
 from tournament.classroom.tables.multi_person_rows import Person, names_in
 from tournament.classroom.tables.person_index import PersonIndex
 from tournament.classroom.tables.team_cells import team_key, with_suffix
@@ -18,13 +19,18 @@ from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import CourseRole, Enrolment
 
 _NAME_PARTS = (Meaning.NAME, Meaning.FIRST, Meaning.LAST)
+_NOBODY = "none"
 
 
 class StudentFinder:
-    """A search raises Refusal if the text could mean several students or teams."""
+    """A search raises Refusal if the text could mean several students or teams.
 
-    def __init__(self, course_id: int) -> None:
-        self._course_id = course_id
+    A name with other accents than a student's adds one of the `questions`.
+    """
+
+    def __init__(self, course_id: int, questions: Questions | None = None) -> None:
+        self._course_id, self._questions = course_id, questions or Questions()
+        self._answers: dict[str, str] = {}
         students = Enrolment.objects.filter(course=course_id, role=CourseRole.STUDENT)
         self._index = PersonIndex(students.select_related("user"), list(merges(course_id)))
 
@@ -69,7 +75,7 @@ class StudentFinder:
         return find_person(self._index, {Meaning.LOGIN: text, Meaning.NUMBER: text})[1] != NOBODY
 
     def is_name(self, text: str) -> bool:
-        return bool(self._index.named(text))
+        return bool(self._index.identify(text).people)
 
     def is_team(self, text: str) -> bool:
         return (1, same_name_key(text)) in self._teams or (2, team_key(text)) in self._teams
@@ -108,13 +114,27 @@ class StudentFinder:
 
     def _by_name(self, name: str) -> Enrolment | None:
         """Return the student with this full name, in any order of its words."""
-        found = self._index.named(name)
-        if len(found) > 1:
-            raise Refusal(
-                f"{len(found)} students are called {found[0]}. Use an email address, login or"
-                " student number."
+        found = self._index.identify(name)
+        names = sorted({*map(str, found.people)})
+        if found.has_other_accents and len(names) == len(found.people):
+            return self._ask(name, found.people)
+        if len(found.people) > 1:
+            problem = f"“{name}” could be {' or '.join(names)}."
+            if len(names) == 1:
+                problem = f"{len(found.people)} students are called {name}."
+            raise Refusal(f"{problem} Use an email address, login or student number.")
+        return found.people[0] if found.people else None
+
+    def _ask(self, name: str, students: list[Enrolment]) -> Enrolment | None:
+        by_key = {str(one.pk): one for one in students}
+        if name not in self._answers:
+            self._answers[name] = self._questions.ask(
+                field_name("name", name),
+                f"the name “{name}”",
+                f"No student has the accents of “{name}”. Who gets this mark?",
+                {key: str(one) for key, one in by_key.items()} | {_NOBODY: "Nobody in this course"},
             )
-        return found[0] if found else None
+        return by_key.get(self._answers[name])
 
 
 def _several(people: list[Enrolment]) -> Refusal:
