@@ -50,9 +50,18 @@ def test_students_folders_and_saved_games_still_work(release: str) -> None:
 
 
 def test_released_grades_are_unchanged_by_migrating_and_publishing_again() -> None:
-    script = [sys.executable, "-m", "tests.system.released.republish_grades"]
+    run_on_sqlite("republish_grades", "2e996a7")
+
+
+@pytest.mark.parametrize("release", ["9d66fd3e", "6d10c03d"])
+def test_an_upgraded_league_looks_like_one_that_this_version_graded(release: str) -> None:
+    run_on_sqlite("upgraded_pages", release)
+
+
+def run_on_sqlite(module: str, release: str) -> None:
+    script = [sys.executable, "-m", f"tests.system.released.{module}"]
     environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
-    subprocess.run([*script, FOLDER / "2e996a7.tar.xz"], cwd=ROOT, env=environment, check=True)
+    subprocess.run([*script, FOLDER / f"{release}.tar.xz"], cwd=ROOT, env=environment, check=True)
 
 
 def test_every_archive_is_tested() -> None:

@@ -12,7 +12,7 @@ from datetime import timedelta
 from functools import partial
 
 from django.db import transaction
-from django.db.models import Count, F, Q, QuerySet, Sum
+from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Sum
 from django.utils import timezone
 
 from tournament.classroom.marks.text import rounded
@@ -30,6 +30,7 @@ from tournament.domain.tournaments.models import AuditEvent, Participant, Tourna
 from tournament.domain.tournaments.progress import cache_version
 from tournament.domain.tournaments.states import LIVE_STATES
 
+from . import earlier_grades
 from .calculation import calculate_grades, graded_tournaments, is_provisional
 from .comparison import unreleased
 from .models import CalculatedGrade, Grade, Grading, Recalculation
@@ -85,7 +86,7 @@ def for_release(grading: Grading) -> list[Grade]:
 
 
 def lacks_basis(grading: Grading) -> bool:
-    """Return True if an earlier release stored the grades. They explain no change."""
+    """Return True if an earlier release stored the grades. They are right, but lack details."""
     return grading.calculated.filter(basis="").exists()
 
 
@@ -171,14 +172,16 @@ def schemes_to_check() -> QuerySet[Grading]:
     """Return the schemes whose grades the master process keeps current.
 
     The grades of a running tournament or an archived course are recalculated only when somebody
-    opens the scheme.
+    opens the scheme, or once after an upgrade.
     """
     in_use = Q(course__archived_at=None) & ~Q(tournament__state__in=LIVE_STATES)
-    return Grading.objects.filter(in_use | Q(calculated_from="")).select_related("tournament")
+    is_incomplete = Exists(CalculatedGrade.objects.filter(grading=OuterRef("pk"), basis=""))
+    wanted = in_use | Q(calculated_from="") | is_incomplete
+    return Grading.objects.filter(wanted).select_related("tournament")
 
 
 def enqueue_if_outdated(grading: Grading) -> None:
-    if not is_current(grading):
+    if not is_current(grading) or lacks_basis(grading):
         _enqueue_once(grading.pk)
 
 
@@ -187,7 +190,8 @@ def run(row: Recalculation) -> None:
     grading = Grading.objects.filter(pk=row.grading_id).first()
     # The digest is read first, so a change during the calculation leaves the grades outdated.
     digest = _digest(grading) if grading else ""
-    grades = calculate_grades(grading) if grading and grading.calculated_from != digest else None
+    is_needed = grading and (grading.calculated_from != digest or lacks_basis(grading))
+    grades = calculate_grades(grading) if grading and is_needed else None
     with transaction.atomic():
         if grading and grades is not None:
             lock(grading.course_id, even_archived=True)
@@ -228,6 +232,7 @@ def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
     grading.calculated.all().delete()
     CalculatedGrade.objects.bulk_create(rows, batch_size=200)
     Grading.objects.filter(pk=grading.pk).update(calculated_from=digest)
+    earlier_grades.complete(grading, grades)
     unreleased.update_status(grading)
 
 

@@ -69,6 +69,17 @@ def source_tournaments(grading: Grading) -> list[Tournament]:
     return list(runs.filter(series=grading.series_id, night__range=_graded_days(grading)))
 
 
+def runs_revealed_by(
+    grade: Grade, grading: Grading, sources: list[Tournament] | None = None
+) -> list[int]:
+    """Return the primary keys of the tournaments whose results are part of a published grade."""
+    if grade.runs is not None:
+        return list(grade.runs)
+    # Earlier releases used every run that had started.
+    at, runs = grade.published_at or grading.published_at, sources or source_tournaments(grading)
+    return [run.pk for run in runs if run.started_at and (not at or run.started_at <= at)]
+
+
 def is_provisional(grading: Grading) -> bool:
     """Return True until all graded runs of a series count, with the extra time in them.
 

@@ -27,13 +27,21 @@ from . import calculated
 from .gradebook import weights
 from .models import RULES, Grading
 from .scheme_texts.announcements import announce_change
-from .terms import document_of, with_runs_kept
+from .terms import ROUNDED, document_of, with_runs_kept
 
 
 def version_of(grading: Grading) -> str:
     """Return a digest of the settings that the scheme's form can change."""
-    values = [grading.name, grading.is_shown_to_students, *grading.digest_values]
-    return repr_digest(values)
+    return _version(grading, grading.digest_values)
+
+
+def _earlier_version_of(grading: Grading) -> str:
+    """Return the digest in a form that was opened before the upgrade to 0.18."""
+    return _version(grading, [value for value in grading.digest_values if value != ROUNDED])
+
+
+def _version(grading: Grading, values: list[object]) -> str:
+    return repr_digest([grading.name, grading.is_shown_to_students, *values])
 
 
 @transaction.atomic
@@ -143,7 +151,7 @@ def _unchanged(grading: Grading, seen: str, fields: dict[str, object]) -> Gradin
     stored = Grading.objects.filter(pk=grading.pk).first()
     if stored is None:
         raise Refusal("Someone else has deleted this column.")
-    if seen and seen != version_of(stored):
+    if seen and seen not in (version_of(stored), _earlier_version_of(stored)):
         raise EditConflict(
             "Someone else changed these marks while you were editing them, so nothing was"
             " saved. Compare their version with yours. Saving again replaces their changes."

@@ -25,7 +25,7 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.visibility import withholding
 
 from . import calculated, disqualifications, overrides
-from .calculation import graded_tournaments, is_public, source_tournaments
+from .calculation import graded_tournaments, is_public, runs_revealed_by, source_tournaments
 from .comparison import unreleased
 from .comparison.preview import Change, Preview
 from .models import Grade, Grading
@@ -305,12 +305,3 @@ def _reveals(grade: Grade, played: int | None, withheld: Mapping[int, int | None
     series = last.series_id if last and grading.nights > 1 else grading.series_id
     hidden = {run for run, own in withheld.items() if series and own == series}
     return bool(hidden and hidden.intersection(runs_revealed_by(grade, grading)))
-
-
-def runs_revealed_by(grade: Grade, grading: Grading) -> list[int]:
-    """Return the primary keys of the tournaments whose results are part of a published grade."""
-    if grade.runs is not None:
-        return list(grade.runs)
-    # Earlier releases used every run that had started.
-    at, runs = grade.published_at or grading.published_at, source_tournaments(grading)
-    return [run.pk for run in runs if run.started_at and (not at or run.started_at <= at)]

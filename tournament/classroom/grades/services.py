@@ -22,12 +22,12 @@ from tournament.results.notices.services import Notification, notify_users
 
 from . import calculated
 from .basis import Basis
-from .calculation import graded_tournaments
+from .calculation import graded_tournaments, runs_revealed_by
 from .comparison.preview import Change, Preview
 from .comparison.steps import steps_between
 from .models import Grade, Grading
 from .rules import Mark
-from .selectors import groups_of, preview_of, publication_blocker, runs_revealed_by, team_issues
+from .selectors import groups_of, preview_of, publication_blocker, team_issues
 
 ALL = "all"
 

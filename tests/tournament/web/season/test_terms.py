@@ -1,5 +1,6 @@
 """A league whose terms change during the term, used through its pages."""
 
+import hashlib
 from decimal import Decimal
 from importlib import import_module
 
@@ -11,8 +12,9 @@ from tests.tournament.simulated_term import DAY, make_baselines, notifications_o
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.tournaments.form_posts import form_with
-from tournament.classroom.grades import calculated
+from tournament.classroom.grades import calculated, schemes
 from tournament.classroom.grades.models import Grading
+from tournament.core.errors import EditConflict
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import Job
 from tournament.pipeline.games import change_game
@@ -199,3 +201,14 @@ def test_the_upgrade_keeps_exact_thresholds_for_runs_that_have_started(league, c
     edit(league, edit(league, regrade="on"))
     assert marks(league, OWLS) == ["8", "8"]
     assert Grading.objects.first().digest_values != of_earlier_release
+
+
+def test_an_editor_that_was_open_during_the_upgrade_has_no_conflict(league, course):
+    parts = [{"measure": "matches", "against": "teams", "win": 1, "draw": 0, "steps": [[66.67, 8]]}]
+    Grading.objects.update(parts=parts)
+    column = Grading.objects.get()
+    values = [column.name, column.is_shown_to_students, *column.digest_values[:-1]]  # as in 0.16.0
+    seen = hashlib.sha256(repr(values).encode()).hexdigest()
+    schemes.save(grading=column, seen=seen, name="Renamed")
+    with pytest.raises(EditConflict):
+        schemes.save(grading=column, seen=seen, name="Again")

@@ -56,7 +56,7 @@ def _result_changes(old: Mark, new: Mark) -> Iterator[_Change]:
     if not new.basis or new.basis == old.basis:
         return
     now, most = Basis.loads(new.basis), new.most
-    if (before := Basis.loads(old.basis) if old.basis else _earlier_basis(old, now)) is None:
+    if (before := Basis.loads(old.basis) if old.basis else earlier_basis(old, now)) is None:
         return
     runs, count = dict(before.runs), before.best
     if not old.basis and before.result(old.most) != (old.result or ZERO):
@@ -78,7 +78,7 @@ def _result_changes(old: Mark, new: Mark) -> Iterator[_Change]:
         yield f"Best {counted(now.best, 'run')} instead of {count}", now.result(most)
 
 
-def _earlier_basis(old: Mark, now: Basis) -> Basis | None:
+def earlier_basis(old: Mark, now: Basis) -> Basis | None:
     """Rebuild what a grade without a basis reveals. Before release 0.15, a series reveals none."""
     if old.result is None:
         return Basis({} if _is_series(now) else dict.fromkeys(now.runs, MISSED), now.best)
