@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -23,10 +24,14 @@ def given_library(text: str) -> Library:
 
     if not text:
         raise UsageError("--library needs a folder, a zip file, a wheel or a .py file.")
+    notes: list[str] = []
     try:
-        return find_library(Path(text))
+        library = find_library(Path(text), notes)
     except ArchiveError as error:
         raise UsageError(f"--library: {error}") from error
+    for note in notes:
+        print(f"Note: {note}", file=sys.stderr)
+    return library
 
 
 def match_library(
@@ -60,12 +65,15 @@ def _advice(sha256: str) -> str:
 def _checked(sha256: str, given: str) -> Library:
     if not sha256:
         raise UsageError("The match was played without a course library. Remove --library.")
-    from pacman_engine.teams.upload.library_install import without_metadata
+    from pacman_engine.teams.upload.library_upload import find_library_with_hash
 
     library = given_library(given)
-    for one in (library, Library(without_metadata(dict(library.files)))):
-        if one.sha256 == sha256:
-            return one
+    if (
+        found := library
+        if library.sha256 == sha256
+        else find_library_with_hash(Path(given), sha256)
+    ):
+        return found
     raise UsageError(
         f"{given} is not the library with which the match was played. It has the SHA-256 "
         f"{library.sha256}, but the replay records {sha256}."

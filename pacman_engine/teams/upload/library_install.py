@@ -1,4 +1,4 @@
-"""Arranging a library's files as pip would install them, without running any of their code."""
+"""Arranging a library's files on the import path, without running any of their code."""
 
 from __future__ import annotations
 
@@ -20,11 +20,14 @@ _WHEEL_DATA = re.compile(r"[^/]+-[^/]+\.data/(?:(purelib|platlib)/)?")
 _OUTSIDE_FILE = re.compile(rb"^(?:\.\.[/\\])+([^,\r\n]+)", re.MULTILINE)
 _ENTRY_POINT = re.compile(rb"^[ \t]*+([\w.-]++)[ \t]*+=", re.MULTILINE)
 _LAUNCHER = re.compile(r"(?:bin|Scripts)/([^/]+?)(?:\.exe|-script\.pyw?)?")
-_PROJECT_FILES = {"pyproject.toml", "setup.py", "setup.cfg"}
-_NOT_INSTALLED = re.compile(
-    r"(?:setup|conftest|noxfile|versioneer|test_\w+)\.py|(?:tests?|docs?|examples?|benchmarks?)/.*"
-)
-_IMPORTS_SRC = re.compile(rb"^[ \t]*+(?:from|import)[ \t]++src\b", re.MULTILINE)
+_DECLARATIONS = {
+    "pyproject.toml": re.compile(rb"^[ \t]*+\[(?:project|tool\.poetry)\]", re.MULTILINE),
+    "setup.cfg": re.compile(rb"^\[(?:metadata|options)\]", re.MULTILINE),
+    "setup.py": re.compile(rb"\b(?:setuptools|distutils)\b"),
+}
+"""What makes each file declare a package. Many folders have one only to configure a linter."""
+_DEVELOPMENT = re.compile(r"(?:setup|conftest|noxfile|versioneer|test_\w+)\.py|(?:tests?|docs?)/.*")
+_NOT_INSTALLED = re.compile(rf"{_DEVELOPMENT.pattern}|(?:examples?|benchmarks?)/.*")
 
 
 def is_metadata_folder(name: str) -> bool:
@@ -54,9 +57,26 @@ def without_wrapper(found: Sequence[Member]) -> Sequence[Member]:
     return _inside(folder, found)
 
 
-def installed(found: Sequence[Member]) -> list[Member]:
-    """Return what pip would put on the import path, from a wheel, its output or a project."""
-    found = _from_project(found)
+def arrangements(found: Sequence[Member]) -> list[list[Member]]:
+    """Return the ways to put the files on the import path, the most complete one first.
+
+    The second is that of release 0.23, which is close to pip's. The third is that of 0.16, which
+    moved nothing. The first has the import paths of both, so the others are needed only if it
+    breaks a rule, or to find the library of an earlier match by its hash.
+    """
+    as_given = [one for one in found if not _METADATA.fullmatch(one.path)]
+    return [_installed(_with_both_paths(found)), _installed(_as_project(found)), as_given]
+
+
+def left_out(found: Sequence[Member], kept: Sequence[Member]) -> list[str]:
+    """Return the top-level names under which teams cannot import what the instructor gave."""
+    by_path = {one.path: one for one in kept}
+    lost = (one.path for one in _installed(found) if by_path.get(one.path) != one)
+    return sorted({"".join(path.partition("/")[:2]) for path in lost if path.endswith(".py")})
+
+
+def _installed(found: Sequence[Member]) -> list[Member]:
+    """Leave out a wheel's or an installation's commands and records."""
     commands, outside = set(), set()
     for one in found:
         metadata = _METADATA.fullmatch(one.path)
@@ -77,22 +97,62 @@ def installed(found: Sequence[Member]) -> list[Member]:
     return kept
 
 
-def without_metadata(files: dict[str, bytes]) -> dict[str, bytes]:
-    """Return the files that releases up to 0.20 kept of a wheel."""
-    return {path: data for path, data in files.items() if not _METADATA.fullmatch(path)}
+def _with_both_paths(found: Sequence[Member]) -> list[Member]:
+    """Keep every file in place, and copy those in `src/` to the top level.
+
+    A declared package loses its tests and build scripts, unless its code imports them. Its modules
+    in `src/` also win over others of the same name.
+    """
+    is_declared = any(
+        one.path in _DECLARATIONS and not one.fault and _DECLARATIONS[one.path].search(one.read())
+        for one in found
+    )
+    kept = list(found)
+    if is_declared:
+        code = [one for one in found if not _DEVELOPMENT.fullmatch(one.path)]
+        unused = {_top(one) for one in found if _DEVELOPMENT.fullmatch(one.path)}
+        unused = {name for name in unused if not _is_imported(name, code)}
+        kept = [
+            one for one in kept if not (_DEVELOPMENT.fullmatch(one.path) and _top(one) in unused)
+        ]
+    copies = _inside("src/", found) if _has_source_folder(found) else []
+    first, second = (copies, kept) if is_declared else (kept, copies)
+    taken = set(map(_name, first))
+    return [*first, *(one for one in second if _name(one) not in taken)]
 
 
-def _from_project(found: Sequence[Member]) -> Sequence[Member]:
-    """Return a source project's modules, which may be in `src/`. Other files stay as they are."""
-    paths = {one.path for one in found}
-    is_project = not paths.isdisjoint(_PROJECT_FILES)
+def _as_project(found: Sequence[Member]) -> Sequence[Member]:
+    """Return only a source project's modules, which may be in `src/`."""
+    is_project = any(one.path in _DECLARATIONS for one in found)
     wanted = [one for one in found if not _NOT_INSTALLED.fullmatch(one.path)]
-    is_in_src = {one.path.startswith("src/") for one in wanted if one.path.endswith(".py")}
-    has_src = True in is_in_src and (is_project or False not in is_in_src)
-    if has_src and "src/__init__.py" not in paths and not _any_source_has(_IMPORTS_SRC, wanted):
+    if _has_source_folder(found):
         rest = [] if is_project else [one for one in wanted if not one.path.startswith("src/")]
         return [*_inside("src/", wanted), *rest]
     return wanted if is_project else found
+
+
+def _has_source_folder(found: Sequence[Member]) -> bool:
+    """Return True if `src/` holds the top-level modules, and is no package itself."""
+    paths = {one.path for one in found}
+    wanted = [one for one in found if not _NOT_INSTALLED.fullmatch(one.path)]
+    is_in_src = {one.path.startswith("src/") for one in wanted if one.path.endswith(".py")}
+    is_project = not paths.isdisjoint(_DECLARATIONS)
+    has_src = True in is_in_src and (is_project or False not in is_in_src)
+    return has_src and "src/__init__.py" not in paths and not _is_imported("src", wanted)
+
+
+def _top(file: Member) -> str:
+    return file.path.partition("/")[0].removesuffix(".py")
+
+
+def _name(file: Member) -> str:
+    """Return what must be unique: the top-level module of a source, or the path of other files."""
+    return _top(file) if file.path.endswith(".py") else file.path
+
+
+def _is_imported(module: str, found: Sequence[Member]) -> bool:
+    pattern = rb"^[ \t]*+(?:from|import)[ \t]++%s\b" % re.escape(module.encode())
+    return _any_source_has(re.compile(pattern, re.MULTILINE), found)
 
 
 def _inside(folder: str, found: Sequence[Member]) -> list[Member]:

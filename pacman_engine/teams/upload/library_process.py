@@ -22,7 +22,7 @@ _PACKAGE_ROOT = Path(__file__).parents[3]
 def read_and_try(
     data: bytes, filename: str, *, startup: float | None, elsewhere: Collection[str]
 ) -> tuple[Library, list[str]]:
-    """Return the library and the notes of `try_imports`. Raises `ArchiveError`.
+    """Return the library and notes for staff. Raises `ArchiveError`.
 
     If `startup` is None, teams do not play in the sandbox, and nothing is imported.
     """
@@ -37,6 +37,9 @@ def read_and_try(
             check=True,
         )
     except (subprocess.SubprocessError, OSError) as error:
+        if startup is not None:
+            library, notes = read_and_try(data, filename, startup=None, elsewhere=())
+            return library, [*notes, "The server could not finish trying the library's imports."]
         message = "The server could not finish checking the library. Try again, or make it smaller."
         raise ArchiveError("unchecked", message) from error
     header, _, packed = done.stdout.partition(b"\n")
@@ -55,15 +58,15 @@ def _serve() -> None:
     filename, startup, elsewhere = json.loads(sys.stdin.buffer.readline())
     notes: list[str] = []
     try:
-        library = read_library_upload(sys.stdin.buffer.read(), filename)
+        library = read_library_upload(sys.stdin.buffer.read(), filename, notes)
         if startup is not None:
             image = newest_image(build=False, numpy=library.mentions("numpy"))
-            notes = try_imports(library, image, startup=startup, elsewhere=elsewhere)
+            notes += try_imports(library, image, startup=startup, elsewhere=elsewhere)
     except ArchiveError as error:
         print(json.dumps({"error": [error.code, error.sentence]}))
         return
     except ImageError:
-        notes = ["The library's imports could not be tried, because the sandbox is not built yet."]
+        notes += ["The library's imports could not be tried, because the sandbox is not built yet."]
     sys.stdout.buffer.write(b"\n".join((json.dumps({"notes": notes}).encode(), library.to_zip())))
 
 

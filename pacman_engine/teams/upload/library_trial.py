@@ -5,7 +5,8 @@ from __future__ import annotations
 import keyword
 import re
 from collections.abc import Collection
-from typing import TYPE_CHECKING
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, NamedTuple
 
 from pacman_engine.layout import DEFAULT_LAYOUT, load_layout
 from pacman_engine.rules import MODERN
@@ -27,6 +28,7 @@ if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
 MIN_IMPORT_SECONDS = 5.0
+_MAX_RESTARTS, _TIMEOUT_COST = 20, 10  # These end a trial after twenty errors or two timeouts.
 _MAIN = "library-trial.py"  # No module can have this name.
 _MARK = "library-trial imports"
 _COMPILE_SECONDS = 30.0
@@ -36,62 +38,128 @@ _COMPILER = b"with open('source', 'rb') as file:\n    compile(file.read(), 'sour
 def try_imports(
     library: Library, image: Image, *, startup: float = 0.0, elsewhere: Collection[str] = ()
 ) -> list[str]:
-    """Import each top-level module once, and return notes for staff. Raises `ArchiveError`.
+    """Import each top-level module once, and return notes for staff.
 
-    The imports may take a third of the game's `startup` limit, or `MIN_IMPORT_SECONDS`.
-    `elsewhere` has the packages that teams will have, although `image` may lack them.
+    A module that fails may be a script or a test that no team imports, so this raises
+    `ArchiveError` only if nothing can be imported. `startup` is the game's limit. `elsewhere` has
+    the packages that teams will have, although `image` may lack them.
     """
-    seconds = max(MIN_IMPORT_SECONDS, startup / 3)
-    waiting, notes = [name for name in library.modules if not keyword.iskeyword(name)], []
-    while waiting:
+    trial = _Trial(library, image, max(MIN_IMPORT_SECONDS, startup), elsewhere)
+    names = [name for name in library.modules if not keyword.iskeyword(name)]
+    failures = trial.run(names)
+    others = [name for name in names if name not in failures]
+    # A folder without `__init__.py` can always be imported, so its modules decide.
+    if failures and not any(_is_module(library, name) for name in others):
+        inner = [module for name in others for module in _modules_in(library, name)]
+        if len(trial.run(inner)) == len(inner):
+            raise ArchiveError("import", next(iter(failures.values())))
+    forfeits = "A team that imports it forfeits."
+    return [*(f"{failure} {forfeits}" for failure in failures.values()), *trial.notes]
+
+
+@dataclass
+class _Trial:
+    library: Library
+    image: Image
+    seconds: float
+    elsewhere: Collection[str]
+    notes: list[str] = field(default_factory=list)
+    _restarts: int = 0
+
+    def run(self, waiting: list[str]) -> dict[str, str]:
+        """Return the explanation for each module that fails. A failure ends the interpreter."""
+        failures: dict[str, str] = {}
+        while waiting and self._restarts < _MAX_RESTARTS:
+            at, fault = self._first_fault(waiting)
+            if fault is None:
+                return failures
+            is_slow = fault.seconds >= self.seconds
+            self._restarts += _TIMEOUT_COST if is_slow else 1
+            if (package := fault.module.partition(".")[0]) in self.elsewhere:
+                self.notes.append(f"{waiting[at]} could not be tried, because it needs {package}.")
+            else:
+                failures[waiting[at]] = _explained(self.library, waiting[at], fault, self.seconds)
+            waiting = waiting[at + 1 :]
+        if waiting:
+            self.notes.append(f"The modules from {waiting[0]} on were not tried.")
+        return failures
+
+    def _first_fault(self, modules: list[str]) -> tuple[int, TeamFault | None]:
         lines = (
-            f"print({_MARK!r}, {at}, flush=True)\nimport {one}\n" for at, one in enumerate(waiting)
+            f"print({_MARK!r}, {at}, flush=True)\nimport {one}\n" for at, one in enumerate(modules)
         )
         archive = TeamArchive({_MAIN: "".join(lines).encode()}, _MAIN)
-        fault, printed, unused = _load(archive, image, seconds, library)
-        if lacking := sorted({one["module"].partition(".")[0] for one in unused} - {*elsewhere}):
-            notes.append(
+        loaded = _load(archive, self.image, self.seconds, self.library)
+        unused = {one["module"].partition(".")[0] for one in loaded.tolerated}
+        if lacking := sorted(unused - {*self.elsewhere}):
+            self.notes.append(
                 f"The library imports {', '.join(lacking)}, which the sandbox does not have. A "
                 "team forfeits if it uses code that needs them."
             )
-        if fault is None:
-            break
-        marks = map(int, re.findall(rf"{_MARK} (\d{{1,4}})$", printed, re.MULTILINE))
-        at = min(max(marks, default=0), len(waiting) - 1)
-        if (package := fault.module.partition(".")[0]) not in elsewhere:
-            raise ArchiveError("import", _explained(library, waiting[at], fault, seconds))
-        notes.append(f"{waiting[at]} could not be tried, because it needs {package}.")
-        waiting = waiting[at + 1 :]
-    return notes
+        if loaded.seconds > self.seconds / 3:
+            self.notes.append(
+                f"The library takes {loaded.seconds:.1f} reference seconds to import, which count "
+                "towards a team's start-up limit."
+            )
+        marks = map(int, re.findall(rf"{_MARK} (\d{{1,4}})$", loaded.printed, re.MULTILINE))
+        return min(max(marks, default=0), len(modules) - 1), loaded.fault
 
 
-def compiles_in_sandbox(source: bytes) -> bool:
-    """Ask the sandbox, whose memory is limited and whose Python may be newer than this one."""
+def _is_module(library: Library, name: str) -> bool:
+    return f"{name}.py" in library.files or f"{name}/__init__.py" in library.files
+
+
+def _modules_in(library: Library, folder: str) -> list[str]:
+    """Return the dotted names of the outermost modules and packages in a plain folder."""
+    found = set()
+    for path in library.files:
+        parts = path.removesuffix(".py").split("/")
+        if parts[0] == folder and path.endswith(".py"):
+            outer = (parts[:end] for end in range(2, len(parts) + 1))
+            names = next(one for one in outer if _is_module(library, "/".join(one)))
+            if all(one.isidentifier() and not keyword.iskeyword(one) for one in names):
+                found.add(".".join(names))
+    return sorted(found)
+
+
+def compiles_in_sandbox(source: bytes) -> bool | None:
+    """Ask the sandbox, whose memory is limited and whose Python may be newer than this one.
+
+    Return None if there is no sandbox to ask.
+    """
     from pacman_engine.runtime import ImageError, current_image
 
     archive = TeamArchive({_MAIN: _COMPILER, "source": source}, _MAIN)
     try:
-        return _load(archive, current_image(build=False), _COMPILE_SECONDS)[0] is None
+        return _load(archive, current_image(build=False), _COMPILE_SECONDS).fault is None
     except (HostFault, BackendUnavailable, ImageError):
-        return False
+        return None
+
+
+class _Loaded(NamedTuple):
+    """`tolerated` has the missing imports that no code has used."""
+
+    fault: TeamFault | None = None
+    printed: str = ""
+    tolerated: tuple[MissingModule, ...] = ()
+    seconds: float = 0.0
 
 
 def _load(
     archive: TeamArchive, image: Image, seconds: float, library: Library | None = None
-) -> tuple[TeamFault | None, str, tuple[MissingModule, ...]]:
-    """Return the fault, the printed text, and the missing imports that no code has used."""
+) -> _Loaded:
     setup = TeamSetup(True, load_layout(DEFAULT_LAYOUT), MODERN, 1, "library", library=library)
     open_team = opener(DEFAULT, archive, image)
 
-    def load() -> tuple[TeamFault | None, str, tuple[MissingModule, ...]]:
+    def load() -> _Loaded:
         team = open_team(setup)
         try:
-            team.load(seconds)
+            taken = team.load(seconds)
         except TeamFault as fault:
-            return fault, team.output().stdout, ()
+            return _Loaded(fault, team.output().stdout)
         finally:
             team.close()
-        return None, "", team.tolerated
+        return _Loaded(tolerated=team.tolerated, seconds=taken)
 
     return in_guest_thread(load)
 

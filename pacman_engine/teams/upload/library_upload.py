@@ -9,8 +9,10 @@ from __future__ import annotations
 import re
 import warnings
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
 from pacman_engine.teams.library import Library
@@ -21,8 +23,9 @@ from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import listed
 from pacman_engine.teams.upload.junk import is_program
 from pacman_engine.teams.upload.library_install import (
-    installed,
+    arrangements,
     is_metadata_folder,
+    left_out,
     without_junk,
     without_wrapper,
 )
@@ -38,44 +41,96 @@ _BEFORE_INSTALLING = 2  # A project's tests and pip's records do not count towar
 _MAX_COMPILED = 500_000
 """Compiling can take 300 times a file's size in memory, so the sandbox compiles larger ones."""
 _TOO_LARGE = (
-    " does not compile in the sandbox. If it holds a large table, move that to a data file."
+    "{} does not compile in the sandbox, so no team can import it. If it holds a large table, move"
+    " that to a data file."
 )
+_MAX_NAMED = 10
 
 
-def read_library_upload(data: bytes, filename: str) -> Library:
-    """Return the library in an uploaded file. Raises `ArchiveError` with a message for staff."""
+class _Upload(NamedTuple):
+    """The files as they were given, and their `arrangements` in the order of preference."""
+
+    files: Sequence[Member]
+    choices: list[list[Member]]
+
+
+def read_library_upload(data: bytes, filename: str, notes: list[str] | None = None) -> Library:
+    """Return the library in an uploaded file. Raises `ArchiveError` with a message for staff.
+
+    Messages about code that teams will not be able to import are added to `notes`.
+    """
+    return _first_valid(_in_file(data, filename), [] if notes is None else notes)
+
+
+def find_library(path: Path, notes: list[str] | None = None) -> Library:
+    """Return the library in a folder or a file. A folder with `__init__.py` is one package."""
+    return _first_valid(_at_path(path), [] if notes is None else notes)
+
+
+def find_library_with_hash(path: Path, sha256: str) -> Library | None:
+    """Return the library that this or an earlier release made of the files, if it has the hash."""
+    for files in _at_path(path).choices:
+        with suppress(ArchiveError):
+            if (library := _build(files, [])).sha256 == sha256:
+                return library
+    return None
+
+
+def _in_file(data: bytes, filename: str) -> _Upload:
     if len(data) > LIMITS.upload_bytes:
         raise ArchiveError(
             "size", f"The file is larger than the limit of {megabytes(LIMITS.upload_bytes)}."
         )
+    name = re.split(r"[/\\]", filename)[-1]
     if data.startswith(b"PK"):
         found = without_junk(members(data, LIMITS, decode_names))
         _check_limits(found, factor=_BEFORE_INSTALLING)
-        # A library that was downloaded from a site keeps its hash.
-        return _build(found if looks_canonical(data) else installed(without_wrapper(found)))
-    name = re.split(r"[/\\]", filename)[-1]
-    if name.endswith(".py"):
-        return _build([Member(name, len(data), lambda: data)])
-    raise ArchiveError("kind", "A library must be a zip file, a wheel or a single .py file.")
+        if not looks_canonical(data):  # A library that was downloaded from a site keeps its hash.
+            inner = without_wrapper(found)
+            return _Upload(inner, arrangements(inner))
+    elif name.endswith(".py"):
+        found = [Member(name, len(data), lambda: data)]
+    else:
+        raise ArchiveError("kind", "A library must be a zip file, a wheel or a single .py file.")
+    return _Upload(found, [found])
 
 
-def find_library(path: Path) -> Library:
-    """Return the library in a folder or a file. A folder with `__init__.py` is one package."""
+def _at_path(path: Path) -> _Upload:
     if path.is_dir():
         found = without_junk(folder_members(path, LIMITS, keep=is_metadata_folder))
         _check_limits(found, factor=_BEFORE_INSTALLING)
         if (path / "__init__.py").is_file():
             found = [replace(one, path=f"{path.resolve().name}/{one.path}") for one in found]
-        return _build(installed(found))
+        return _Upload(found, arrangements(found))
     try:
         with path.open("rb") as file:
-            return read_library_upload(file.read(LIMITS.upload_bytes + 1), path.name)
+            return _in_file(file.read(LIMITS.upload_bytes + 1), path.name)
     except OSError as error:
         message = f"Cannot read the library {quote_name(str(path))}: {error.strerror}."
         raise ArchiveError("unknown_library", message) from error
 
 
-def _build(found: Sequence[Member]) -> Library:
+def _first_valid(upload: _Upload, notes: list[str]) -> Library:
+    errors: list[ArchiveError] = []
+    for at, files in enumerate(upload.choices):
+        if files in upload.choices[:at]:
+            continue
+        try:
+            library = _build(files, notes)
+        except ArchiveError as error:
+            errors.append(error)
+            continue
+        if lost := left_out(upload.files, files):
+            more = f" and {len(lost) - _MAX_NAMED} more" * (len(lost) > _MAX_NAMED)
+            names = ", ".join(quote_name(one) for one in lost[:_MAX_NAMED]) + more
+            notes.append(f"Left out of the library, so teams cannot import from there: {names}.")
+        if errors:
+            notes.append(f"The library could not be used whole. {errors[0].sentence}")
+        return library
+    raise errors[:2][-1]  # The first arrangement has copies, and files that need not be valid.
+
+
+def _build(found: Sequence[Member], notes: list[str]) -> Library:
     _check_limits(found)
     _check_agent_api(found)
     for one in found:
@@ -94,7 +149,7 @@ def _build(found: Sequence[Member]) -> Library:
     library = Library(files)
     if not library.modules:
         raise ArchiveError("no_python", "The library has no Python module that a team can import.")
-    _check_syntax(files)
+    notes += _check_syntax(files)
     return library
 
 
@@ -122,16 +177,23 @@ def _check_agent_api(found: Sequence[Member]) -> None:
         )
 
 
-def _check_syntax(files: Mapping[str, bytes]) -> None:
-    """Compile every module without running it, and without the tables that the loader splits."""
+def _check_syntax(files: Mapping[str, bytes]) -> list[str]:
+    """Compile every module without running it, and without the tables that the loader splits.
+
+    Return a note for each module that is too large, which only matters to teams that import it.
+    """
+    notes = []
     for path in sorted(filter(lambda path: path.endswith(".py"), files)):
         source = files[path]
         if len(source) > _MAX_COMPILED:
             # Latin-1 maps each byte to itself, so the file keeps its own encoding.
             source = extract_large_literals(source.decode("latin-1"))[0].encode("latin-1")
-        problem = _syntax_problem(source) if len(source) <= _MAX_COMPILED else _TOO_LARGE
-        if problem and not compiles_in_sandbox(source):
+        if len(source) > _MAX_COMPILED:
+            if compiles_in_sandbox(source) is False:
+                notes.append(_TOO_LARGE.format(quote_name(path)))
+        elif (problem := _syntax_problem(source)) and not compiles_in_sandbox(source):
             raise ArchiveError("syntax", f"{quote_name(path)}{problem}")
+    return notes
 
 
 def _syntax_problem(source: bytes) -> str:

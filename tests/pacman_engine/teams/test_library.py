@@ -21,7 +21,12 @@ from pacman_engine.teams.faults import Side
 from pacman_engine.teams.helper_teams import IdleTeam
 from pacman_engine.teams.library import MAX_ANALYSED_BYTES, Library
 from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive
-from pacman_engine.teams.upload.library_upload import LIMITS, find_library, read_library_upload
+from pacman_engine.teams.upload.library_upload import (
+    LIMITS,
+    find_library,
+    find_library_with_hash,
+    read_library_upload,
+)
 from tests import course_teams
 from tests.pacman_engine.teams.conftest import attacker
 from tests.timeouts import GENEROUS_LIMITS
@@ -39,6 +44,7 @@ NAMES = """
 import helpers, pathlib, search.astar
 print(helpers.NAME, search.astar.NAME, pathlib.Path("table.txt").read_text())"""
 OWN = b"NAME = 'team'\n"
+MANY = {f"src/{number}.txt": "" for number in range(LIMITS.files // 2)}
 
 
 def zipped(files):
@@ -165,9 +171,11 @@ def test_a_jobs_hashes_cover_the_library(tmp_path, monkeypatch):
         ({"a.py": "", "bin/a.exe": "MZ\0", "bin/own.txt": "", "share/a.1": "",
           "a-1.dist-info/RECORD": "../../bin/a.exe,,\r\n../../share/a.1,,"},
          ["a.py", "bin/own.txt"]),
-        ({"a-1/setup.py": "", "a-1/src/a/x.py": "", "a-1/tests/t.py": ""}, ["a/x.py"]),
-        ({"setup.py": "", "a.py": "", "docs/conf.py": ""}, ["a.py"]),
-        ({"src/a.py": "", "notes.txt": ""}, ["a.py", "notes.txt"]),
+        ({"a-1/setup.py": "import setuptools", "a-1/src/a/x.py": "", "a-1/tests/t.py": ""},
+         ["a/x.py", "src/a/x.py"]),
+        ({"setup.py": "import setuptools", "a.py": "", "docs/conf.py": ""}, ["a.py"]),
+        ({"setup.py": "X = 3", "a.py": "", "tests/t.py": ""}, ["a.py", "setup.py", "tests/t.py"]),
+        ({"src/a.py": "", "notes.txt": ""}, ["a.py", "notes.txt", "src/a.py"]),
         ({"src/a.py": "", "b.py": ""}, ["b.py", "src/a.py"]),
         ({"src/a.py": "from src import b", "pyproject.toml": ""}, ["pyproject.toml", "src/a.py"]),
     ],
@@ -176,6 +184,39 @@ def test_a_zipped_folder_is_installed_as_pip_would(files, paths):
     library = read_library_upload(zipped(files), "library.zip")
     assert sorted(library.files) == paths
     assert read_library_upload(library.to_zip(), "downloaded.zip") == library
+
+
+@pytest.mark.parametrize(
+    ("files", "named"),
+    [
+        ({"pyproject.toml": "[tool.ruff]", "src/a.py": "", "examples/b.py": ""}, []),
+        ({"pyproject.toml": "[project]", "a.py": "", "tests/t.py": ""}, ["tests/"]),
+        ({"pyproject.toml": "[project]", "b.py": "", "src/b.py": "x = 1"}, ["b.py"]),
+        ({"setup.cfg": "", "a.py": "", "examples/b.py": "print 1"}, ["examples/", "compile"]),
+        ({"setup.cfg": "", "src/a.py": "", **MANY}, ["src/", "2,000 files"]),
+    ],
+    ids=range(5),
+)
+def test_whatever_teams_cannot_import_is_named(files, named):
+    read_library_upload(zipped(files), "library.zip", notes := [])
+    assert all(text in note for text, note in zip(named, notes, strict=True))
+
+
+def test_teams_import_a_project_by_the_paths_of_both_releases():
+    files = {"pyproject.toml": "[project]", "src/tools.py": OWN, "examples/demo.py": OWN}
+    team = team_with(
+        "import tools, src.tools as a, examples.demo as b; print(tools.NAME, a.NAME, b.NAME)"
+    )
+    library = read_library_upload(zipped(files), "library.zip")
+    assert printed(log_of(team, "wasm", library)) == ["team"] * 3
+
+
+def test_the_library_of_an_earlier_releases_match_is_found_by_its_hash(tmp_path):
+    files = {"pyproject.toml": b"[project]", "src/a.py": OWN, "tests/t.py": b""}
+    (path := tmp_path / "lib.zip").write_bytes(zipped({**files, "a.egg-info/PKG-INFO": b""}))
+    for earlier in (Library(files), Library({"a.py": OWN}), find_library(path)):
+        assert find_library_with_hash(path, earlier.sha256) == earlier
+    assert find_library_with_hash(path, LIBRARY.sha256) is None
 
 
 def test_a_folder_and_its_zip_give_the_same_library(tmp_path):

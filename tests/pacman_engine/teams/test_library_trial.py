@@ -1,7 +1,10 @@
 """Tests that an accepted library can be imported, with real packages too."""
 
+import json
 import random
 import re
+import subprocess
+from contextlib import nullcontext
 from importlib.metadata import distribution
 from pathlib import Path
 
@@ -68,8 +71,51 @@ def test_the_guides_planner_plans_in_the_sandbox(runtime_image):
 )
 def test_a_module_that_cannot_be_imported_is_named(runtime_image, monkeypatch, source, message):
     monkeypatch.setattr(library_trial, "MIN_IMPORT_SECONDS", 0.1)
+    (note,) = try_imports(library(first="", second=source, third=""), runtime_image, startup=0.5)
+    assert re.search(message, note)
     with pytest.raises(ArchiveError, match=message):
-        try_imports(library(first="", second=source, third=""), runtime_image)
+        try_imports(library(second=source), runtime_image)
+
+
+@pytest.mark.parametrize(("inner", "is_usable"), [(b"", True), (b"1 / 0", False)])
+def test_a_plain_folder_counts_only_if_one_of_its_modules_works(runtime_image, inner, is_usable):
+    found = Library({"script.py": b"1 / 0", "tools/a.py": b"1 / 0", "tools/deep/b.py": inner})
+    with nullcontext() if is_usable else pytest.raises(ArchiveError, match="import script"):
+        assert len(try_imports(found, runtime_image)) == 1
+
+
+def test_a_slow_import_within_the_start_up_limit_gets_a_note(runtime_image, monkeypatch):
+    monkeypatch.setattr(library_trial, "MIN_IMPORT_SECONDS", 0.1)
+    slow = "import time\nend = time.time() + 0.2\nwhile time.time() < end: sum(range(999))"
+    (note,) = try_imports(library(slow=slow), runtime_image, startup=0.4)
+    assert "start-up" in note
+
+
+def test_many_endless_scripts_do_not_make_the_trial_endless(runtime_image, monkeypatch):
+    monkeypatch.setattr(library_trial, "MIN_IMPORT_SECONDS", 0.1)
+    scripts = {f"script{number}": "while True: pass" for number in range(9)}
+    *failures, untried = try_imports(library(**scripts, tools=""), runtime_image)
+    assert (len(failures), "script2" in untried) == (2, True)
+
+
+def test_a_library_whose_trial_cannot_finish_is_accepted_with_a_note(monkeypatch):
+    run = subprocess.run
+
+    def without_trial(command, **details):
+        if json.loads(details["input"].partition(b"\n")[0])[1] is not None:
+            raise subprocess.TimeoutExpired(command, 1)
+        return run(command, **details)
+
+    monkeypatch.setattr(subprocess, "run", without_trial)
+    found, (note,) = read_and_try(b"x = 1", "tools.py", startup=15, elsewhere=())
+    assert (found.modules, "could not finish" in note) == (["tools"], True)
+
+
+@pytest.mark.parametrize(("answer", "count"), [(True, 0), (None, 0), (False, 1)])
+def test_a_large_module_never_stops_the_library(monkeypatch, answer, count):
+    monkeypatch.setattr(library_upload, "compiles_in_sandbox", lambda source: answer)
+    read_library_upload(b"x = y\n" * 100_000, "large.py", notes := [])
+    assert len(notes) == count
 
 
 def test_a_dependency_that_only_some_code_needs_gets_a_note(runtime_image):
@@ -81,8 +127,8 @@ def test_a_dependency_that_only_some_code_needs_gets_a_note(runtime_image):
 def test_a_package_that_teams_get_elsewhere_stops_only_its_users_trial(runtime_image):
     needs = "import torch\ntorch.zeros(1)"
     assert len(try_imports(library(a=needs, b=""), runtime_image, elsewhere=["torch"])) == 1
-    with pytest.raises(ArchiveError, match="import b"):
-        try_imports(library(a=needs, b="1 / 0"), runtime_image, elsewhere=["torch"])
+    notes = try_imports(library(a=needs, b="1 / 0"), runtime_image, elsewhere=["torch"])
+    assert ["import b" in notes[0], "torch" in notes[1]] == [True, True]
 
 
 def test_a_large_table_is_never_compiled_whole(monkeypatch):

@@ -56,7 +56,7 @@ def main(arguments: Sequence[str], *, program: str) -> int:
 
 
 def _dry_run(options: Options) -> int:
-    read_library(options)
+    _, options = read_library(options)
     download = read_submissions(options)
     check_marks(options, {team.name: team.baseline for team in download.teams})
     doubts = scheme_doubts(options.marks.scheme) if options.marks else []
@@ -79,7 +79,7 @@ def _run(options: Options) -> int:
     for path in options.submissions:
         if not path.exists():  # A typo must not leave a new private folder behind.
             raise RunError(f"{path} does not exist.")
-    _, library = options.rules, read_library(options)  # Both can raise RunError.
+    _, (library, options) = options.rules, read_library(options)  # Both can raise RunError.
     references = read_references(options)
     with claim_folders(options.out.resolve(), options.private_folder) as folder:
         set_up_django(options, folder)

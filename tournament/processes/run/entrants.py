@@ -136,7 +136,7 @@ def tried_layouts() -> list[str]:
 
 
 def try_library(library: Library, startup: float) -> list[str]:
-    """Return notes about the library's imports. Raises RunError if one fails."""
+    """Return notes about the library's imports. Raises RunError if all of them fail."""
     if settings.SANDBOX != "wasm":
         return []
     try:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from pacman_engine.layouts.maze_names import BUILT_IN, Maze, is_maze, other_maze_note
@@ -19,17 +20,21 @@ from tournament.processes.run.options import Options
 _MAX_MODULES = 3
 
 
-def read_library(options: Options) -> Library | None:
-    """Raises RunError if `--library` names something that cannot be a library."""
+def read_library(options: Options) -> tuple[Library | None, Options]:
+    """Return the library, and the options with the notes about it.
+
+    Raises RunError if `--library` names something that cannot be a library.
+    """
     if options.library is None:
-        return None
+        return None, options
     for path in (*options.submissions, options.out, options.private_folder):
         if path.resolve().is_relative_to(options.library.resolve()):
             raise RunError(
                 f"--library: {options.library} includes {path}. Put the library in its own folder."
             )
+    notes = list(options.notes)
     try:
-        return find_library(options.library)
+        return find_library(options.library, notes), replace(options, notes=notes)
     except ArchiveError as error:
         advice = rules_notes(Download(()), options) if error.code == "shadows_api" else []
         raise RunError(" ".join([f"--library: {error}", *advice])) from error

@@ -79,7 +79,7 @@ def run_tournament(
         *advice.rules_notes(download, options, reports),
         *advice.layout_notes(accepted, tried_layouts()),
         *advice.library_notes(reports),
-        *untried,
+        *(note for note in untried if note not in options.notes),
         *references.notes,
     ]
     _list_skipped([*download.skipped, *entrants.skipped], notes, folder)

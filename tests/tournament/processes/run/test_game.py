@@ -55,7 +55,15 @@ def test_a_library_among_the_submissions_is_no_team(files):
     chosen = options("--config", "course/run.toml")
     download = read_submissions(chosen)
     assert ([team.name for team in download.teams], download.skipped) == (["Owls"], ())
-    assert game.read_library(chosen).modules == ["myTeam"]
+    assert game.read_library(chosen)[0].modules == ["myTeam"]
+
+
+def test_what_a_library_leaves_out_is_among_the_runs_notes(files):
+    files.add("Owls")
+    for name, text in (("pyproject.toml", "[project]"), ("plans.py", ""), ("tests/maps.py", "")):
+        files.write(f"lib/{name}", text)
+    _, chosen = game.read_library(options("--library", "lib"))
+    assert "tests/" in " ".join(read_submissions(chosen).warnings)
 
 
 @pytest.mark.parametrize(
