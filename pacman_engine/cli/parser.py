@@ -8,6 +8,7 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import TypeAlias
 
+from pacman_engine.cli.abbreviations import add_option
 from pacman_engine.cli.path_arguments import Paths, typed_path
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
@@ -202,8 +203,13 @@ def _add_play(commands: Commands) -> None:
     parser.add_argument(
         "--logs", action="store_true", help="show the teams' output and how long their moves took"
     )
-    parser.add_argument(
-        "--gif", type=typed_path, metavar="FILE", help="save the match as an animated GIF"
+    add_option(
+        parser,
+        "--gif",
+        shortest="--g",
+        type=typed_path,
+        metavar="FILE",
+        help="save the match as an animated GIF",
     )
     parser.add_argument("--replay", type=typed_path, metavar="FILE", help=_REPLAY)
     add_json_file(parser, "result")
@@ -235,8 +241,10 @@ def _add_check(commands: Commands) -> None:
     )
     parser.add_argument("team", type=typed_path, metavar="TEAM", help=_TEAM)
     add_main(parser, "--main")
-    parser.add_argument(
+    add_option(
+        parser,
         "--layout",
+        shortest="--l",
         action="append",
         default=[],
         type=typed_path,
@@ -358,8 +366,13 @@ def _add_verify(commands: Commands) -> None:
         "result. This needs both teams and the runtime image that the replay names",
     )
     for side in ("red", "blue"):
-        parser.add_argument(
-            f"--{side}", type=typed_path, metavar="TEAM", help=f"the {side} team: {_TEAM}"
+        add_option(
+            parser,
+            f"--{side}",
+            shortest="--b" if side == "blue" else "",
+            type=typed_path,
+            metavar="TEAM",
+            help=f"the {side} team: {_TEAM}",
         )
         add_main(parser, f"--{side}-main")
     parser.add_argument(

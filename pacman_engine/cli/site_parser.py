@@ -9,6 +9,7 @@ import argparse
 from collections.abc import Callable, Sequence
 from itertools import pairwise
 
+from pacman_engine.cli.abbreviations import add_option
 from pacman_engine.cli.files import write_json
 from pacman_engine.cli.path_arguments import typed_path
 from pacman_engine.cli.shared_options import add_main, at_least
@@ -88,8 +89,10 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
         metavar="TEXT",
         help="what changed; only your team and the staff can see this note",
     )
-    parser.add_argument(
+    add_option(
+        parser,
         "--timeout",
+        shortest="--t",
         type=at_least(0),
         default=_TIMEOUT,
         metavar="SECONDS",

@@ -5,13 +5,13 @@ from decimal import Decimal
 import pytest
 
 from tests.tournament.classroom.marks.facts import facts
+from tournament.classroom.course_files.own_layouts import layout_file, spelt_as_own
 from tournament.classroom.course_files.reading import (
     MAX_BYTES,
     TOO_LARGE,
     CourseFile,
     built_in_team,
     decode,
-    layout_file,
     read_course_file,
 )
 from tournament.classroom.marks.document import DocumentError
@@ -61,7 +61,65 @@ def test_a_file_needs_neither_marks_nor_layouts():
 
 def test_all_own_layouts_are_played_if_the_file_lists_no_layouts():
     own = dict.fromkeys(["north", "south"], CORRIDOR)
-    assert read_course_file(own_layouts(*own)) == CourseFile({}, None, own)
+    assert read_course_file(own_layouts(*own)).layouts() == (own, False, [])
+
+
+@pytest.mark.parametrize(
+    ("options", "more", "more_mazes", "played", "is_listed", "notes"),
+    [
+        ("", ["south"], False, ["south"], True, 1),
+        ("", ["meadow"], False, [], True, 1),
+        ("", [], True, ["north", "south"], False, 0),
+        ("layouts = ['north']", ["south"], False, ["north", "south"], True, 0),
+        ("layouts = []", ["north"], False, ["north"], True, 1),
+        ("layouts = []", [], False, [], False, 2),
+        ("layouts = []\nmazes = ' , '", [], False, [], False, 2),
+        ("layouts = []\nmazes = [7]", [], False, [], True, 1),
+        ("layouts = []", [], True, [], True, 1),
+    ],
+)
+def test_the_layouts_are_chosen_from_both_sources(
+    options, more, more_mazes, played, is_listed, notes
+):
+    file = read_course_file(f"{options}\n{own_layouts('north', 'south')}")
+    found = file.layouts(more, more_mazes=more_mazes)
+    assert (found.own, found.is_listed) == (dict.fromkeys(played, CORRIDOR), is_listed)
+    assert len(found.notes) == notes
+    assert all(name in played or name in found.notes[0] for name in file.own_layouts)
+
+
+def test_a_text_that_means_other_layouts_is_an_own_one_only_by_its_exact_name():
+    own, is_other = ["Meadow", "north"], {"meadow", "north", "a, north"}.__contains__
+    assert spelt_as_own("meadow, NORTH", own, is_other) == ["meadow", "north"]
+    assert spelt_as_own("north", own, is_other) == ["north"]
+    assert spelt_as_own("a, north", own, is_other) == ["a, north"]
+
+
+@pytest.mark.parametrize(
+    ("options", "line", "mentioned"),
+    [
+        ("", "draft = '%%'", "draft.lay"),
+        ("", f"{'n' * 500} = ''", f" {'n' * 60}.lay"),
+        ("", f"walled = '''\n{CORRIDOR.replace('.  .', '.%%.')}'''", "walled.lay"),
+        ("", "ranked-by = 'matches'", "ranked-by is below"),
+        ("layouts = ['north']", "rules = 'classic'", "rules is below"),
+        ("layouts = ['north']", "draft = '%%'", "not used: draft"),
+    ],
+    ids=range(6),
+)
+def test_an_unusable_own_layout_that_no_list_names_only_gets_a_note(options, line, mentioned):
+    found = read_course_file(f"{options}\n{own_layouts('north')}{line}").layouts()
+    (note,) = found.notes
+    assert (list(found.own), mentioned in note) == (["north"], True)
+
+
+def test_a_site_names_unknown_keys_and_reads_the_others():
+    unknown = ["lenght", *(f"key-{number}" for number in range(7))]
+    text = "".join(f"{key} = 1\n" for key in ["rounds", *unknown])
+    file = read_course_file(text, for_site=True)
+    assert file.options == {"rounds": 1}
+    assert all(key in " ".join(file.unused_notes("A site", ())) for key in [*unknown, "length?"])
+    assert "length?" in error_of(read_course_file, text)
 
 
 @pytest.mark.parametrize(
@@ -77,8 +135,9 @@ def test_all_own_layouts_are_played_if_the_file_lists_no_layouts():
 def test_the_list_of_layouts_selects_own_layouts_however_it_spells_them(listed, layouts, left_out):
     own = ["North", "a, b", "A, B"]
     found = read_course_file(f"layouts = {listed}\n{own_layouts(*own)}")
-    assert (found.options["layouts"], found.left_out) == (layouts, left_out)
-    assert list(found.own_layouts) == [name for name in own if name in layouts]
+    played, _, (note,) = found.layouts()
+    assert (found.options["layouts"], ", ".join(left_out) in note) == (layouts, True)
+    assert list(played) == [name for name in own if name in layouts]
 
 
 def test_an_own_layout_can_be_read_like_an_uploaded_file():
@@ -86,12 +145,12 @@ def test_an_own_layout_can_be_read_like_an_uploaded_file():
     assert (file.path, file.size, file.read()) == ("north.lay", 2, "é".encode())
 
 
-def test_the_notes_name_every_ignored_key_and_the_layouts_that_are_left_out():
+def test_the_notes_name_every_ignored_key():
     keys = [f"key_{number}" for number in range(12)]
-    file = CourseFile(dict.fromkeys([*keys, "length"]), left_out=("north",))
-    ignored, left_out = file.unused_notes("The site", [*keys, "seed"])
+    file = CourseFile(dict.fromkeys([*keys, "length"]))
+    (ignored,) = file.unused_notes("The site", [*keys, "seed"])
     assert all(one in ignored for one in ("The site", *(key.replace("_", "-") for key in keys)))
-    assert ("length" in ignored, "seed" in ignored, "north" in left_out) == (False, False, True)
+    assert ("length" in ignored, "seed" in ignored) == (False, False)
     assert CourseFile({"length": 4}).unused_notes("The site", keys) == []
 
 
@@ -165,12 +224,11 @@ def test_a_bad_value_in_the_marks_is_reported_with_its_heading_and_key(line):
         (against(" "), "name"),
         (against(7), "name"),
         ("own-layouts = 'north'", "[own-layouts]"),
-        ("[own-layouts]\nnorth = '%%'", "north.lay"),
         ("[own-layouts]\nnorth = 5", "north.lay"),
-        (f"[own-layouts]\n{'n' * 500} = ''", f" {'n' * 60}.lay"),
+        (f"[own-layouts]\n{'n' * 500} = 5", f" {'n' * 60}.lay"),
         (own_layouts("north") + "move-limit = 2", "move-limit is below"),
     ],
-    ids=range(8),
+    ids=range(7),
 )
 def test_a_mistake_is_reported_with_its_location(text, mentioned):
     assert mentioned in error_of(read_course_file, text)

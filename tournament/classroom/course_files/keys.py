@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from tournament.classroom.marks.document import DocumentError, hyphenated
+from tournament.core.plurals import listed
 from tournament.domain.tournaments.settings_table import SETTING_OPTIONS, SETTINGS, Kind
 
 from .syntax import WINDOWS_PATH
@@ -24,20 +25,25 @@ KEYS = {*FILE_SETTINGS, *RUN_ONLY, "baselines", "library"}
 LIST_KEYS = ("submissions", "baselines", "layouts", "references", "exclude", "main", "mazes")
 PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts", "library", "references")
 _SWITCHES = {*_RUN_SWITCHES, *(k for k, one in FILE_SETTINGS.items() if one.kind is Kind.SWITCH)}
+_HEADING = "Remove the heading [{}]. Options belong at the top of the file."
+_MAX_EXPLAINED = 5
 
 
-def with_underscores(document: Mapping[str, Any]) -> dict[str, Any]:
+def with_underscores(document: Mapping[str, Any], notes: list[str]) -> dict[str, Any]:
     found: dict[str, Any] = {}
     for key, value in document.items():
         if key.replace("-", "_") in found:
-            raise DocumentError(f"{hyphenated(key)} is given twice, with - and with _.")
+            notes.append(f"{hyphenated(key)[:60]} is given twice. The last one is used.")
         found[key.replace("-", "_")] = value
     return found
 
 
-def read_options(options: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the options, with a list of texts for each of `LIST_KEYS`. Raises DocumentError."""
-    found = {}
+def read_options(options: Mapping[str, Any], notes: list[str], *, for_site: bool) -> dict[str, Any]:
+    """Return the options, with a list of texts for each of `LIST_KEYS`. Raises DocumentError.
+
+    A site previews an import, so it only notes an unknown key. It does not read the keys of `run`.
+    """
+    found, unknown = {}, []
     for key, given in options.items():
         name, value = key, given
         if key == "no_gifs" and isinstance(given, bool):
@@ -45,19 +51,35 @@ def read_options(options: Mapping[str, Any]) -> dict[str, Any]:
         elif key == "main" and isinstance(given, dict):
             value = [f"{team}={file}" for team, file in given.items()]
         values = value if isinstance(value, list) else [value]
-        _check(name, value, values)
-        found[name] = list(map(str, values)) if name in LIST_KEYS else value
+        if name not in KEYS:
+            unknown.append(name)
+        elif for_site and name in (*RUN_ONLY, "library"):
+            found[name] = value
+        else:
+            _check(name, value, values, has_paths=name in PATH_KEYS and not for_site)
+            found[name] = list(map(str, values)) if name in LIST_KEYS else value
+    problems = [_unknown(key, options[key]) for key in unknown[:_MAX_EXPLAINED]]
+    if problems and not for_site:
+        raise DocumentError(problems[0])
+    notes += problems
+    if rest := [hyphenated(key)[:60] for key in unknown[_MAX_EXPLAINED:]]:
+        notes.append(f"These are no options either: {listed(rest)}.")
     return found
 
 
-def _check(key: str, value: Any, values: list[Any]) -> None:
+def _unknown(key: str, value: Any) -> str:
     shown = hyphenated(key)[:60]
     if isinstance(value, dict):
-        raise DocumentError(f"Remove the heading [{shown}]. Options belong at the top of the file.")
-    if key not in KEYS:
-        similar = difflib.get_close_matches(key[:60].lower(), KEYS, 1)
-        advice = "".join(f" Did you mean {hyphenated(one)}?" for one in similar)
-        raise DocumentError(f"There is no option named {shown}.{advice}")
+        return _HEADING.format(shown)
+    similar = difflib.get_close_matches(key[:60].lower(), KEYS, 1)
+    advice = "".join(f" Did you mean {hyphenated(one)}?" for one in similar)
+    return f"There is no option named {shown}.{advice}"
+
+
+def _check(key: str, value: Any, values: list[Any], *, has_paths: bool) -> None:
+    shown = hyphenated(key)
+    if isinstance(value, dict):
+        raise DocumentError(_HEADING.format(shown))
     if (key in _SWITCHES) != isinstance(value, bool):
         raise DocumentError(f"{shown} must {'' if key in _SWITCHES else 'not '}be true or false.")
     if isinstance(value, list) and key not in LIST_KEYS:
@@ -67,7 +89,7 @@ def _check(key: str, value: Any, values: list[Any]) -> None:
             raise DocumentError(f'{shown} must be a plain list, such as ["a", "b"].')
         if "\0" in str(one):
             raise DocumentError(f"{shown} must not contain a null character.")
-        if key in PATH_KEYS and re.search(r"[\b\t\n\f\r]", str(one)):  # as in "course\teams"
+        if has_paths and re.search(r"[\b\t\n\f\r]", str(one)):  # as in "course\teams"
             raise DocumentError(
                 f"{shown} has a backslash that TOML reads as an escape. {WINDOWS_PATH}"
             )

@@ -5,14 +5,11 @@ The caller validates the settings' values, and finds the baselines by name.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from pacman_engine.agents import team_names
-from pacman_engine.layout import LayoutError
-from pacman_engine.layouts.files import read_like_original
-from pacman_engine.teams.upload.unzip import Member
 from tournament.classroom.marks.document import (
     DocumentError,
     hyphenated,
@@ -26,7 +23,8 @@ from tournament.classroom.marks.scheme import MAX_BEST_RUNS, Scheme
 from tournament.core.plurals import listed
 from tournament.domain.accounts.names import same_name_key
 
-from .keys import KEYS, read_options, with_underscores
+from .keys import read_options, with_underscores
+from .own_layouts import LayoutChoice, choose_layouts, read_own_layouts, spelt_as_own
 from .syntax import parse_toml
 
 MAX_BYTES = 100_000
@@ -61,21 +59,26 @@ class FileMarks:
 class CourseFile:
     """`options` is what `read_options` returns, and `own_layouts` has texts by name.
 
-    All of `own_layouts` are to be played. Those that the list of layouts omits are `left_out`.
+    `notes` name the mistakes that do not stop the file from being used.
     """
 
     options: dict[str, Any]
     marks: FileMarks | None = None
     own_layouts: dict[str, str] = field(default_factory=dict)
-    left_out: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
+
+    def layouts(self, more: Sequence[str] = (), *, more_mazes: bool = False) -> LayoutChoice:
+        """Return what is played if another source adds `more` layouts, or mazes, to the file's."""
+        has_list = "layouts" in self.options or more
+        named = [*self.options.get("layouts", ()), *more] if has_list else None
+        has_mazes = more_mazes or any(one.strip(" ,") for one in self.options.get("mazes", ()))
+        return choose_layouts(self.own_layouts, named, has_mazes=has_mazes)
 
     def unused_notes(self, user: str, keys: Collection[str]) -> list[str]:
-        """Name everything in the file that has no effect, if `user` ignores the `keys`."""
-        notes = []
+        """Name every option in the file that has no effect, if `user` ignores the `keys`."""
+        notes = list(self.notes)
         if unused := [hyphenated(key) for key in self.options if key in keys]:
             notes.append(f"{user} does not use {listed(unused, len(unused))}.")
-        if self.left_out:
-            notes.append(f"Not in the list of layouts, and so not used: {listed(self.left_out)}.")
         return notes
 
 
@@ -89,11 +92,6 @@ def built_in_team(text: str) -> str | None:
     return next((name for name in team_names() if name_key(name) == name_key(text)), None)
 
 
-def layout_file(name: str, text: str) -> Member:
-    data = text.encode()
-    return Member(f"{name}.lay", len(data), lambda: data)
-
-
 def decode(data: bytes) -> str:
     if len(data) > MAX_BYTES:
         raise DocumentError(TOO_LARGE)
@@ -103,44 +101,19 @@ def decode(data: bytes) -> str:
         raise DocumentError("The file cannot be read. Save it as UTF-8.") from error
 
 
-def read_course_file(text: str) -> CourseFile:
+def read_course_file(text: str, *, for_site: bool = False) -> CourseFile:
     """Raises DocumentError."""
-    document = with_underscores(parse_toml(text))
-    own = _read_own_layouts(document.pop("own_layouts", {}))
+    notes: list[str] = []
+    document = with_underscores(parse_toml(text), notes)
+    own = read_own_layouts(document.pop("own_layouts", {}))
     try:
         marks = _read_marks(document.pop("marks")) if "marks" in document else None
     except DocumentError as error:
         raise DocumentError(f"[marks]: {error}") from error
-    options = read_options(document)
+    options = read_options(document, notes, for_site=for_site)
     if "layouts" in options:
-        options["layouts"] = [name for text in options["layouts"] for name in _with_own(text, own)]
-    used = {name: text for name, text in own.items() if name in options.get("layouts", own)}
-    return CourseFile(options, marks, used, tuple(name for name in own if name not in used))
-
-
-def _read_own_layouts(table: Any) -> dict[str, str]:
-    """Check every layout, because TOML also puts an option at the file's end into this table."""
-    if not isinstance(table, dict):
-        raise DocumentError("Under [own-layouts], give each layout's text under its name.")
-    for name, text in table.items():
-        try:
-            read_like_original(text.encode() if isinstance(text, str) else b"")
-        except LayoutError as error:
-            if name.replace("-", "_") in KEYS:
-                message = f"{name} is below [own-layouts]. Move it to the top of the file."
-                raise DocumentError(message) from error
-            raise DocumentError(f"[own-layouts]: {name[:60]}.lay: {error}") from error
-    return table
-
-
-def _with_own(value: str, own: Collection[str]) -> list[str]:
-    """Spell own layouts as their table does. Other values stay whole, as they may be paths."""
-    spelling = {same_name_key(name): name for name in own} | {name: name for name in own}
-    for parts in ([value], [part.strip() for part in value.split(",")]):
-        found = [spelling.get(part) or spelling.get(same_name_key(part)) for part in parts]
-        if any(found):
-            return [name or part for name, part in zip(found, parts, strict=True)]
-    return [value]
+        options["layouts"] = [name for one in options["layouts"] for name in spelt_as_own(one, own)]
+    return CourseFile(options, marks, own, tuple(notes))
 
 
 def _read_marks(document: Any) -> FileMarks:

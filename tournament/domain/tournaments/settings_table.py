@@ -106,12 +106,16 @@ class ApiKey:
 
 @dataclass(frozen=True)
 class Flag:
-    """A setting as an option of `run`. `choices` narrows those of the setting."""
+    """A setting as an option of `run`. `choices` narrows those of the setting.
+
+    `shortest` is an abbreviation that a release accepted, and that a later option would take away.
+    """
 
     option: str
     help: str
     metavar: str | None = None
     choices: tuple[str, ...] = ()
+    shortest: str = ""
 
 
 @dataclass(frozen=True)
@@ -305,7 +309,8 @@ _TABLE = (
         "mazes", Kind.SEEDS, Section.GAME, "Random mazes",
         "Seeds, such as 7, 42. Each generates one extra layout.",
         api=ApiKey("maze_seeds", "Each seed generates one extra layout, in the `maze_dialect`."),
-        flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS"),
+        flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS",
+                  shortest="--ma"),
     ),
     Setting(
         "maze_dialect", Kind.CHOICE, Section.GAME, "Maze generator",
@@ -363,7 +368,7 @@ _TABLE = (
         "The time allowed for all of an agent's moves in a match.",
         default=_LIMITS.total, range=(0.01, 3600),
         api=ApiKey("total", "The time for all moves of a match."),
-        flag=Flag("total_limit", "time for all moves of a match", "SECONDS"),
+        flag=Flag("total_limit", "time for all moves of a match", "SECONDS", shortest="--to"),
     ),
     Setting(
         "results", Kind.CHOICE, Section.MAIN, "Results",

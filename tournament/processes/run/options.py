@@ -10,10 +10,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
 
+from pacman_engine.cli.abbreviations import add_option
+from pacman_engine.layout import layout_names
 from pacman_engine.rules import Rules, UnknownRules
 from tournament.classroom.course_files.keys import LIST_KEYS, PATH_KEYS, SITE_ONLY
+from tournament.classroom.course_files.own_layouts import spelt_as_own
 from tournament.classroom.course_files.reading import (
     MAX_BYTES,
+    CourseFile,
     FileMarks,
     built_in_team,
     decode,
@@ -47,8 +51,8 @@ _HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
 class Options:
     """The parsed options. `settings` has those in `SETTING_OPTIONS`, not yet validated.
 
-    `saved_exclude` is the part of `exclude` that comes from the TOML file. `notes` name the parts
-    of that file that a run does not use.
+    `saved_exclude` is the part of `exclude` that comes from the TOML file. `own_layouts` are those
+    of its layouts that are played, and `notes` name the parts of it that a run does not use.
     """
 
     submissions: Sequence[Path] = ()
@@ -116,13 +120,14 @@ def build_parser(program: str) -> argparse.ArgumentParser:
 
 
 def _add_file_options(parser: argparse.ArgumentParser) -> None:
-    add = parser.add_argument
+    add = partial(add_option, parser)
     add("submissions", nargs="*", type=_path, metavar="PATH",
         help="a download from a learning platform, or a folder or archive of teams")  # fmt: skip
     add("--out", type=_path, metavar="DIR", help="folder for the public report (default: results)")
     add("--private", type=_path, metavar="DIR",
         help="folder for code, logs and the database (default: OUT-private)")  # fmt: skip
-    add("--config", type=_path, metavar="FILE", help="TOML file with options and marks")
+    add("--config", shortest="--c", type=_path, metavar="FILE",
+        help="TOML file with options and marks")  # fmt: skip
     add("--baselines", action="append", metavar="PATH|NAME",
         help="a folder of baselines, one team, or a built-in team; can be repeated")  # fmt: skip
     add("--references", action="append", type=_path, metavar="PATH",
@@ -134,7 +139,8 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
         help="leave out submissions that the download marks as late")  # fmt: skip
     add("--gifs", action=argparse.BooleanOptionalAction,
         help="render one GIF per pairing after the standings (default: yes)")  # fmt: skip
-    add("--dry-run", action="store_true", help="list the submissions; play and write nothing")
+    add("--dry-run", shortest="--d", action="store_true",
+        help="list the submissions; play and write nothing")  # fmt: skip
     add("--check-only", action="store_true",
         help="check the submissions and estimate the full run, but play no pairings")  # fmt: skip
     add("--json", action="store_true", help="print the list of --dry-run as JSON")
@@ -146,7 +152,8 @@ def _add_setting_options(group: argparse._ArgumentGroup, section: Section) -> No
         # The few settings of the form's other sections are listed with the format.
         own = setting.section if setting.section in _HEADED_SECTIONS else Section.FORMAT
         if setting.flag and own is section:
-            group.add_argument(flag(setting.flag.option), **_argument(setting, setting.flag))
+            details = _argument(setting, setting.flag)
+            add_option(group, flag(setting.flag.option), shortest=setting.flag.shortest, **details)
 
 
 def _argument(setting: Setting, option: Flag) -> dict[str, Any]:
@@ -210,7 +217,7 @@ def parse_options(arguments: Sequence[str], program: str) -> Options:
     """
     given = _parse(arguments, program)
     if config := given.pop("config", None):
-        given = _combined(_read_config(config, program), given)
+        given = _combined(*_read_config(config, program), given)
     settings = {one.name: given.pop(key) for key, one in SETTING_OPTIONS.items() if key in given}
     options = Options(**given, settings=_DEFAULTS | settings)
     if not options.submissions:
@@ -225,15 +232,27 @@ def parse_options(arguments: Sequence[str], program: str) -> Options:
     return options
 
 
-def _combined(saved: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
+def _combined(file: CourseFile, saved: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
     """Join the lists of both sources. Paths of submissions replace the saved ones instead.
 
     Otherwise, this week's download would play together with last week's.
     """
-    options = {**saved, **given, "saved_exclude": saved.get("exclude", ())}
+    own = file.own_layouts
+    more = [name for one in given.get("layouts", ()) for name in spelt_as_own(one, own, _is_layout)]
+    layouts = file.layouts(more, more_mazes=bool(given.get("mazes")))
+    if layouts.is_listed:
+        given = given | {"layouts": more}
+    options = {**saved, **given, "saved_exclude": saved.get("exclude", ()), "marks": file.marks}
+    options["own_layouts"] = layouts.own
+    options["notes"] = [*file.unused_notes("A run", SITE_ONLY), *layouts.notes]
     for key in saved.keys() & given.keys() & set(LIST_KEYS) - {"submissions"}:
         options[key] = f"{saved[key]},{given[key]}" if key == "mazes" else saved[key] + given[key]
     return options
+
+
+def _is_layout(text: str) -> bool:
+    """Return True if the text means layouts even without a course file."""
+    return text.lower() in layout_names() or os.path.exists(text)
 
 
 def _parse(arguments: Sequence[str], program: str) -> dict[str, Any]:
@@ -241,8 +260,8 @@ def _parse(arguments: Sequence[str], program: str) -> dict[str, Any]:
     return {name: value for name, value in given.items() if value != []}
 
 
-def _read_config(path: Path, program: str) -> dict[str, Any]:
-    """Return the options in a TOML file. Its relative paths start at the file's own folder."""
+def _read_config(path: Path, program: str) -> tuple[CourseFile, dict[str, Any]]:
+    """Return a TOML file and its options. Its relative paths start at the file's own folder."""
     try:
         with path.open("rb") as opened:
             file = read_course_file(decode(opened.read(MAX_BYTES + 1)))
@@ -253,8 +272,7 @@ def _read_config(path: Path, program: str) -> dict[str, Any]:
             if key not in SITE_ONLY
             for argument in _as_arguments(key, value, folder, file.own_layouts)
         ]
-        rest = {"marks": file.marks, "own_layouts": file.own_layouts}
-        return _parse(arguments, program) | rest | {"notes": file.unused_notes("A run", SITE_ONLY)}
+        return file, _parse(arguments, program)
     except OSError as error:
         raise RunError(f"Cannot read {path}: {error.strerror}.") from error
     except (DocumentError, RunError) as error:
@@ -267,7 +285,7 @@ def _as_arguments(key: str, value: Any, folder: Path, own_layouts: Container[str
     if isinstance(value, bool):
         if value or key in ("gifs", "skip_late") or key in SETTING_OPTIONS:
             yield flag(key if value else f"no_{key}")
-    elif key == "mazes" or (key == "layouts" and not values):
+    elif key == "mazes":
         yield f"{flag(key)}={','.join(values)}"
     elif key in PATH_KEYS:
         for text in map(str, values):

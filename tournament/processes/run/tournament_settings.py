@@ -14,7 +14,7 @@ from pacman_engine.layout import layout_names
 from pacman_engine.layouts.maze_names import is_maze
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.unzip import Member
-from tournament.classroom.course_files.reading import layout_file
+from tournament.classroom.course_files.own_layouts import layout_file
 from tournament.core.plurals import listed
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.courses.enrolment import lock

@@ -14,12 +14,8 @@ from pacman_engine.teams.upload.archive import builtin_team
 from pacman_engine.trials.ladder import label
 from tournament.classroom.course_files.baseline_names import file_names
 from tournament.classroom.course_files.keys import FILE_SETTINGS, RUN_ONLY
-from tournament.classroom.course_files.reading import (
-    CourseFile,
-    built_in_team,
-    layout_file,
-    name_key,
-)
+from tournament.classroom.course_files.own_layouts import layout_file
+from tournament.classroom.course_files.reading import CourseFile, built_in_team, name_key
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts.description import describe_parts
 from tournament.classroom.marks.document import DocumentError, hyphenated
@@ -73,14 +69,16 @@ def import_file(file: CourseFile, *, course: Course, actor: User, is_preview: bo
     texts = {name: options[option] for name, option in _OPTIONS.items() if option in options}
     if options.get("library"):
         done.warnings.append("The file names a library. Upload it on the page of the game.")
-    if not (texts or file.marks or file.own_layouts):
-        raise DocumentError("The file describes neither a game nor marks.")
-    done.warnings += file.unused_notes("A site", RUN_ONLY)
+    layouts = file.layouts()
+    if not (texts or file.marks or layouts.own):
+        reasons = ["The file describes neither a game nor marks.", *file.notes, *layouts.notes]
+        raise DocumentError(" ".join(reasons))
+    done.warnings += [*file.unused_notes("A site", RUN_ONLY), *layouts.notes]
     try:
         course = lock(course)
-        own = _add_layouts(file, course, done)
-        if "layouts" in texts:
-            texts["layouts"] = _layouts(texts["layouts"], own, course)
+        own, named = _add_layouts(layouts.own, course, done), texts.pop("layouts", [])
+        if layouts.is_listed:
+            texts["layouts"] = _layouts(named, own, course)
         given = _validated(texts, course)
         game = validate_game(given, _usual_choices(course))
         done.change = change_game(course, actor, announces=False, **game)
@@ -114,10 +112,10 @@ def _validated(texts: dict[str, Any], course: Course) -> dict[str, Any]:
     return given
 
 
-def _add_layouts(file: CourseFile, course: Course, done: Imported) -> dict[str, str]:
+def _add_layouts(own: dict[str, str], course: Course, done: Imported) -> dict[str, str]:
     """Return the course's name for each of the file's own layouts."""
     names = {}
-    for name, text in file.own_layouts.items():
+    for name, text in own.items():
         # An author's row would be locked too early for `change_game`.
         batch = add_layouts([layout_file(name, text)], actor=None, course=course)
         if not batch.names:

@@ -46,7 +46,7 @@ def upload(request: SignedInRequest) -> HttpResponse:
     course, is_preview = course_of(request), "text" not in request.POST
     try:
         text = decode(_uploaded(request) if is_preview else _confirmed(request))
-        file = read_course_file(text)
+        file = read_course_file(text, for_site=True)
         done = import_file(file, course=course, actor=request.user, is_preview=is_preview)
     except DocumentError as error:
         return _refuse(request, f"Nothing was imported. {error}")

@@ -107,10 +107,11 @@ def test_a_late_window_and_many_rounds_survive_an_export(staff, in_run):
     [
         (NORTH, {"north", *layout_names()}),
         (f'layouts = "Meadow, North"\n{NORTH}', {"north", "meadow"}),
+        (f"layouts = []\n{NORTH}", set(layout_names())),
         ('layouts = []\nmazes = [53]\nmaze-dialect = "PY2"', {"RANDOM53-py2"}),
         ('layouts = ["RANDOM5", "RANDOM5-py2"]\nmaze-dialect = "py2"', {"RANDOM5", "RANDOM5-py2"}),
     ],
-    ids=range(4),
+    ids=range(5),
 )
 def test_both_play_the_same_layouts(staff, course, in_run, text, layouts):
     import_file(staff, text)
@@ -142,14 +143,40 @@ def test_every_option_of_run_is_a_key():
 @pytest.mark.parametrize(
     ("text", "mentioned"),
     [
-        ("lenght = 600", "Did you mean length"),
-        ("move-limit = 1\nmove_limit = 1", "twice"),
+        ("move-limit = 1\nmove_limit = 2", "twice"),
         (f'{NORTH}rules = "full-sight"', "rules is below"),
-        (f"{NORTH}length = 600", "length is below"),
-        ("[own-layouts]\nunused = '%%'", "unused"),
-        ('out = "course\\teams"', "forward slashes"),
+        ("length = 600\n[own-layouts]\nunused = '%%'", "unused"),
+        ("layouts = []", "empty"),
     ],
-    ids=range(6),
+    ids=range(4),
+)
+def test_both_warn_of_a_mistake_that_a_release_accepted(staff, in_run, text, mentioned):
+    (warning,) = preview(staff, text).context["done"].warnings
+    assert (mentioned in warning, list(in_run(text).notes)) == (True, [warning])
+
+
+@pytest.mark.parametrize(
+    ("line", "mentioned"),
+    [("lenght = 600", "Did you mean length"), ("[upload]", "heading"), ("gifs = 'no'", "gifs")],
+)
+def test_a_site_only_warns_of_keys_that_it_does_not_read(staff, course, in_run, line, mentioned):
+    text = f"length = 400\n{line}"
+    (warning,) = preview(staff, text).context["done"].warnings
+    import_file(staff, text)
+    assert (mentioned in warning, game_of(course).length) == (True, 400)
+    with pytest.raises(RunError, match=mentioned):
+        in_run(text)
+
+
+def test_run_refuses_a_path_with_an_escape(in_run):
+    with pytest.raises(RunError, match="forward slashes"):
+        in_run('out = "course\\teams"')
+
+
+@pytest.mark.parametrize(
+    ("text", "mentioned"),
+    [("lenght = 600", "Did you mean length"), (f"{NORTH}length = 600", "length is below")],
+    ids=range(2),
 )
 def test_both_refuse_a_mistake_with_the_same_words(staff, in_run, text, mentioned):
     (message,) = preview(staff, text).context["messages"]

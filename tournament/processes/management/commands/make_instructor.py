@@ -10,6 +10,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 
+from pacman_engine.cli.abbreviations import add_option
 from tournament.classroom.accounts import UnknownPerson, make_instructor
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
@@ -21,8 +22,10 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("name", nargs="+", help="username or email address")
-        parser.add_argument(
+        add_option(
+            parser,
             "--course",
+            shortest="--c",
             metavar="SLUG",
             help="the course, as named in its URL (default: the oldest unarchived course)",
         )
