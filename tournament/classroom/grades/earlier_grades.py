@@ -14,6 +14,7 @@ from .basis import Basis
 from .calculation import runs_revealed_by, source_tournaments
 from .comparison import stored_grades
 from .comparison.steps import earlier_basis
+from .explanations import Kind
 from .models import Grade, Grading
 from .rules import Mark
 
@@ -52,5 +53,12 @@ def _basis(old: Mark, now: Basis, runs: Collection[int]) -> Basis | None:
             return None
         changed = (run for run in runs if run not in facts or present.get(run) != marks.get(run))
         facts |= {run: recorded.runs[run] for run in changed}
-    basis = Basis(facts, now.best)
+    basis = Basis(facts, _best(old, now, len(facts)))
     return basis if facts and basis.result(old.most) == old.result else None
+
+
+def _best(old: Mark, now: Basis, runs: int) -> int:
+    """The setting may have changed since. The outline has a heading for each run that counted."""
+    lines = (old.result_explanation or old.explanation).lines
+    counted = sum(line.kind is Kind.RUN for line in lines)
+    return counted if 0 < counted < runs else max(counted, now.best)
