@@ -68,11 +68,9 @@ def _checked(sha256: str, given: str) -> Library:
     from pacman_engine.teams.upload.library_upload import find_library_with_hash
 
     library = given_library(given)
-    if (
-        found := library
-        if library.sha256 == sha256
-        else find_library_with_hash(Path(given), sha256)
-    ):
+    if library.sha256 == sha256:
+        return library
+    if found := find_library_with_hash(Path(given), sha256):
         return found
     raise UsageError(
         f"{given} is not the library with which the match was played. It has the SHA-256 "

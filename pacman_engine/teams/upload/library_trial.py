@@ -29,6 +29,7 @@ if TYPE_CHECKING:
 
 MIN_IMPORT_SECONDS = 5.0
 _MAX_RESTARTS, _TIMEOUT_COST = 20, 10  # These end a trial after twenty errors or two timeouts.
+_NEEDS_A_MODULE = "A library needs a module that can be imported, even an empty one beside data."
 _MAIN = "library-trial.py"  # No module can have this name.
 _MARK = "library-trial imports"
 _COMPILE_SECONDS = 30.0
@@ -52,7 +53,8 @@ def try_imports(
     if failures and not any(_is_module(library, name) for name in others):
         inner = [module for name in others for module in _modules_in(library, name)]
         if len(trial.run(inner)) == len(inner):
-            raise ArchiveError("import", next(iter(failures.values())))
+            first = next(iter(failures.values()))
+            raise ArchiveError("import", f"{first} {_NEEDS_A_MODULE}")
     forfeits = "A team that imports it forfeits."
     return [*(f"{failure} {forfeits}" for failure in failures.values()), *trial.notes]
 
