@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from copy import copy
+from datetime import date
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -45,18 +46,27 @@ def _version(grading: Grading, values: list[object]) -> str:
 
 
 @transaction.atomic
-def save(*, grading: Grading, seen: str = "", regrade: bool = False, **fields: object) -> None:
+def save(
+    *,
+    grading: Grading,
+    seen: str = "",
+    regrade: bool = False,
+    regrade_from: date | None = None,
+    **fields: object,
+) -> None:
     """Create or update a grading scheme. Grades that were already published do not change.
 
-    The runs of a series that have started keep their terms, unless you pass `regrade`. Teams are
-    notified of a change.
+    The runs of a series that have started keep their terms, except those on or after the day
+    `regrade_from`. Without that day, `regrade` means all runs. Teams are notified of a change.
 
     `seen` is the scheme's `version_of` when its form was opened. Raises EditConflict if it is given
     and the scheme has changed since.
     """
     lock(grading.course_id)
     stored = _unchanged(grading, seen, fields) if grading.pk else None
-    after = edited(stored, fields, regrade=regrade) if stored else grading
+    after = (
+        edited(stored, fields, regrade=regrade, regrade_from=regrade_from) if stored else grading
+    )
     if stored:
         fields["earlier_terms"] = after.earlier_terms
     elif grading.weight is None:
@@ -76,7 +86,13 @@ def save(*, grading: Grading, seen: str = "", regrade: bool = False, **fields: o
         announce_change(stored, after)
 
 
-def edited(stored: Grading, fields: Mapping[str, object], *, regrade: bool) -> Grading:
+def edited(
+    stored: Grading,
+    fields: Mapping[str, object],
+    *,
+    regrade: bool = False,
+    regrade_from: date | None = None,
+) -> Grading:
     """Return the scheme as `save` would store it.
 
     A tournament that runs once has no next run, so new terms apply to it at once.
@@ -85,12 +101,14 @@ def edited(stored: Grading, fields: Mapping[str, object], *, regrade: bool) -> G
     for name, value in fields.items():
         setattr(new, name, value)
     before, after = document_of(vars(stored)), document_of(vars(new))
-    if regrade or (new.series_id, new.tournament_id) != (stored.series_id, stored.tournament_id):
+    has_moved = (new.series_id, new.tournament_id) != (stored.series_id, stored.tournament_id)
+    if has_moved or (regrade and not regrade_from):
         new.earlier_terms = None
     elif new.series_id:
-        started = started_runs(new).values_list("pk", flat=True)
-        new.earlier_terms = with_runs_kept(stored.earlier_terms, before, after, started)
-    elif before != after:
+        earlier = started_runs(new).filter(night__lt=regrade_from or date.max)
+        kept = earlier.values_list("pk", flat=True)
+        new.earlier_terms = with_runs_kept(stored.earlier_terms, before, after, kept)
+    elif regrade_from or before != after:
         new.earlier_terms = None
     return new
 

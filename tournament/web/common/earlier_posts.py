@@ -74,5 +74,13 @@ def grading_settings(posted: Mapping[str, Any], stored: Mapping[str, Any]) -> di
     return {name: stored[name] for name in newer if name not in posted}
 
 
+def regrading(posted: Any, first_run: str) -> Any:
+    """Translate the box that regraded all runs into the first run, unless a run is chosen."""
+    data = posted.copy()
+    if _is_ticked(posted, "regrade") and not posted.get("regrade_from"):
+        data["regrade_from"] = first_run
+    return data
+
+
 def _is_ticked(data: Mapping[str, Any], name: str) -> bool:
     return bool(forms.CheckboxInput().value_from_datadict(data, MultiValueDict(), name))

@@ -1,35 +1,14 @@
-"""The editor's text about earlier runs, and its list of what regrading them would do."""
+"""The editor's list of what regrading earlier runs would do."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
-from tournament.classroom.grades import schemes
 from tournament.classroom.grades.comparison.regrade import Effect, Row
-from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts.description import runs_phrase
 from tournament.core.plurals import counted
 from tournament.web.release.reasons import shortened
 
 MAX_ROWS = 25  # keeps the page under 150 kB
-_EXACT = (
-    "This tournament started while shares were not yet rounded, so two thirds fall short of 66.67%."
-    " They will be rounded if you change the marks or regrade."
-)
-
-
-def earlier_runs_note(grading: Grading) -> str:
-    """Return what saving does to the runs that have started, or "" if it needs no choice."""
-    if not (grading.pk and grading.series):
-        return _EXACT if grading.earlier_terms else ""
-    days = [run.night for run in schemes.started_runs(grading) if run.night]
-    if not days:
-        return ""
-    later = "New marks apply from the next run." if grading.series.next_at else "No run is left."
-    return (
-        f"{later} The marks and the late penalty of {runs_phrase(days)} stay as they are. If the"
-        " maximum changes, each run keeps its percentage."
-    )
 
 
 @dataclass(frozen=True)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cached_property
+from datetime import date
 from typing import Any
 
 from django import forms
@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.urls import reverse
 
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.schemes import version_of
+from tournament.classroom.grades.schemes import started_runs, version_of
 from tournament.classroom.series.models import Series
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.tournaments.models import Tournament
@@ -18,7 +18,6 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common import earlier_posts
 
 from .marks_form import RUN_FIELDS, MarksForm
-from .regrade_card import earlier_runs_note
 
 Source = Tournament | Series | None
 
@@ -33,8 +32,9 @@ class GradingForm(MarksForm):
     seen = forms.CharField(widget=forms.HiddenInput, required=False)
     name = forms.CharField(label="Name in the gradebook", max_length=60)
     regrade = forms.BooleanField(
-        label="Also regrade earlier runs",
-        help_text="You will see the effect before anything is saved.",
+        label="Regrade with rounded shares",
+        help_text="This tournament started while shares were not yet rounded, so two thirds fall"
+        " short of 66.67%. Any change of the marks rounds them too.",
         required=False,
     )
 
@@ -42,10 +42,22 @@ class GradingForm(MarksForm):
         super().__init__(data, grading=grading)
         self.initial["seen"] = version_of(grading) if grading.pk else ""
         self._add_source_field()
+        self._add_first_run_field()
 
-    @cached_property
-    def earlier_runs_note(self) -> str:
-        return earlier_runs_note(self.grading)
+    @property
+    def has_exact_shares(self) -> bool:
+        return bool(self.grading.tournament_id and self.grading.earlier_terms)
+
+    @property
+    def first_regraded_day(self) -> date | None:
+        """The `regrade_from` of a valid form. The first graded run stands for all runs.
+
+        The same edit may move the first graded day, and so add runs that were not offered.
+        """
+        data = self.cleaned_data
+        if day := data.get("regrade_from"):
+            return date.min if day == self._started_days[0] else day
+        return date.min if data["regrade"] and self.grading.pk else None
 
     @property
     def window_url(self) -> str:
@@ -83,6 +95,26 @@ class GradingForm(MarksForm):
         if not groups["Repeating tournaments"] or (grading.published_at and not grading.series):
             for name in RUN_FIELDS:
                 del self.fields[name]
+
+    def _add_first_run_field(self) -> None:
+        grading = self.grading
+        runs = started_runs(grading) if grading.pk and grading.series_id else ()
+        self._started_days = days = [run.night for run in runs if run.night and grading.is_for(run)]
+        if not (days and grading.series):
+            return
+        choices = [("", "the next run" if grading.series.next_at else "no run (none is left)")]
+        choices += [(str(day), f"the run of {day:%-d %b}") for day in reversed(days)]
+        self.fields["regrade_from"] = forms.TypedChoiceField(
+            label="Apply from",
+            help_text="Earlier runs keep their parts and their late penalty.",
+            choices=choices,
+            coerce=date.fromisoformat,
+            empty_value=None,
+            required=False,
+            error_messages={"invalid_choice": "This run is no longer graded. Choose another."},
+        )
+        if self.is_bound:
+            self.data = earlier_posts.regrading(self.data, str(days[0]))
 
     def uses_runs(self) -> bool:
         return not isinstance(self.source, Tournament)

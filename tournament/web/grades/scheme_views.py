@@ -99,15 +99,15 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
         form.errors.clear()
     status = 422 if form.errors else 200
     is_saved = form.is_valid() and not is_preview
-    regrade = bool(is_saved and grading.pk and form.cleaned_data["regrade"])
-    effect = effect_of(grading, form.settings) if regrade else None
+    since = form.first_regraded_day if is_saved else None
+    effect = effect_of(grading, form.settings, since) if since else None
     context["regrade"] = None
     if effect and effect.digest != request.POST.get("effect"):
         context["regrade"] = RegradeCard(effect)
     elif is_saved:
         seen, before = form.cleaned_data["seen"], grading.terms
         try:
-            schemes.save(grading=grading, seen=seen, regrade=regrade, **form.settings)
+            schemes.save(grading=grading, seen=seen, regrade_from=since, **form.settings)
         except EditConflict as conflict:
             # The form keeps the user's input, and the next save replaces the version shown.
             grading, data = get_grading(grading.pk), request.POST.copy()
@@ -118,10 +118,10 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
             messages.error(request, str(refusal))
         else:
             text = f"Marks saved. The maximum is {format_number(grading.most)}."
-            if regrade:
-                text += " The earlier runs were regraded."
+            if effect:
+                text += " The grades were recalculated as previewed."
             elif grading.earlier_terms and grading.terms != before:
-                text += " Earlier runs keep their marks."
+                text += " Earlier runs keep their terms."
             messages.success(request, text)
             return redirect(grading)
     response = render_grades_tab(request, grading, "grades/form.html", form=form, **context)

@@ -231,11 +231,11 @@ def change_the_game_and_the_baseline(ada: Visitor) -> None:
     ada.main.get_by_role("textbox", name="Wanderer").fill("")
     ada.main.get_by_role("textbox", name="Tactician").fill("60")
     ada.main.get_by_role("group", name="Tournament points").get_by_label("marks").fill("40")
-    ada.main.get_by_label("Also regrade earlier runs").check()
+    ada.main.get_by_label("Apply from").select_option(label="the run of 4 Mar")
     ada.submit("Save marks")
     expect(ada.page.locator("#regrade")).to_contain_text("4 Mar 100 → 40")
     ada.look("regrade")
-    ada.main.get_by_label("Also regrade earlier runs").uncheck()
+    ada.main.get_by_label("Apply from").select_option("")
     ada.submit("Save marks")
     for week in (1, 2, 3):
         ada.expect_week(week, FIRST_WEEKS)

@@ -109,6 +109,54 @@ def test_regrading_shows_its_effect_first_and_then_has_that_effect(league, eve, 
     assert own["changes"] == ["29 Oct 20 → 30 (regraded with other marks): +10"]
 
 
+@pytest.fixture
+def three_runs(league, client_of, ada):
+    """The Birds have 20 marks, and then twice 40."""
+    edit(league, **FEWER_POINTS)
+    for day in DAYS[1:3]:
+        league.play(day)
+    league.staff = client_of(ada)  # the session has expired
+    return league
+
+
+def test_marks_apply_from_the_chosen_run_after_a_preview(three_runs, eve):
+    league, changes = three_runs, {"part_0_marks": 50, "part_2_marks": 30}
+    asked = edit(league, regrade_from=DAYS[2], **changes)
+    assert marks(league, BIRDS, 3) == ["20", "40", "40"]
+    (row,) = asked.context["regrade"].rows
+    assert (len(row.steps), "40 → 30" in row.steps[0].text) == (1, True)
+    asked = edit(league, asked, regrade_from=DAYS[1])
+    assert len(asked.context["regrade"].rows[0].steps) == 2, "Another run needs another preview."
+    assert edit(league, asked).status_code == 302
+    assert marks(league, BIRDS, 3) == ["20", "30", "30"]
+
+
+def test_a_slip_that_was_corrected_for_later_runs_can_be_corrected_for_its_own(three_runs):
+    league = three_runs
+    edit(league, part_0_marks=50, part_2_marks=30)
+    edit(league, edit(league, regrade_from=DAYS[2]))
+    assert marks(league, BIRDS, 3) == ["20", "40", "30"]
+
+
+def test_the_late_penalty_applies_from_the_chosen_day_too(three_runs):
+    schemes.save(grading=three_runs.grading, regrade_from=DAYS[1], late_penalty=Decimal(5))
+    column = Grading.objects.get()
+    rates = [column.terms_of(run.pk).late.daily for run in schemes.started_runs(column)]
+    assert rates == [10, 5, 5]
+
+
+def test_a_chosen_run_wins_over_the_box_of_an_earlier_release(three_runs):
+    league, changes = three_runs, {"part_0_marks": 50, "part_2_marks": 30}
+    edit(league, edit(league, regrade="on", regrade_from=DAYS[2], **changes), regrade="on")
+    assert marks(league, BIRDS, 3) == ["20", "40", "30"]
+
+
+def test_only_graded_runs_that_have_started_can_be_chosen(three_runs):
+    schemes.save(grading=three_runs.grading, first_day=DAYS[1], best_runs=1)
+    refused = [edit(three_runs, regrade_from=day).status_code == 422 for day in DAYS[:4]]
+    assert refused == [True, False, False, True]
+
+
 def test_the_rate_is_edited_with_the_window_and_an_open_window_keeps_its_price(
     league, rivals, ada, bob, client_of
 ):

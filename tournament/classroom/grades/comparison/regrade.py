@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Mapping
 from copy import copy
+from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -38,9 +39,11 @@ class Effect(NamedTuple):
     digest: str
 
 
-def effect_of(stored: Grading, fields: Mapping[str, object]) -> Effect:
-    """Compare the present grades with those after `schemes.save` with `regrade`."""
-    old, new = copy(stored), schemes.edited(stored, fields, regrade=True)
+def effect_of(
+    stored: Grading, fields: Mapping[str, object], regrade_from: date | None = date.min
+) -> Effect:
+    """Compare the present grades with those after `schemes.save`, by default for all runs."""
+    old, new = copy(stored), schemes.edited(stored, fields, regrade_from=regrade_from)
     runs = source_tournaments(new)
     old.released_runs = new.released_runs = frozenset(
         run.pk for run in (*runs, *source_tournaments(old))
@@ -56,6 +59,7 @@ def effect_of(stored: Grading, fields: Mapping[str, object]) -> Effect:
     rows = [Row(key[0], names, key[1], key[2], key[3]) for key, names in groups.items()]
     rows.sort(key=lambda row: (sum(step.effect or ZERO for step in row.steps), row.team))
     warnings = missing_baselines.warnings(new)
-    if live := [run.name for run in runs if run.is_live and new.series_id]:
+    regraded = [run for run in runs if old.terms_of(run.pk) != new.terms_of(run.pk)]
+    if live := [run.name for run in regraded if run.is_live and new.series_id]:
         warnings.append(f"Also regraded, but still being played: {listed(live)}.")
     return Effect(rows, warnings, repr_digest((rows, [run.pk for run in runs], new.digest_values)))
