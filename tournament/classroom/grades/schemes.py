@@ -57,7 +57,8 @@ def save(
     """Create or update a grading scheme. Grades that were already published do not change.
 
     The runs of a series that have started keep their terms, except those on or after the day
-    `regrade_from`. Without that day, `regrade` means all runs. Teams are notified of a change.
+    `regrade_from`. Without that day, `regrade` means all runs. A new maximum also applies to the
+    runs that have the same parts. Teams are notified of a change.
 
     `seen` is the scheme's `version_of` when its form was opened. Raises EditConflict if it is given
     and the scheme has changed since.

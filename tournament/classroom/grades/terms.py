@@ -73,14 +73,28 @@ def with_runs_kept(
     """Return `Grading.earlier_terms` after a change from `old` to `new`.
 
     Terms that equal the new ones are left out, so a change that is undone leaves no trace.
+
+    After a change of the marks, runs with the new parts have the new maximum too. Scaling them
+    instead would give equal results under equal parts different marks.
     """
     remaining, found = set(started), []
+    was, now = Terms.read(old).scheme, Terms.read(new).scheme
+    has_new_marks = was.most != now.most or not was.has_parts_of(now)
     for group in [*(earlier or []), {"terms": old, "runs": sorted(remaining)}]:
         runs = [run for run in group["runs"] if run in remaining]
         remaining.difference_update(runs)
-        if runs and group["terms"] != new:
-            found.append({"terms": group["terms"], "runs": runs})
+        terms = group["terms"]
+        if has_new_marks and differs_in_maximum(Terms.read(terms).scheme, now):
+            terms = {name: one for name, one in terms.items() if name != "maximum"}
+            terms |= {name: one for name, one in new.items() if name == "maximum"}
+        if runs and terms != new:
+            found.append({"terms": terms, "runs": runs})
     return found or None
+
+
+def differs_in_maximum(one: Scheme, other: Scheme) -> bool:
+    """Return True if the same parts count towards different maximums."""
+    return one.most != other.most and one.has_parts_of(other)
 
 
 def history_for_digest(earlier: list[Document] | None, current: Document) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
@@ -10,7 +11,7 @@ from fractions import Fraction
 from functools import cached_property
 from typing import NamedTuple
 
-from tournament.core.exact_numbers import exact, to_places
+from tournament.core.exact_numbers import exact, to_hundredths, to_places
 from tournament.domain.tournaments.formats import DRAW_POINTS, WIN_POINTS
 
 ZERO, ONE, HUNDRED = Decimal(0), Decimal(1), Decimal(100)
@@ -97,6 +98,11 @@ class Part:
     def named_baselines(self) -> tuple[int, ...]:
         return (*self.baselines, *(self.condition[:1] if self.condition else ()))
 
+    def scaled_to(self, most: Decimal) -> Part:
+        factor = Fraction(exact(most), exact(self.most))
+        rows = (Row(at, to_hundredths(exact(marks) * factor)) for at, marks in self.rows)
+        return replace(self, rows=tuple(rows), is_stored=False)
+
     def with_baselines(self, new_ids: Mapping[int, int]) -> Part | None:
         """Return the part with other IDs, or None if it needs a baseline that has no new ID."""
         kept = tuple(new_ids[team] for team in self.baselines if team in new_ids)
@@ -145,6 +151,18 @@ class Scheme:
         if places > 0 and not self.is_exact:
             return to_places(percent, places) >= threshold
         return percent >= exact(threshold)
+
+    def has_parts_of(self, other: Scheme) -> bool:
+        """Return True if equal results earn equal marks in both, whatever the parts' order."""
+        return Counter(self.parts) == Counter(other.parts)
+
+    def scaled_to(self, reachable: Decimal) -> Scheme:
+        """Scale all parts alike. The largest absorbs the rounding, so that the sum is exact."""
+        factor = Fraction(exact(reachable), exact(self.reachable))
+        marks = [to_hundredths(exact(part.most) * factor) for part in self.parts]
+        regular = [at for at, part in enumerate(self.parts) if not part.is_extra_credit]
+        marks[max(regular, key=marks.__getitem__)] += reachable - sum(marks[at] for at in regular)
+        return replace(self, parts=tuple(map(Part.scaled_to, self.parts, marks)))
 
     def part(self, measure: Measure) -> Part | None:
         return next((part for part in self.parts if part.measure is measure), None)

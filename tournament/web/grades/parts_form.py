@@ -25,7 +25,7 @@ from tournament.classroom.marks.scheme import (
     Part,
     Scheme,
 )
-from tournament.classroom.marks.text import plain
+from tournament.classroom.marks.text import marks, plain, rounded
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import BY_STRENGTH, Team
 from tournament.domain.tournaments.formats import System
@@ -35,6 +35,7 @@ from tournament.web.common.form_fields import FastCheckboxSelect
 from .part_fields import NumberField, PartFields, threshold_marks
 from .part_text import PartText, input_values, read_texts
 
+_SCALE, _KEEP = "scale", "keep"
 _RELEASED_FIELDS = {
     name: one for name, one in stored_parts.MEASURES.items() if name != "thresholds"
 }
@@ -59,6 +60,12 @@ class PartsForm(forms.Form):
         most=MAX_MAXIMUM,
         help_text="By default, the sum of the marks that are not extra credit.",
     )
+    scaling = forms.ChoiceField(
+        label="Parts under the new maximum",
+        choices={_SCALE: _SCALE, _KEEP: _KEEP},
+        widget=forms.RadioSelect,
+        required=False,
+    )
 
     def __init__(
         self, data: Any, *, grading: Grading, prefix: str | None = None, plan: Plan | None = None
@@ -69,6 +76,7 @@ class PartsForm(forms.Form):
         self.source: Tournament | Series | None = grading.tournament or grading.series
         self.settings: dict[str, Any] = {}
         self.problems: list[str] = []
+        self.asks_about_scaling = False
         self.is_from_editor = self.was_posted("parts")
         self.initial["parts"], self._scheme = "1", grading.scheme
         self.baseline_names = _offered_baselines(grading)
@@ -144,6 +152,7 @@ class PartsForm(forms.Form):
         parts = [part for one, part in read if part and (part.most or not one.is_brief)]
         if not before and all(part for _, part in read):
             self._check(self._with_released_fields(parts), read)
+            self._apply_scaling()
         self.problems = [
             f"{self.fields[name].label}: {errors[0]}"
             for name, errors in self.errors.items()
@@ -178,10 +187,10 @@ class PartsForm(forms.Form):
         """Return the parts' text, and put the marks for the best baseline into `values`."""
         for part in parts:
             if part.measure is Measure.BASELINES:
-                marks = part.baseline_marks
+                worth = part.baseline_marks
                 for team in self.baseline_names:
                     values[f"{prefix}threshold_{team}"] = (
-                        plain(marks[team]) if team in marks else ""
+                        plain(worth[team]) if team in worth else ""
                     )
         return list(map(PartText.of, parts))
 
@@ -225,11 +234,11 @@ class PartsForm(forms.Form):
     @cached_property
     def _released_values(self) -> dict[str, Any]:
         data = self.cleaned_data
-        marks = threshold_marks(data, self.baseline_names)
+        worth = threshold_marks(data, self.baseline_names)
         values = {name: data[name] or Decimal() for name in _RELEASED_FIELDS if name in data}
         return values | {
             "baselines": data["baselines"],
-            "thresholds": [[team, plain(one)] for team, one in marks.items()],
+            "thresholds": [[team, plain(one)] for team, one in worth.items()],
         }
 
     def _with_released_fields(self, parts: Sequence[Part]) -> Scheme:
@@ -244,8 +253,38 @@ class PartsForm(forms.Form):
     def _check(self, scheme: Scheme, read: Sequence[tuple[PartFields, Part | None]]) -> None:
         self._scheme = scheme
         names = self.baseline_names or baseline_names(scheme.named_baselines)
+        if self._scaled_sum and self.cleaned_data.get("scaling") == _SCALE:
+            scheme = replace(scheme, maximum=None)  # The parts may exceed it until they are scaled.
         for problem in scheme_problems(scheme) or plan_problems(scheme, self.plan, names):
             self.add_error(next(self._fields_for(problem, read)), problem.message)
+
+    @property
+    def _scaled_sum(self) -> Decimal | None:
+        """The sum at which the parts keep their share of a new maximum, unless they have it."""
+        old, new = self.grading.scheme, self._scheme
+        if not (self.grading.pk and self.is_from_editor and old.most and new.reachable):
+            return None
+        wanted = rounded(old.reachable * new.most / old.most)
+        return None if new.most == old.most or new.reachable in (wanted, new.most) else wanted
+
+    def _apply_scaling(self) -> None:
+        """Ask whether a new maximum means another scale, or room for more marks."""
+        scheme, wanted = self._scheme, self._scaled_sum
+        if not wanted:
+            return
+        self.asks_about_scaling, most = True, plain(scheme.most)
+        choices = {_SCALE: f"Scale the parts, so that they give {plain(wanted)} of {most} marks"}
+        if scheme.reachable < scheme.most:
+            choices[_KEEP] = f"Keep the parts, which give {plain(scheme.reachable)} of {most} marks"
+        self.fields["scaling"].choices = choices  # type: ignore[attr-defined]
+        answer = self.cleaned_data.get("scaling")
+        if answer not in choices:
+            was = marks(self.grading.most)
+            self.add_error("scaling", f"The maximum was {was}. Choose what happens to the parts.")
+        elif answer == _SCALE and not self.errors.keys() & self.own_fields:
+            self._scheme = scheme.scaled_to(wanted)
+            for problem in scheme_problems(self._scheme):
+                self.add_error("maximum", f"The parts cannot be scaled to this maximum. {problem}")
 
     def _fields_for(
         self, problem: SchemeProblem, read: Sequence[tuple[PartFields, Part | None]]

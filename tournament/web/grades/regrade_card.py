@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from tournament.classroom.grades.comparison.regrade import Effect, Row
+from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
 from tournament.web.release.reasons import shortened
 
@@ -20,7 +21,7 @@ class RegradeCard:
         rows = self.effect.rows
         if not rows:
             return "No student's marks would change."
-        effects = [(sum(step.effect or 0 for step in row.steps), len(row.students)) for row in rows]
+        effects = [(row.gain, len(row.students)) for row in rows]
         down = sum(count for effect, count in effects if effect < 0)
         up = sum(count for effect, count in effects if effect > 0)
         text = (
@@ -30,6 +31,12 @@ class RegradeCard:
         if len(rows) > MAX_ROWS:
             text += f" The list has the first {MAX_ROWS} of {len(rows)} rows."
         return text
+
+    @property
+    def units(self) -> tuple[str, str]:
+        """The text after a grade before and after the change, which is empty for equal maximums."""
+        before, after = self.effect.most_before, self.effect.most_after
+        return ("", "") if before == after else (f" of {plain(before)}", f" of {plain(after)}")
 
     @property
     def rows(self) -> list[Row]:

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.grades import schemes
-from tournament.classroom.grades.comparison.regrade import effect_of
+from tournament.classroom.grades.comparison.regrade import (
+    Effect,
+    changes_maximum_of_runs,
+    effect_of,
+)
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts.description import describe
 from tournament.classroom.series.models import Series
@@ -92,6 +98,14 @@ def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
     return _edit(request, grading, original=original, missing=missing)
 
 
+def _effect_to_confirm(form: GradingForm, since: date | None) -> Effect | None:
+    """A chosen run always has a preview, and a new maximum has one if it changes a grade."""
+    if not (since or changes_maximum_of_runs(form.grading, form.settings)):
+        return None
+    effect = effect_of(form.grading, form.settings, since)
+    return effect if since or effect.rows else None
+
+
 def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResponse:
     form = GradingForm(request.POST or None, grading=grading)
     is_preview = "preview" in request.POST
@@ -100,7 +114,7 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
     status = 422 if form.errors else 200
     is_saved = form.is_valid() and not is_preview
     since = form.first_regraded_day if is_saved else None
-    effect = effect_of(grading, form.settings, since) if since else None
+    effect = _effect_to_confirm(form, since) if is_saved and grading.pk else None
     context["regrade"] = None
     if effect and effect.digest != request.POST.get("effect"):
         context["regrade"] = RegradeCard(effect)

@@ -88,6 +88,31 @@ def test_a_change_that_is_undone_leaves_no_trace():
     assert with_runs_kept([kept(FIRST, 1)], SECOND, FIRST, [1, 2]) == [kept(SECOND, 2)]
 
 
+def test_a_new_maximum_applies_to_the_runs_with_the_same_parts():
+    earlier, raised = [kept(FIRST, 1)], SECOND | {"maximum": "4"}
+    assert with_runs_kept(earlier, SECOND, raised, [1, 2]) == earlier
+    assert with_runs_kept(earlier, raised, SECOND, [1, 2]) == earlier
+    assert with_runs_kept(earlier, raised, raised | {"maximum": "3"}, [1, 2]) == earlier
+
+
+def test_a_run_that_gets_a_new_maximum_keeps_its_late_penalty():
+    old, maximum = FIRST | {"late_penalty": "10"}, {"maximum": "4"}
+    raised = with_runs_kept(None, old, FIRST | maximum, [1])
+    assert raised == [kept(old | maximum, 1)]
+    assert with_runs_kept(raised, FIRST | maximum, FIRST, [1]) == [kept(old, 1)]
+
+
+def test_a_return_to_earlier_parts_gives_their_runs_the_current_maximum():
+    old, new = (one | {"maximum": "4"} for one in (SECOND, FIRST))
+    assert with_runs_kept([kept(FIRST, 1)], old, new, [1, 2]) == [kept(old, 2)]
+
+
+def test_runs_with_different_maximums_keep_them_until_the_marks_change():
+    earlier, current = [kept(FIRST, 1)], FIRST | {"maximum": "4"}
+    assert with_runs_kept(earlier, current, current | {"late_penalty": "10"}, [1]) == earlier
+    assert with_runs_kept(earlier, current, current | {"maximum": "5"}, [1]) is None
+
+
 def test_the_history_has_the_kept_terms_whatever_the_order_of_their_keys():
     earlier = [kept(FIRST, 1)]
     history = history_for_digest(earlier, SECOND)

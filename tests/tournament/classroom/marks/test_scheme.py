@@ -136,3 +136,25 @@ def test_a_new_part_replaces_the_first_with_its_measure_or_is_added_at_the_end()
 
 def test_a_part_without_marks_removes_the_part_with_its_measure():
     assert with_part([RANK, WINS], Part(Measure.RANK)) == (WINS,)
+
+
+def test_the_order_of_the_parts_does_not_matter_but_their_number_does():
+    scheme = Scheme((RANK, WINS))
+    assert scheme.has_parts_of(Scheme((WINS, RANK), maximum=Decimal(20)))
+    assert not scheme.has_parts_of(Scheme((RANK, WINS, WINS)))
+
+
+def test_scaling_changes_the_marks_of_every_row_and_of_extra_credit():
+    bonus = replace(WINS, is_extra_credit=True, is_stored=True)
+    scaled = Scheme((bonus, RANK), maximum=Decimal(30)).scaled_to(Decimal(25))
+    assert scaled.parts == (
+        replace(bonus, rows=rows((50, 5), (75, "7.5"))),
+        replace(RANK, rows=rows((1, 25), (5, 10))),
+    )
+    assert (scaled.maximum, scaled.parts[0].is_stored) == (30, False)
+
+
+def test_scaled_parts_add_up_exactly():
+    bonus = replace(RANK, is_extra_credit=True)
+    scaled = Scheme((bonus, WINS, WINS, LADDER, WINS, WINS)).scaled_to(Decimal(10))
+    assert " ".join(str(part.most) for part in scaled.parts) == "5.56 1.67 1.67 3.32 1.67 1.67"

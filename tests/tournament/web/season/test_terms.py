@@ -12,8 +12,10 @@ from tests.tournament.simulated_term import DAY, make_baselines, notifications_o
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.tournaments.form_posts import form_with
-from tournament.classroom.grades import calculated, schemes
+from tournament.classroom.grades import calculated, schemes, selectors, services
+from tournament.classroom.grades.comparison.regrade import FINAL_GRADES_KEPT
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.terms import document_of
 from tournament.core.errors import EditConflict
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import Job
@@ -155,6 +157,66 @@ def test_only_graded_runs_that_have_started_can_be_chosen(three_runs):
     schemes.save(grading=three_runs.grading, first_day=DAYS[1], best_runs=1)
     refused = [edit(three_runs, regrade_from=day).status_code == 422 for day in DAYS[:4]]
     assert refused == [True, False, False, True]
+
+
+def test_a_new_maximum_is_questioned_and_can_scale_the_parts(league):
+    asked = edit(league, maximum=200)
+    assert (asked.status_code, Grading.objects.get().most) == (422, 100)
+    assert edit(league, asked, scaling="scale").status_code == 302
+    league.play(DAYS[1])
+    assert (marks(league, OWLS), marks(league, BIRDS)) == (["200", "200"], ["40", "40"])
+
+
+def test_a_new_maximum_for_the_same_parts_is_previewed_and_applies_to_earlier_runs(league, eve):
+    asked = edit(league, edit(league, maximum=200), scaling="keep")
+    rows = [(row.team, row.after, row.gain) for row in asked.context["regrade"].rows]
+    assert (rows, Grading.objects.get().most) == ([(OWLS, 100, -100), (BIRDS, 20, -20)], 100)
+    assert edit(league, asked).status_code == 302
+    assert "29 Oct" in notifications_of(eve)[-1]
+    league.play(DAYS[1])
+    assert marks(league, OWLS) == ["100", "100"]
+
+
+def test_a_lower_maximum_needs_scaled_parts(league):
+    asked = edit(league, edit(league, maximum=25), scaling="keep")
+    assert asked.context["form"].errors.keys() == {"maximum", "scaling"}
+    assert edit(league, asked, scaling="scale").status_code == 302
+    assert [part.most for part in Grading.objects.get().scheme.parts] == [15, 5, 5]
+
+
+def test_parts_that_cannot_be_scaled_are_refused(league):
+    refused = edit(league, maximum=9000, scaling="scale")
+    assert refused.context["form"].errors.keys() == {"maximum"}
+
+
+def test_clearing_the_maximum_is_previewed(league):
+    schemes.save(grading=league.grading, maximum=Decimal(200))
+    asked = edit(league, maximum="")
+    assert [row.gain for row in asked.context["regrade"].rows] == [10, 50]
+    edit(league, asked)
+    assert Grading.objects.get().earlier_terms is None
+
+
+def test_runs_that_an_earlier_release_left_with_different_maximums_can_be_regraded(league):
+    run = league.series.nights.get(night=DAYS[0])
+    earlier = [{"terms": document_of(vars(league.grading)), "runs": [run.pk]}]
+    Grading.objects.update(maximum=200, earlier_terms=earlier)
+    league.play(DAYS[1])
+    assert edit(league, name="Renamed").status_code == 302
+    assert marks(league, OWLS) == ["200", "100"]
+    edit(league, edit(league, regrade_from=DAYS[0]))
+    assert marks(league, OWLS) == ["100", "100"]
+
+
+def test_a_single_tournament_previews_a_new_maximum_and_names_kept_grades(league, ada):
+    run = league.play(DAYS[0], 3 * DAY)  # after the late window
+    league.grading = column = schemes.unsaved_for(run)
+    schemes.save(grading=column, for_playing=Decimal(10))
+    services.publish(grading=column, seen=selectors.preview_of(column).digest, actor=ada)
+    asked = edit(league, edit(league, maximum=20), scaling="keep")
+    effect = asked.context["regrade"].effect
+    assert ({row.gain for row in effect.rows}, effect.warnings) == ({-10}, [FINAL_GRADES_KEPT])
+    assert edit(league, asked).status_code == 302
 
 
 def test_the_rate_is_edited_with_the_window_and_an_open_window_keeps_its_price(

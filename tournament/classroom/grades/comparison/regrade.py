@@ -12,23 +12,30 @@ from typing import NamedTuple
 from tournament.classroom.grades import schemes
 from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rules import ZERO
+from tournament.classroom.grades.rules import rescaled
 from tournament.classroom.grades.scheme_texts import missing_baselines
+from tournament.classroom.grades.terms import differs_in_maximum
 from tournament.core.digests import repr_digest
 from tournament.core.plurals import listed
 
 from .steps import Step, steps_between
 from .stored_grades import unsaved
 
+FINAL_GRADES_KEPT = "Released final grades go down only if you tick them on Release."
+
 
 class Row(NamedTuple):
-    """The students of one team whose grades change in the same way."""
+    """The students of one team whose grades change in the same way.
+
+    `gain` leaves out the scaling to a new maximum, so it is 0 if the percentage stays.
+    """
 
     team: str
     students: list[str]
     before: Decimal
     after: Decimal
     steps: tuple[Step, ...]
+    gain: Decimal
 
 
 class Effect(NamedTuple):
@@ -37,6 +44,18 @@ class Effect(NamedTuple):
     rows: list[Row]
     warnings: list[str]
     digest: str
+    most_before: Decimal
+    most_after: Decimal
+
+
+def changes_maximum_of_runs(stored: Grading, fields: Mapping[str, object]) -> bool:
+    """Return True if an edit for the next run changes the percentages of earlier runs too."""
+    new = schemes.edited(stored, fields)
+    return any(
+        differs_in_maximum(stored.terms_of(run.pk).scheme, new.terms_of(run.pk).scheme)
+        for run in source_tournaments(new)
+        if run.started_at
+    )
 
 
 def effect_of(
@@ -56,10 +75,16 @@ def effect_of(
         if was and (steps := tuple(steps_between(was, now))):
             team = grade.entry.team.name if grade.entry else ""
             groups[team, was.value, now.value, steps].append(str(grade.person))
-    rows = [Row(key[0], names, key[1], key[2], key[3]) for key, names in groups.items()]
-    rows.sort(key=lambda row: (sum(step.effect or ZERO for step in row.steps), row.team))
+    rows = [
+        Row(team, names, first, second, steps, second - rescaled(first, old.most, new.most))
+        for (team, first, second, steps), names in groups.items()
+    ]
+    rows.sort(key=lambda row: (row.gain, row.team))
     warnings = missing_baselines.warnings(new)
+    if rows and rows[0].gain < 0 and stored.grades.filter(is_provisional=False).exists():
+        warnings.append(FINAL_GRADES_KEPT)
     regraded = [run for run in runs if old.terms_of(run.pk) != new.terms_of(run.pk)]
     if live := [run.name for run in regraded if run.is_live and new.series_id]:
         warnings.append(f"Also regraded, but still being played: {listed(live)}.")
-    return Effect(rows, warnings, repr_digest((rows, [run.pk for run in runs], new.digest_values)))
+    digest = repr_digest((rows, [run.pk for run in runs], new.digest_values))
+    return Effect(rows, warnings, digest, old.most, new.most)

@@ -55,15 +55,17 @@ def _sentences(before: Grading, after: Grading) -> Iterator[str]:
         )
     yield from changes
     runs = source_tournaments(after)[::-1] if after.series_id else []
-    regraded = [
-        run.night
+    changed = {
+        run.night: now
         for run in runs
         for was, now in [(before.terms_of(run.pk), after.terms_of(run.pk))]
         if run.night and (was != now if is_shown else was.late != now.late)
-    ]
-    if regraded:
+    }
+    if regraded := [day for day, now in changed.items() if now == new]:
         yield f"The current terms now also apply to {runs_phrase(regraded)}."
-    elif changes and runs:
+    if others := [day for day, now in changed.items() if now != new]:
+        yield f"The new maximum also applies to {runs_phrase(others)}."
+    if changes and runs and not changed:
         yield "This applies from the next run. Earlier runs keep their terms."
     if is_shown and any(getattr(before, name) != getattr(after, name) for name in _COUNTING):
-        yield "The rule for which results count has changed."
+        yield "The rule for which results count has changed, with immediate effect."
