@@ -20,6 +20,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Enrolment
 
 from .grade_plan import Plan, SectionPlan
+from .messages import Column
 from .models import Connection, SentGrade
 
 
@@ -45,23 +46,37 @@ class CourseTotal(NamedTuple):
 
 def is_known(plan: Plan) -> bool:
     """Return True if every column has just been read. A teacher may have changed any other."""
-    return all(one in part.readings for part in plan.sections for one in part.others)
+    return all(
+        all(one in part.readings for one in part.others) and all(part.unused.values())
+        for part in plan.sections
+    )
 
 
-def course_totals(plan: Plan) -> list[CourseTotal]:
-    """Return the totals after sending the grades that need no tick, largest difference first."""
+class Prediction(NamedTuple):
+    """The totals, largest difference first, and the unused columns that are or may be in them."""
+
+    totals: list[CourseTotal]
+    unused: list[Column]
+
+
+def predict(plan: Plan) -> Prediction:
+    """Return the totals after sending the grades that need no tick, or none unless `is_known`."""
     if not is_known(plan):
-        return []
+        unused = (pair for part in plan.sections for pair in part.unused.items())
+        return Prediction([], [column for column, found in unused if not found or found.results])
     course, own = plan.selection.course, Values()
     with suppress(Refusal):  # no column has a weight
         own = released.total_values(course, missing_as_zero=True)
     people = course.enrolments.filter(has_left=False).select_related("user")
     by_id = {one.lti_id: one for one in people}
-    totals = []
+    totals, counted = [], []
     for part in plan.sections:
         user_ids = part.section.members.values_list("user_id", flat=True)
         members = [by_id[one] for one in user_ids if one in by_id]
         columns = list(_columns(part, members))
+        for column, found in part.unused.items():
+            if found and any(found.points_of(one) is not None for one in members):
+                counted.append(column)
         for person in members:
             if graded := [one for one in columns if person.pk in one[1]]:
                 points = sum((values[person.pk] for _, values in graded), Decimal())
@@ -69,7 +84,8 @@ def course_totals(plan: Plan) -> list[CourseTotal]:
                 here = own.grades.get(person.pk)
                 percent = here and percent_of(here.value, here.most)
                 totals.append(CourseTotal(person, part.section, points, most, percent))
-    return sorted(totals, key=lambda one: (-one.difference, fold(str(one.person)), one.person.pk))
+    totals.sort(key=lambda one: (-one.difference, fold(str(one.person)), one.person.pk))
+    return Prediction(totals, counted)
 
 
 def _columns(
@@ -87,6 +103,7 @@ def _columns(
                 {one.person_id: found.rescaled(one, one.value) for one in waiting if is_sending},
             )
         )
+    columns += [(found, {}) for found in part.unused.values() if found]
     for found, coming in columns:
         points = {one.pk: found.points_of(one) for one in people} | coming
         yield found.maximum, {pk: value for pk, value in points.items() if value is not None}

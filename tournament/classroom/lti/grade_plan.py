@@ -73,7 +73,7 @@ class Selection:
 
 @dataclass(frozen=True)
 class OtherColumn:
-    """Another of this site's columns in a section. `grading` is None for the total."""
+    """Another of this course's columns in a section. `grading` is None for the total."""
 
     column: Column
     grading: Grading | None
@@ -82,7 +82,12 @@ class OtherColumn:
 
 @dataclass(frozen=True)
 class SectionPlan:
-    """`columns` are the choices, of which one without a URL would be created."""
+    """`columns` are the choices, of which one without a URL would be created.
+
+    A platform reveals only this site's columns, and its course total counts them all. The `unused`
+    ones get no grades from this course: they are an earlier course's, the link's own, or belong to
+    a column that has been deleted here. Each has its reading, or None without one.
+    """
 
     columns: list[Column]
     column: Column
@@ -91,7 +96,7 @@ class SectionPlan:
     last: Transfer | None
     others: list[OtherColumn]
     overlaps: list[OtherColumn]  # see `Selection.overlaps`
-    abandoned: list[Column]  # those that were created for a column that has been deleted here
+    unused: dict[Column, Comparison | None]
     deleted: list[Transfer]  # those whose column has been deleted in the platform
     readings: dict[OtherColumn, Comparison] = field(default_factory=dict)
 
@@ -214,6 +219,9 @@ def preview(selection: Selection, choices: Collection[str] = (), *, reads_others
             for other in part.others:
                 if found := reader.try_read(client, other.column, other.transfer):
                     part.readings[other] = found
+        # These come last, because reading them corrects no record of this course.
+        for client, part in parts.items() if reads_others else ():
+            part.unused.update({one: reader.try_read(client, one, None) for one in part.unused})
     if not plan.sections:
         raise Refusal(" ".join(dict.fromkeys(plan.failures.values())))
     _add_everyone_else(plan, list(reader.people.values()), placement, lists)
@@ -272,7 +280,7 @@ def _plan_section(
     existing = {one.url: one for one in columns if one.url}
     deleted = [one for one in transfers if one.column_url and one.column_url not in existing]
     reader.record_deleted(deleted)
-    others, abandoned = _other_columns(selection, existing, transfers, column)
+    others, unused = _other_columns(selection, existing, transfers, column)
     people = [one for one in reader.people.values() if section in placement.sections_of(one.lti_id)]
     return SectionPlan(
         columns,
@@ -282,7 +290,7 @@ def _plan_section(
         last,
         others,
         overlaps=[one for one in others if selection.overlaps(one.grading)],
-        abandoned=abandoned,
+        unused=dict.fromkeys(unused),
         deleted=deleted,
     )
 
@@ -305,19 +313,19 @@ def _choices(client: Client, selection: Selection, grades: Released) -> list[Col
 def _other_columns(
     selection: Selection, existing: dict[str, Column], transfers: list[Transfer], chosen: Column
 ) -> tuple[list[OtherColumn], list[Column]]:
-    """Return this site's other columns, including queued ones, and the abandoned ones apart."""
+    """Return this course's other columns, including queued ones, and the unused ones apart."""
     course = selection.course
     by_tag = {Selection(course, one).tag: one for one in (None, *course.gradings.all())}
     by_url = {one.column_url: one for one in transfers}
-    others, abandoned = [], []
+    others, unused = [], []
     for column in (one for one in existing.values() if one != chosen):
         if transfer := by_url.get(column.url):
             others.append(OtherColumn(column, transfer.grading, transfer))
         elif column.tag in by_tag:
             others.append(OtherColumn(column, by_tag[column.tag], None))
-        elif column.tag.startswith(selection.tag_prefix):
-            abandoned.append(column)
+        else:
+            unused.append(column)
     for one in transfers:
         if not (one.column_url or one.is_over or one.grading_id == selection.key):
             others.append(OtherColumn(Column("", one.column_label, one.maximum), one.grading, one))
-    return others, abandoned
+    return others, unused

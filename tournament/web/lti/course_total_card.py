@@ -7,14 +7,15 @@ from functools import cached_property
 
 from django.urls import reverse
 
-from tournament.classroom.lti.course_total import CourseTotal, course_totals, is_known
+from tournament.classroom.lti.course_total import CourseTotal, Prediction, is_known, predict
 from tournament.classroom.lti.grade_plan import Plan
+from tournament.classroom.lti.messages import Column
 from tournament.classroom.lti.models import Product
 from tournament.classroom.marks.text import format_score, plain
 from tournament.core.plurals import counted, listed
 from tournament.web.common.excerpt import Excerpt
 
-from .send_preview import MAX_ROWS
+from .send_preview import MAX_ROWS, earlier_course_note
 
 
 @dataclass(frozen=True)
@@ -32,8 +33,12 @@ class CourseTotalCard:
     plan: Plan
 
     @cached_property
+    def _prediction(self) -> Prediction:
+        return predict(self.plan)
+
+    @cached_property
     def totals(self) -> Excerpt[CourseTotal]:
-        return Excerpt(course_totals(self.plan), MAX_ROWS)
+        return Excerpt(self._prediction.totals, MAX_ROWS)
 
     @cached_property
     def choices(self) -> list[Choice]:
@@ -53,7 +58,7 @@ class CourseTotalCard:
 
     @property
     def columns(self) -> str:
-        """This site's columns in the platform after the sending."""
+        """This course's columns in the platform after the sending."""
         names = [
             f"“{column.label}”" + (f" ({plain(column.maximum)})" if column.maximum else "")
             for part in self.plan.sections
@@ -110,6 +115,12 @@ class CourseTotalCard:
         return f"{start[platform.product]} the points in"
 
     @property
-    def abandoned(self) -> str:
-        labels = (f"“{one.label}”" for part in self.plan.sections for one in part.abandoned)
+    def unused(self) -> str:
+        """The columns that this course does not fill, but that its students' totals include."""
+        labels = (f"“{one.label}”{self._origin(one)}" for one in self._prediction.unused)
         return listed(list(dict.fromkeys(labels)))
+
+    def _origin(self, unused: Column) -> str:
+        prefix = self.plan.selection.tag_prefix
+        is_own = unused.tag.startswith(prefix)
+        return " (deleted here)" if is_own else earlier_course_note(unused, prefix)

@@ -41,6 +41,12 @@ class ColumnChoice(NamedTuple):
     is_selected: bool
 
 
+def earlier_course_note(column: Column, tag_prefix: str) -> str:
+    """A platform's course that was copied or reused still has the last term's columns."""
+    is_old = column.tag.startswith(TAG_PREFIX) and not column.tag.startswith(tag_prefix)
+    return " (from an earlier course)" * is_old
+
+
 @dataclass(frozen=True)
 class Destination:
     """The column in one section. `most` is the maximum of the grades here."""
@@ -78,9 +84,7 @@ class Destination:
         ]
 
     def _label(self, column: Column) -> str:
-        """A platform's course that was copied or reused still has the last term's columns."""
-        is_old = column.tag.startswith(TAG_PREFIX) and not column.tag.startswith(self.tag_prefix)
-        label = column.label + " (from an earlier course)" * is_old
+        label = column.label + earlier_course_note(column, self.tag_prefix)
         return label if column.url else f"New column: {label}"
 
 

@@ -196,7 +196,7 @@ def test_a_column_that_was_deleted_here_is_pointed_out(book, report):
     quiz = book.add("Quiz", amuller=10)
     book.send(quiz)
     schemes.remove(grading=quiz, actor=book.ada)
-    assert book.preview(report).context["totals"].abandoned == "“Quiz”"
+    assert "“Quiz”" in book.preview(report).context["totals"].unused
 
 
 def test_namesakes_can_be_told_apart(book, moodle):
