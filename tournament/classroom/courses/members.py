@@ -37,17 +37,19 @@ _NOT_RECORDS = (
 )
 
 
-def claim_roster_entry(*, entry: Enrolment, user: User) -> None:
+def claim_roster_entry(*, entry: Enrolment, user: User, by_staff: bool = False) -> None:
     """Link a roster entry to `user`, who takes over its role, team and past tournaments.
 
     A user who is already in a team stays in that team. The caller must have verified that the entry
     belongs to the user. Raises Refusal if the entry can no longer be claimed, for example because
     someone else has claimed it. Also raises Refusal if the user is already on the roster.
+
+    With `by_staff`, the user is notified of their new team.
     """
-    atomically(lambda: _claim(entry, user))
+    atomically(lambda: _claim(entry, user, by_staff))
 
 
-def _claim(entry: Enrolment, user: User) -> None:
+def _claim(entry: Enrolment, user: User, by_staff: bool) -> None:
     course = lock(entry.course_id)
     person = unclaimed_entries().filter(pk=entry.pk, token=entry.token).first()
     if person is None:
@@ -61,9 +63,8 @@ def _claim(entry: Enrolment, user: User) -> None:
     placeholder = person.user
     share_log_entries(course, placeholder, user)
     has_team = Membership.objects.filter(course=course, user=user).exists()
-    assignment.apply_moves(
-        course, {placeholder: None, **({} if has_team else {user: team_of(person)})}
-    )
+    moves = {placeholder: None, **({} if has_team else {user: team_of(person)})}
+    assignment.apply_moves(course, moves, silent=[] if by_staff else [user])
     entered = list(user.participations.values_list("entry__tournament", flat=True))
     Participant.objects.filter(user=placeholder, entry__tournament__in=entered).delete()
     Participant.objects.filter(user=placeholder).update(user=user)
@@ -122,7 +123,8 @@ def remove(*, person: Enrolment, by: User) -> None:
         course = lock(person.course_id)
         for fresh in course.enrolments.filter(pk=person.pk):
             check_role_change(fresh, CourseRole.STUDENT, by)
-            mark_left([fresh], assignment.apply_moves(course, {fresh.user: None}))
+            teams = assignment.apply_moves(course, {fresh.user: None}, silent=[fresh.user])
+            mark_left([fresh], teams)
 
     atomically(change)
 

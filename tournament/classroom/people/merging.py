@@ -149,7 +149,7 @@ def _merge_memberships(course: Course, plan: Plan, side: Side) -> None:
     both = Membership.objects.filter(course=course, user__in=[old, new])
     rows = list(both.order_by("-is_lead", "joined_at"))
     if len({row.team_id for row in rows}) > 1:
-        assignment.apply_moves(course, {old if side == Side.KEPT else new: None})
+        assignment.apply_moves(course, {old if side == Side.KEPT else new: None}, silent=[old, new])
     elif len(rows) > 1:
         rows[1].delete()
     both.update(user=new)

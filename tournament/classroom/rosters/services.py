@@ -66,7 +66,8 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
         for user, step in everybody
         if "roster_team" in step.changes
     }
-    before = assignment.apply_moves(course, moves | {one.user: None for one in leaving})
+    gone = [one.user for one in leaving]
+    before = assignment.apply_moves(course, moves | dict.fromkeys(gone), silent=gone)
     Enrolment.objects.bulk_create(
         (_new_enrolment(course, user, step, by) for user, step in new), 500
     )

@@ -27,17 +27,24 @@ from tournament.volunteers.services.abandoned_results import lock_hosts
 from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
 
 from . import membership
+from .move_notices import Move, notify_moved
 
 
-def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> dict[int, int]:
+def apply_moves(
+    course: Course, moves: Mapping[User, Team | None], *, silent: Collection[User] = ()
+) -> dict[int, int]:
     """Move several users between teams at once. A team of None removes the user from their team.
 
     The caller must hold the lock on the course. This function also locks the course's tournaments,
     so that none can start with only some of the moves applied. Raises Refusal if a team would
     become too large. Returns the IDs of the users' earlier teams.
+
+    Everyone whose team changes is notified, except the `silent` users: those who made the change
+    themselves, are leaving the course, or get another notification about it.
     """
     current = Membership.objects.filter(course=course, user__in=list(moves))
-    before = dict(current.values_list("user", "team"))
+    old_teams = {one.user_id: one.team for one in current.select_related("team")}
+    before = {user: team.pk for user, team in old_teams.items()}
     joins = {user: team for user, team in moves.items() if team and before.get(user.pk) != team.pk}
     lock_hosts(user__in=list(joins))
     if course.tournaments.filter(state__in=LIVE_STATES).exists():
@@ -60,6 +67,8 @@ def apply_moves(course: Course, moves: Mapping[User, Team | None]) -> dict[int, 
     membership.assign_missing_leads(touched)
     registered = [user.pk for user in leaving if not user.is_placeholder]
     membership.revoke_known_invitations(teams={before[pk] for pk in registered}, users=registered)
+    told = set(moving).difference(silent)
+    notify_moved(course.pk, (Move(user, old_teams.get(user.pk), moves[user]) for user in told))
     return before
 
 

@@ -24,6 +24,8 @@ from tournament.domain.tournaments.deadlines import format_moment
 from tournament.volunteers.services.abandoned_results import lock_hosts
 from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
 
+from .move_notices import Move, notify_moved
+
 REJOIN_PERIOD = timedelta(days=365)
 """The period during which the last member to leave a team can rejoin it."""
 ALREADY_IN_TEAM = (
@@ -153,6 +155,8 @@ def remove(*, member: Membership, by: User) -> None:
         raise Refusal("Only the team lead can remove members.")
     _delete_membership(member)
     revoke_known_invitations(teams=[member.team_id], users=[member.user_id])
+    if member.user_id != by.pk:
+        notify_moved(member.course_id, [Move(member.user, member.team, None)])
 
 
 def revoke_known_invitations(*, teams: Collection[int], users: Collection[int]) -> None:
