@@ -116,7 +116,7 @@ def _attention_context(request: HttpRequest) -> dict[str, Any]:
     step = first_step(needs)
     idle_step = agenda.idle_step if agenda and not step else None
     return {
-        "needs": needs,
+        "needs": sorted(needs, key=lambda one: one is not step),
         "step": step,
         "idle_step": idle_step,
         "is_idle": agenda and not step and agenda.is_idle,

@@ -65,6 +65,7 @@ def index(request: HttpRequest) -> HttpResponse:
         "filters": [
             {"url": f"?show={name}", "word": label, "current": name == show, "count": counts[name]}
             for name, (label, _) in people_queries.FILTERS.items()
+            if counts[name] or name in ("", show)
         ],
         "absent": counts["absent"],
         "can_remind": has_absent and sends_mail and may(request, Resource.TEAMS),
