@@ -10,6 +10,7 @@ import threading
 from collections import OrderedDict
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from time import monotonic
 from typing import Any, Generic, TypeVar
 from weakref import WeakSet, WeakValueDictionary
@@ -24,6 +25,7 @@ K = TypeVar("K", bound=Hashable)
 _locks: WeakValueDictionary[Hashable, threading.Lock] = WeakValueDictionary()
 _locks_guard = threading.Lock()
 _timed_caches: WeakSet[TimedCache[Any, Any]] = WeakSet()
+_is_bypassed = ContextVar("is_bypassed", default=False)
 
 
 def cached(name: str, version: object, compute: Callable[[], T]) -> T:
@@ -31,6 +33,8 @@ def cached(name: str, version: object, compute: Callable[[], T]) -> T:
 
     Concurrent callers wait for the first one's result.
     """
+    if _is_bypassed.get():
+        return compute()
     found = cache.get(name)
     if found is None or found[0] != version:
         with _computing(name, wait=True):
@@ -63,6 +67,8 @@ class TimedCache(Generic[K, T]):
         While one thread computes, the others get the previous value. They wait only if there is
         none, or if it is older than `max_age`.
         """
+        if _is_bypassed.get():
+            return compute()
         now = monotonic()
         previous = self._entry(key, since=now - self._max_age)
         if previous and previous[0] > now - refresh_after:
@@ -111,6 +117,19 @@ class TimedCache(Generic[K, T]):
             self._entries.move_to_end(key)
             if len(self._entries) > self._size:
                 self._entries.popitem(last=False)
+
+
+@contextmanager
+def bypassed() -> Iterator[None]:
+    """Make this thread compute every value and store none, for changes that will be rolled back.
+
+    A version that counts rows would otherwise match again after the next, different change.
+    """
+    token = _is_bypassed.set(True)
+    try:
+        yield
+    finally:
+        _is_bypassed.reset(token)
 
 
 def clear_all() -> None:

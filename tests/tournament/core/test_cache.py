@@ -86,3 +86,16 @@ def test_the_least_recently_used_value_is_dropped():
     for key in "abac":
         timed.get(key, key.upper, refresh_after=3600)
     assert [timed.peek(key) for key in "abc"] == ["A", None, "C"]
+
+
+def test_a_bypassed_cache_neither_returns_nor_stores_a_value():
+    timed = TimedCache(size=1, max_age=LONG_TIMEOUT)
+
+    def read(value):
+        kept = timed.get("key", lambda: value, refresh_after=LONG_TIMEOUT)
+        return kept, cached("bypassed", 1, lambda: value)
+
+    assert read("real") == ("real", "real")
+    with cache.bypassed():
+        assert read("rolled back") == ("rolled back", "rolled back")
+    assert read("later") == ("real", "real")

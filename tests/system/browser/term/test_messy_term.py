@@ -249,6 +249,8 @@ def disqualify_from_one_run(ada: Visitor) -> None:
     ada.main.locator("summary", has_text="Remove").click()
     ada.page.get_by_label("Only the run of").check()
     ada.submit("Disqualify team")
+    expect(ada.main.get_by_role("listitem").filter(has_text="Cedar")).to_contain_text("→ 94.29")
+    ada.submit("Disqualify team")
     ada.release("release-new-marks")
     ada.become("Cedar1", "/my-team/grades/")
     expect(ada.main).to_contain_text("1 Apr new, 94.29 (with changed marks)")

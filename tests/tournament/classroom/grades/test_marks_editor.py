@@ -216,6 +216,8 @@ def test_removing_a_baseline_names_the_marks_that_need_it(staff, cup, baselines,
     def remove(team):
         path = f"{cup.get_absolute_url()}entries/{team.entries.get().number}/out/"
         page = staff.post(path, {"state": "withdrawn"}, follow=True)
+        if not page.redirect_chain:  # other teams' marks change
+            page = staff.post(path, form_with(page, "effect"), follow=True)
         return " ".join(str(one) for one in page.context["messages"] if one.level_tag == "warning")
 
     assert not remove(rivals[0])

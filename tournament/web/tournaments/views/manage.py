@@ -1,6 +1,7 @@
 """Instructors' views for controlling a tournament and correcting its results.
 
-Every action is a POST request that ends with a flash message and a redirect.
+Every action is a POST request that ends with a flash message and a redirect. Removing or
+reinstating a team first asks for confirmation if it changes other teams' marks.
 """
 
 from __future__ import annotations
@@ -11,10 +12,11 @@ from typing import Any
 
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import redirect
+from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
+from tournament.classroom.grades.comparison.removal import effect_on_others
 from tournament.classroom.grades.disqualifications import surviving_overrides
 from tournament.classroom.grades.scheme_texts.missing_baselines import removal_warning
 from tournament.classroom.series import removals
@@ -32,6 +34,7 @@ from tournament.web.common.access import requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.forms import RemoveEntryForm
+from tournament.web.tournaments.removal_preview import RemovalPreview
 
 ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
 
@@ -88,12 +91,16 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
         messages.error(request, "Choose whether to withdraw or disqualify the team.")
         return redirect("tournaments:teams", slug)
     state = EntryState(form.cleaned_data["state"])
-    in_all_runs = tournament.series_id and form.cleaned_data["runs"] == "all"
+    in_all_runs = bool(tournament.series_id) and form.cleaned_data["runs"] == "all"
     remove = removals.remove if in_all_runs else controls.remove_entry
     where = "all runs" if in_all_runs else "the tournament"
+    reason = form.cleaned_data["reason"]
+    change = partial(remove, entry=entry, state=state, reason=reason, actor=_actor(request))
+    if preview := _preview(request, entry, state, change, all_runs=in_all_runs):
+        return preview
 
     def act() -> None:
-        remove(entry=entry, state=state, reason=form.cleaned_data["reason"], actor=_actor(request))
+        change()
         for warning in filter(None, (surviving_overrides(entry), removal_warning(entry))):
             messages.warning(request, warning)
 
@@ -111,12 +118,32 @@ def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     tournament = get_tournament(request, slug)
     entry = _entry(tournament, number)
     undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
-    return _run_action(
-        request,
-        _entry_page(entry),
-        lambda: undo(entry=entry, actor=_actor(request)),
-        f"{entry.team.name} was reinstated.",
-    )
+    change = partial(undo, entry=entry, actor=_actor(request))
+    preview = _preview(request, entry, EntryState.ACTIVE, change, all_runs=entry.is_out_of_series)
+    done = f"{entry.team.name} was reinstated."
+    return preview or _run_action(request, _entry_page(entry), change, done)
+
+
+def _preview(
+    request: HttpRequest,
+    entry: Entry,
+    state: EntryState,
+    change: Callable[[], object],
+    *,
+    all_runs: bool,
+) -> HttpResponse | None:
+    """Return the page to confirm, unless the change affects no other team or is confirmed."""
+    try:
+        effect = effect_on_others(entry, change, all_runs=all_runs)
+    except ACTION_ERRORS as error:
+        messages.error(request, str(error))
+        return redirect(_entry_page(entry))
+    if effect is None or effect.digest == request.POST.get("effect"):
+        return None
+    posted = {name: request.POST.get(name, "") for name in RemoveEntryForm.base_fields}
+    preview = RemovalPreview(entry, state, all_runs, effect, posted)
+    context = {"preview": preview, "back": _entry_page(entry)}
+    return render(request, "tournaments/removal_preview.html", context)
 
 
 @require_POST

@@ -1,0 +1,127 @@
+"""The effect of removing or reinstating a team on the other teams' marks, before it is done.
+
+The effect is found by making the change and rolling it back, so it equals what then happens.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Collection
+from datetime import date
+from decimal import Decimal
+from typing import NamedTuple
+
+from django.db import transaction
+from django.db.models import Q
+
+from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.results.team_marks import team_marks
+from tournament.core import cache
+from tournament.core.database.locks import lock_rows
+from tournament.core.digests import repr_digest
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.lateness import days_late
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import TournamentState
+
+from . import unreleased
+
+_Marks = dict[tuple[Team, date | None], Decimal]
+
+
+class RunChange(NamedTuple):
+    """`day` is None unless the column grades a series."""
+
+    day: date | None
+    before: Decimal
+    after: Decimal
+
+
+class ColumnEffect(NamedTuple):
+    """`teams` has the other teams' names and changes, starting with the largest fall.
+
+    `kept` names the teams whose released final grade would not go down with their marks.
+    """
+
+    name: str
+    most: Decimal
+    teams: list[tuple[str, list[RunChange]]]
+    kept: list[str]
+
+
+class Effect(NamedTuple):
+    """`reopened` names the graded tournaments that will play more pairings."""
+
+    columns: list[ColumnEffect]
+    reopened: list[str]
+
+    @property
+    def digest(self) -> str:
+        return repr_digest(self)
+
+
+def effect_on_others(entry: Entry, act: Callable[[], object], *, all_runs: bool) -> Effect | None:
+    """Return what `act` would do to the other teams, or None if it leaves their marks alone.
+
+    Only finished tournaments are compared, because the others give no settled marks yet. Hidden
+    results count. An error of `act` is raised, and nothing is saved in any case.
+    """
+    run = entry.tournament
+    touched = Tournament.objects.filter(Q(series=run.series_id) if all_runs else Q(pk=run.pk))
+    finished = set(touched.filter(state=TournamentState.FINISHED).values_list("pk", flat=True))
+    columns = Grading.objects.filter(course=run.course_id, manual_maximum=None)
+    graded = {one: _graded_runs(one, finished) for one in columns.select_related("tournament")}
+    before = {one: _marks(one, runs) for one, runs in graded.items() if runs}
+    if not before:
+        return None
+    with transaction.atomic(), cache.bypassed():
+        lock_rows(touched)
+        act()
+        fresh = columns.filter(pk__in=[one.pk for one in before]).select_related("tournament")
+        found = [_compare(one, graded[one], before[one], entry.team) for one in fresh]
+        live = touched.filter(pk__in=set().union(*graded.values()))
+        reopened = [one.name for one in live.order_by("night") if one.is_live]
+        transaction.set_rollback(True)
+    changed = [one for one in found if one.teams]
+    return Effect(changed, reopened) if changed or reopened else None
+
+
+def _graded_runs(column: Grading, changed: set[int]) -> set[int]:
+    """Return the IDs of the finished tournaments whose marks depend on the `changed` ones."""
+    sources = source_tournaments(column)
+    used = changed.intersection(run.pk for run in sources)
+    if column.tournament and used:
+        return {column.tournament.pk} if sources[0].state == TournamentState.FINISHED else set()
+    return used
+
+
+def _marks(column: Grading, runs: Collection[int]) -> _Marks:
+    sources = source_tournaments(column)
+    late = days_late(sources) if column.has_late_penalty else {}
+    groups = [[run] for run in reversed(sources)] if column.series_id else [sources]
+    return {
+        (one.entry.team, group[0].night if column.series_id else None): one.value
+        for group in groups
+        if group[0].pk in runs
+        for one in team_marks(column, group, late)
+        if not one.entry.team.is_baseline
+    }
+
+
+def _compare(column: Grading, runs: Collection[int], before: _Marks, own: Team) -> ColumnEffect:
+    changes = defaultdict(list)
+    for (team, day), after in _marks(column, runs).items():
+        if team != own and (was := before.get((team, day), after)) != after:
+            changes[team].append(RunChange(day, was, after))
+    teams = [(team.name, found) for team, found in changes.items()]
+    teams.sort(key=lambda row: (sum(one.after - one.before for one in row[1]), row[0]))
+    kept = _kept(column, {own, *changes}) if changes else []
+    return ColumnEffect(column.name, column.most, teams, kept)
+
+
+def _kept(column: Grading, teams: set[Team]) -> list[str]:
+    if not column.grades.filter(is_provisional=False).exists():
+        return []
+    rows = unreleased.rows(column, calculate_grades(column))
+    return sorted({str(row.team) for row in rows if row.is_kept and row.team in teams})
