@@ -14,6 +14,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.doubts import scheme_doubts
 from tournament.classroom.marks.problems import Plan
 from tournament.classroom.marks.scheme import MAX_BEST_RUNS
+from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.formats import System
 from tournament.web.common.number_fields import IntegerField
@@ -28,8 +29,6 @@ _ADVANCED = (
     "maximum",
     "late_penalty",
     "late_penalty_cap",
-    "first_day",
-    "last_day",
     "absent_get_zero",
     "is_shown_to_students",
     "confidence",
@@ -43,6 +42,12 @@ def _day(label: str, help_text: str) -> forms.DateField:
     return forms.DateField(label=label, help_text=help_text, required=False, widget=widget)
 
 
+def _with_value(field: forms.BoundField) -> str:
+    if (value := field.value()) is True:
+        return str(field.label)
+    return f"{field.label}: {plain(value) if isinstance(value, Decimal) else value}"
+
+
 class MarksForm(PartsForm, LateRateFields):
     """The parts of a grading, and its rules for runs, lateness and absence.
 
@@ -54,7 +59,7 @@ class MarksForm(PartsForm, LateRateFields):
 
     best_runs = IntegerField(
         label="Runs that count",
-        help_text="The grade is the average of this many best runs.",
+        help_text="The best ones are averaged.",
         min_value=1,
         max_value=MAX_BEST_RUNS,
         required=False,
@@ -131,15 +136,30 @@ class MarksForm(PartsForm, LateRateFields):
         return [self[name] for name in ("confidence", "nights") if name in self.fields]
 
     @property
-    def has_advanced_values(self) -> bool:
-        """Whether *Advanced* must be open, because it has an error or a value that was chosen."""
-        unseen = {"is_shown_to_students", *(() if self.has_rate_fields else RATE_FIELDS)}
-        return any(map(self._is_chosen, self.fields.keys() & {*_ADVANCED} - unseen))
+    def opens_advanced(self) -> bool:
+        """True if *Advanced* has an error, or a change that is not saved yet."""
+        changed = self.changed_data if self.is_bound else ()
+        return any(one.errors or one.name in changed for one in self._advanced_fields)
+
+    @property
+    def advanced_values(self) -> str:
+        """The values chosen under *Advanced*, which its heading shows while it is folded."""
+        return " · ".join(
+            _with_value(one)
+            for one in self._advanced_fields
+            if self._is_chosen(one.name) and one.name != "is_shown_to_students"
+        )
+
+    @property
+    def _advanced_fields(self) -> list[forms.BoundField]:
+        unseen = () if self.has_rate_fields else RATE_FIELDS
+        return [self[name] for name in _ADVANCED if name in self.fields and name not in unseen]
 
     @property
     def chosen_options(self) -> list[forms.BoundField]:
         """The options for a new tournament. A rare one appears only if a course file has set it."""
-        names = [name for name in _ADVANCED if name in self.fields and name not in RATE_FIELDS]
+        offered = ("last_day", *_ADVANCED)
+        names = [name for name in offered if name in self.fields and name not in RATE_FIELDS]
         usual = ("absent_get_zero", "is_shown_to_students")
         return [self[name] for name in names if name in usual or self._is_chosen(name)]
 

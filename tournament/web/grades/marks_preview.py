@@ -39,7 +39,7 @@ from .late_rate_form import RATE_FIELDS
 if TYPE_CHECKING:
     from .marks_form import MarksForm
 
-MAX_ROWS = 15
+MAX_ROWS, MAX_EXAMPLE_ROWS = 15, 8
 _RECENT = 3
 _BY_PLACE = (Measure.RANK, Measure.PARTICIPATION)
 T = TypeVar("T")
@@ -75,7 +75,7 @@ class MarksPreview:
             return list(self._examples())
         return [
             PreviewRow(ordinal(one.rank or 0), one.entry.team.name, one.value, one.explanation)
-            for one in _spread(self._teams)
+            for one in _spread(self._teams, self._limit)
         ]
 
     @property
@@ -88,7 +88,7 @@ class MarksPreview:
                 return f"The places in a knockout of {len(self._places)} teams."
             return f"Examples for {len(self._places or USUAL_PLACES)} teams, {reason}."
         average = plain(rounded(sum((one.value for one in teams), Decimal()) / len(teams)))
-        some = f"{MAX_ROWS} of " if len(teams) > MAX_ROWS else ""
+        some = f"{self._limit} of " if len(teams) > self._limit else ""
         where = str(self._tournament) + ("" if self._is_graded else ", as an example")
         return f"{some}{counted(len(teams), 'team')} in {where}. Average: {average}."
 
@@ -138,6 +138,10 @@ class MarksPreview:
     def _is_graded(self) -> bool:
         return self._tournament == self.form.source
 
+    @property
+    def _limit(self) -> int:
+        return MAX_ROWS if self._is_graded else MAX_EXAMPLE_ROWS
+
     @cached_property
     def _teams(self) -> list[TeamMarks]:
         if self._tournament is None:
@@ -167,8 +171,8 @@ class MarksPreview:
             yield PreviewRow(ordinal(team.rank), wins, *added_up(parts))
 
 
-def _spread(rows: Sequence[T]) -> Sequence[T]:
-    """Return at most `MAX_ROWS` evenly spaced rows, including the first and the last."""
-    if len(rows) <= MAX_ROWS:
+def _spread(rows: Sequence[T], limit: int) -> Sequence[T]:
+    """Return at most `limit` evenly spaced rows, including the first and the last."""
+    if len(rows) <= limit:
         return rows
-    return [rows[step * (len(rows) - 1) // (MAX_ROWS - 1)] for step in range(MAX_ROWS)]
+    return [rows[step * (len(rows) - 1) // (limit - 1)] for step in range(limit)]

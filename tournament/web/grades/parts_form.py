@@ -321,4 +321,5 @@ def _offered_baselines(grading: Grading) -> dict[int, str]:
     else:
         offered |= Q(retired=False)
     teams = Team.objects.filter(offered, course=grading.course_id, is_baseline=True)
-    return dict(teams.order_by(*BY_STRENGTH).values_list("pk", "name"))
+    rows = teams.order_by(*BY_STRENGTH).values_list("pk", "name", "retired")
+    return {pk: f"{name} (retired)" if is_retired else name for pk, name, is_retired in rows}

@@ -20,13 +20,13 @@ class RegradeCard:
     def summary(self) -> str:
         rows = self.effect.rows
         if not rows:
-            return "No student's marks would change."
+            return "No grade would change."
         effects = [(row.gain, len(row.students)) for row in rows]
         down = sum(count for effect, count in effects if effect < 0)
         up = sum(count for effect, count in effects if effect > 0)
         text = (
-            f"The marks of {counted(sum(count for _, count in effects), 'student')} would change."
-            f" Grades going down: {down}. Grades going up: {up}."
+            f"{counted(sum(count for _, count in effects), 'grade')} would change."
+            f" Going down: {down}. Going up: {up}."
         )
         if len(rows) > MAX_ROWS:
             text += f" The list has the first {MAX_ROWS} of {len(rows)} rows."
@@ -40,5 +40,9 @@ class RegradeCard:
 
     @property
     def rows(self) -> list[Row]:
-        shown = self.effect.rows[:MAX_ROWS]
-        return [row._replace(steps=tuple(shortened(list(row.steps)))) for row in shown]
+        """Marks that stay while their maximum changes need no steps to explain them."""
+        return [
+            row._replace(steps=() if is_plain else tuple(shortened(list(row.steps))))
+            for row in self.effect.rows[:MAX_ROWS]
+            for is_plain in [row.gain and row.before == row.after]
+        ]

@@ -106,8 +106,8 @@ class GradingForm(MarksForm):
         choices += [(str(day), f"the run of {day:%-d %b}") for day in reversed(days)]
         self.fields["regrade_from"] = forms.TypedChoiceField(
             label="Apply from",
-            help_text="Earlier runs keep their parts and their late penalty. Changes to the runs"
-            " that count and to the graded days apply at once.",
+            help_text="Earlier runs keep their parts and late penalty. Any change to the runs that"
+            " count, the graded days or the maximum applies at once.",
             choices=choices,
             coerce=date.fromisoformat,
             empty_value=None,

@@ -22,7 +22,7 @@ from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import CHOSEN, TournamentForm
 from tournament.web.tournaments.late_window_text import late_window_text
 from tournament.web.tournaments.ranking_rules import RankingRules
-from tournament.web.tournaments.release_fields import AT_A_TIME, AT_ONCE, WEEKLY
+from tournament.web.tournaments.release_fields import AT_A_TIME, WEEKLY
 
 _PLAYS = {
     System.ROUND_ROBIN: "a round robin",
@@ -77,7 +77,7 @@ def _when(form: TournamentForm) -> str:
 
 def _release(form: TournamentForm) -> str:
     choice, results = form.value("release"), "Results"
-    if choice == AT_ONCE:
+    if form.releases_at_once:
         return "Results are shown as they come in"
     if form.value("freeze"):
         results = f"Results after {_moment(form, 'frozen_at') or 'now'}"

@@ -39,7 +39,7 @@ from tournament.pipeline.planning.setting_choices import SettingChoices, stored_
 from tournament.pipeline.planning.setting_validation import SCHEDULE, validate
 from tournament.pipeline.planning.worst_case import WorstCase
 from tournament.web.grades.late_rate_form import LateRateForm, is_edited_with_window
-from tournament.web.tournaments.release_fields import ReleaseFields
+from tournament.web.tournaments.release_fields import AT_ONCE, UNLESS_GRADED, ReleaseFields
 from tournament.web.tournaments.setting_fields import form_field
 
 ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
@@ -221,6 +221,11 @@ class TournamentForm(ReleaseFields):
         given, setting = self.cleaned_data.get(name), SETTINGS.get(name)
         may_be_empty = setting.default is None if setting else name == "publish_weekday"
         return self[name].initial if given in (None, "") and not may_be_empty else given
+
+    @property
+    def releases_at_once(self) -> bool:
+        choice, is_public = str(self.value("release")), str(self.value("results")) == "public"
+        return choice == AT_ONCE or (choice == UNLESS_GRADED and is_public)
 
     def drop_errors_for_preview(self) -> None:
         self.errors.clear()

@@ -16,7 +16,7 @@ from tournament.web.grades.late_rate_form import RATE_FIELDS, LateRateFields
 from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import TournamentForm
-from tournament.web.tournaments.release_fields import AT_A_TIME, AT_ONCE, WEEKLY
+from tournament.web.tournaments.release_fields import AT_A_TIME, WEEKLY
 
 EARLY_RELEASE = (
     " Results would be public before the late window ends, so late teams could study the matches"
@@ -65,7 +65,7 @@ def _penalty(rates: set[LateRate]) -> str:
 def _is_public(form: TournamentForm, deadline: datetime, end: datetime) -> bool:
     """Return True if the results of the run with this deadline are shown before `end`."""
     choice, public_at = form.value("release"), form.value("public_at")
-    if choice == AT_ONCE or (choice in (AT_A_TIME, WEEKLY) and public_at and public_at <= end):
+    if form.releases_at_once or (choice in (AT_A_TIME, WEEKLY) and public_at and public_at <= end):
         return True
     if choice != WEEKLY or not isinstance(form, SeriesForm):
         return False

@@ -21,6 +21,7 @@ from tournament.web.grades.marks_form import MarksForm
 from tournament.web.series.forms import SeriesForm
 from tournament.web.tournaments.forms import TournamentForm
 from tournament.web.tournaments.presets import Preset
+from tournament.web.tournaments.release_fields import UNLESS_GRADED
 
 ONCE, REPEATS = "once", "weekly"
 
@@ -46,8 +47,11 @@ class NewTournament:
         switches = {"repeat": REPEATS if self.repeats else ONCE, "graded": self.is_graded}
         self.switches = _Switches(initial=switches)
         initial = {**preset.initial(course), **copied}
+        if initial["results"] == "public" and not preset.is_graded:
+            initial["release"] = UNLESS_GRADED
         form_class = SeriesForm if self.repeats else TournamentForm
         self.form: TournamentForm = form_class(data, course=course, initial=initial)
+        self.form.offer_release_by_grading()
         self.form.initial.setdefault("rounds", self.form.suggested_rounds(preset.system))
         self.form.full_clean()
         if self.form.value("system") != System.KNOCKOUT:
@@ -58,6 +62,7 @@ class NewTournament:
     def marks_form(self, data: QueryDict | None) -> MarksForm:
         grading, plan = self.preset.grading(self.course), self.form.marks_plan()
         marks = MarksForm(data, grading=grading, prefix="marks", plan=plan)
+        marks.fields["first_day"].help_text = "Earlier runs are a pilot."
         marks.find_places = self.form.places
         if isinstance(self.form, SeriesForm) and self.form.dates:
             marks.run_days = self.form.run_days

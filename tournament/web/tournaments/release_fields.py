@@ -13,6 +13,8 @@ from tournament.web.common.form_fields import CourseDateTimeField
 from tournament.web.tournaments.setting_fields import form_field
 
 AT_ONCE, MANUALLY, AT_A_TIME, WEEKLY = "now", "manual", "time", "weekly"
+UNLESS_GRADED = "now-unless-graded"
+"""The default of a new tournament, which follows its box *Graded* without a script."""
 _LABELS = {
     AT_ONCE: "At once, as they come in",
     MANUALLY: "Manually",
@@ -51,6 +53,10 @@ class ReleaseFields(forms.Form):
             field.error_messages["invalid_choice"] = (
                 "Only a repeating tournament has a weekly release."
             )
+
+    def offer_release_by_grading(self) -> None:
+        field = self.fields["release"]
+        field.choices = [(UNLESS_GRADED, "At once, or manually if graded"), *field.choices]  # type: ignore[attr-defined]
 
     @property
     def has_freeze(self) -> bool:
@@ -91,10 +97,11 @@ def _choice(settings: Mapping[str, Any]) -> dict[str, Any]:
 def _settings(posted: Mapping[str, Any]) -> dict[str, Any]:
     """Fields that the page hides for this choice are dropped, so that they have no effect."""
     choice = posted["release"]
+    is_public = choice == AT_ONCE or (choice == UNLESS_GRADED and not posted.get("graded"))
     withheld = "frozen" if posted.get("freeze") else "hidden"
     times = {AT_A_TIME: "public_at", WEEKLY: "release_all_at"}
     return {
-        "results": "public" if choice == AT_ONCE else withheld,
+        "results": "public" if is_public else withheld,
         "public_at": posted.get(times.get(choice, ""), ""),
         "publish_weekday": posted.get("publish_weekday", "") if choice == WEEKLY else "",
     }

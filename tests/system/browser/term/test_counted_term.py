@@ -203,7 +203,8 @@ def change_the_game_and_a_baseline(ada: Teacher) -> None:
         ada.submit("Add baseline")
         ada.step("pass_checks")
         ada.submit("Retire Tactician")
-        ada.give_marks(Tactician="", Navigator="50", Tournament_points="30")
+        ada.main.get_by_role("textbox", name="Tactician (retired)").fill("")
+        ada.give_marks(Navigator="50", Tournament_points="30")
         ada.submit("Save marks")
 
 
@@ -215,6 +216,9 @@ def play_three_more_weeks(ada: Teacher) -> None:
         ada.open(cell(ada.page, "Birch", 4).get_by_role("link"))
         ada.click(ada.main.locator("summary", has_text="Remove"))
         ada.click(ada.page.get_by_label("Only the run of"))
+        ada.submit("Disqualify team")
+        expect(ada.main.get_by_role("listitem").filter(has_text="Cedar")).to_contain_text("→ 96.67")
+        ada.look("counted-sanction")
         ada.submit("Disqualify team")
     ada.release_week()
     with ada.task("five changes of people"):

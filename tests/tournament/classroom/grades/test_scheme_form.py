@@ -168,7 +168,7 @@ def test_a_scheme_is_copied_only_from_a_course_that_the_user_teaches(staff, ada,
 def test_the_grades_tab_suggests_rising_marks_for_winning_the_pairings(staff):
     weak, strong = make_baselines(2)
     url = f"{make_tournament().get_absolute_url()}grades/"
-    assert not staff.get(url).context["form"].has_advanced_values
+    assert not staff.get(url).context["form"].advanced_values
     submit(staff, url)
     grading = Grading.objects.get()
     assert grading.threshold_marks == {weak.pk: 50, strong.pk: 100}
@@ -182,7 +182,7 @@ def test_saving_an_older_scheme_unchanged_keeps_every_rule(staff):
     (baseline,) = make_baselines(1)
     rules = {"for_baselines": 30, "baselines": [baseline.pk], "confidence": 80, "nights": 3}
     grading = Grading.objects.create(tournament=make_tournament(), name="Final", **rules)
-    assert staff.get(edit_url(grading)).context["form"].has_advanced_values
+    assert "80" in staff.get(edit_url(grading)).context["form"].advanced_values
     assert submit(staff, edit_url(grading)).status_code == 302
     assert Grading.objects.filter(**rules).get().most == 30
     submit(staff, edit_url(grading), confidence="")

@@ -4,6 +4,7 @@ import hashlib
 from decimal import Decimal
 from importlib import import_module
 
+import lxml.html
 import pytest
 from django.apps import apps
 from django.db import transaction
@@ -17,6 +18,7 @@ from tournament.classroom.grades.comparison.regrade import FINAL_GRADES_KEPT
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.terms import document_of
 from tournament.core.errors import EditConflict
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import Job
 from tournament.pipeline.games import change_game
@@ -217,6 +219,25 @@ def test_a_single_tournament_previews_a_new_maximum_and_names_kept_grades(league
     effect = asked.context["regrade"].effect
     assert ({row.gain for row in effect.rows}, effect.warnings) == ({-10}, [FINAL_GRADES_KEPT])
     assert edit(league, asked).status_code == 302
+
+
+def test_advanced_opens_only_for_an_error_or_an_unsaved_change(league):
+    def is_open(page):
+        return bool(lxml.html.fromstring(page.text).xpath("//details[@open]//*[@name='maximum']"))
+
+    schemes.save(grading=league.grading, first_day=DAYS[0], maximum=Decimal(120))
+    page = league.staff.get(f"/gradings/{league.grading.pk}/edit/")
+    assert (is_open(page), "120" in page.context["form"].advanced_values) == (False, True)
+    opened = [is_open(edit(league, preview="1", maximum=one)) for one in ("120", "130", "x")]
+    assert opened == [False, True, True]
+
+
+def test_the_editor_labels_a_retired_baseline(league):
+    (baseline,) = make_baselines(1)
+    edit(league, edit(league, preview="template:baselines"))
+    Team.objects.filter(pk=baseline.pk).update(retired=True)
+    form = league.staff.get(f"/gradings/{league.grading.pk}/edit/").context["form"]
+    assert "retired" in form[f"threshold_{baseline.pk}"].label
 
 
 def test_the_rate_is_edited_with_the_window_and_an_open_window_keeps_its_price(

@@ -47,6 +47,26 @@ def test_a_preset_can_be_saved_unchanged(staff, key):
     assert Tournament.objects.get().system == preset.system
 
 
+@pytest.mark.parametrize("key", ["practice", "league"])
+@pytest.mark.parametrize(("chosen", "is_hidden"), [({}, True), ({"release": "now"}, False)])
+def test_ticking_graded_hides_the_results_unless_they_are_wanted(staff, key, chosen, is_hidden):
+    create(staff, key, graded="on", **chosen)
+    assert Tournament.objects.get().is_hidden == is_hidden
+
+
+def test_the_default_release_follows_the_box_after_a_preview(staff):
+    page = create(staff, "league", graded="on", preview="1")
+    assert not page.context["form"].releases_at_once
+    staff.post(f"{NEW}?preset=league", form_with(page, "name") | {"graded": ""})
+    assert not Tournament.objects.get().is_hidden
+
+
+def test_a_new_league_can_start_with_a_pilot_week(staff):
+    assert "marks-first_day" in form_with(staff.get(f"{NEW}?preset=league"), "name")
+    create(staff, "league", graded="on", **{"marks-first_day": "2026-11-05"})
+    assert not Grading.objects.get().is_for(Tournament.objects.get())
+
+
 def test_a_second_tournament_from_a_preset_gets_another_name(staff):
     create(staff, "practice")
     create(staff, "practice")
