@@ -75,6 +75,23 @@ def test_the_first_result_answers_the_question(question, link):
 
 
 @pytest.mark.parametrize(
+    ("link", "questions"),
+    [
+        ("grading.md#pilot-week", ["pilot week", "practice week", "ungraded week", "ungraded run"]),
+        (
+            "grading.md#best-runs-of-a-repeating-tournament",
+            ["drop the lowest week", "drop the worst run", "ignore the worst week"],
+        ),
+        ("people.md#split-a-team", ["split a team", "break up a team", "divide a team"]),
+    ],
+)
+def test_an_instructors_question_is_answered_even_before_signing_in(link, questions):
+    for question in questions:
+        assert links(question, Reader.INSTRUCTOR)[0] == link, question
+        assert link in links(question)[:3], question
+
+
+@pytest.mark.parametrize(
     ("question", "synonymous"),
     [
         ("submit my agent", "uploading my bot"),

@@ -177,6 +177,10 @@ second capsule, another capsule, two capsules
 stand still, stay still, stay put, skip a turn
 stand still, not move, doesnt move, wont move, isnt moving, doesn t move, won t move
 truncated, cut off
+pilot week, practice week, trial week, test week, warm up week, ungraded week, unmarked week,
+    pilot run, ungraded run, pilot round, practice round, ungraded round
+lowest, worst, weakest
+split, split up, break up, broke up, divide
 """
 
 SYNONYMS = tuple(
