@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 from copy import copy
+from typing import NamedTuple
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -15,6 +16,7 @@ from tournament.classroom.series.models import Series
 from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
+from tournament.domain.tournaments.late_code import late_code_can_enter
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import withholding
@@ -24,7 +26,7 @@ Source = Tournament | Series
 
 
 def schemes_of(source: Source, schemes: Iterable[Grading]) -> list[Grading]:
-    """Return those of `schemes` that grade `source`."""
+    """Return those of `schemes` that belong to `source`. A series' may grade only some runs."""
     field = "series_id" if isinstance(source, Series) else "tournament_id"
     return [one for one in schemes if getattr(one, field) == source.pk]
 
@@ -37,6 +39,34 @@ def hidden_runs(source: Source) -> QuerySet[Tournament]:
     if isinstance(source, Series):
         return source.nights.filter(withholding(), state=TournamentState.FINISHED).order_by("pk")
     return Tournament.objects.filter(withholding(), pk=source.pk).exclude(started_at=None)
+
+
+def with_late_code(runs: QuerySet[Tournament]) -> QuerySet[Tournament]:
+    return runs.annotate(gets_late_code=late_code_can_enter())
+
+
+class Offer(NamedTuple):
+    """The hidden `runs` that a release offers, and the `later` ones that it leaves hidden.
+
+    A run waits while late code can enter it, because late teams could study its matches, and their
+    code can change its results. If all runs wait, they are offered anyway, and the offer
+    `is_early`.
+    """
+
+    runs: list[Tournament]
+    later: list[Tournament]
+    is_early: bool
+
+    @classmethod
+    def of(cls, hidden: Sequence[Tournament]) -> Offer:
+        """The runs must come from `with_late_code`."""
+        later = [run for run in hidden if vars(run)["gets_late_code"]]
+        ready = [run for run in hidden if run not in later]
+        return cls(ready, later, False) if ready else cls(later, [], bool(later))
+
+
+def offer_for(source: Source | None) -> Offer:
+    return Offer.of(list(with_late_code(hidden_runs(source))) if source else [])
 
 
 def after_release(grading: Grading, runs: Iterable[Tournament]) -> Grading:
@@ -59,8 +89,9 @@ def release(
 ) -> services.Publication | None:
     """Make the results of `runs` public, and then publish the grades of `grading`, if given.
 
-    If the grades are refused, the results stay hidden. `seen` is the digest of the preview that
-    `after_release` gave. The other arguments are those of `services.publish`.
+    If the grades are refused, the results stay hidden. A column without any grades is left out.
+    `seen` is the digest of the preview that `after_release` gave. The other arguments are those of
+    `services.publish`.
     """
     if runs:
         lock(runs[0].course_id)
@@ -71,4 +102,9 @@ def release(
         controls.set_visibility(tournament=run, actor=actor)
     if grading is None:
         return None
-    return services.publish(grading=grading, seen=seen, actor=actor, only=only, lower=lower)
+    try:
+        return services.publish(grading=grading, seen=seen, actor=actor, only=only, lower=lower)
+    except services.NoGrades:
+        if runs:
+            return None
+        raise

@@ -26,9 +26,9 @@ from tournament.domain.agents import publishing
 from tournament.domain.files.references import release
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.deadlines import format_moment, open_extensions
+from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.late_window import open_windows
+from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.models import (
     ANNULMENT_FIELDS,
     HIDDEN,
@@ -172,18 +172,18 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
 
 def reject_during_extension(tournaments: QuerySet[Tournament]) -> None:
     """Raise ExtensionActive if a team can still submit to one of these tournaments."""
-    if late := open_windows().filter(pk__in=tournaments).order_by("late_until").last():
-        raise ExtensionActive(
-            f"Nothing was published: teams can still submit late to {late} and could copy the code."
-            " Wait until its late window ends."
-        )
-    running = open_extensions().filter(tournament__in=tournaments)
-    if last := running.order_by("until").last():
-        ends = format_moment(last.until, last.tournament.course.zone)
-        raise ExtensionActive(
-            f"Nothing was published: {last.team} can submit to {last.tournament} until {ends} and"
-            " could copy the code. Wait until the team's extra time ends, or revoke it."
-        )
+    for run, late in late_code_in(tournaments).items():
+        if late.window_until:
+            raise ExtensionActive(
+                f"Nothing was published: teams can still submit late to {run} and could copy the"
+                " code. Wait until its late window ends."
+            )
+        if last := max(late.submitting, key=lambda one: one.until, default=None):
+            raise ExtensionActive(
+                f"Nothing was published: {last.team_name} can submit to {run} until"
+                f" {format_moment(last.until, run.course.zone)} and could copy the code. Wait until"
+                " the team's extra time ends, or revoke it."
+            )
 
 
 def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -> None:

@@ -18,6 +18,9 @@ class RunFacts(NamedTuple):
     `entry` is None if the student missed the run, and `day` is "" unless it belongs to a series.
     `results` and `marks` are digests of the team's tally and of the run's marks. A grade of an
     earlier release has neither.
+
+    `replaced` is the version whose results late code has replaced, or 0. `removed` has the state of
+    each removed entry of the run, separated by spaces. It is None in a grade of an earlier release.
     """
 
     earned: Decimal = ZERO
@@ -30,6 +33,8 @@ class RunFacts(NamedTuple):
     rank: int = 0
     results: str = ""
     marks: str = ""
+    replaced: int = 0
+    removed: str | None = None
 
     def value(self, most: Decimal) -> Decimal:
         """Return the run's marks out of the column's maximum. It keeps its percentage."""
@@ -67,5 +72,8 @@ class Basis(NamedTuple):
     @classmethod
     def loads(cls, text: str) -> Basis:
         best, rows = json.loads(text)
-        runs = {row[0]: RunFacts._make((*map(Decimal, row[1:4]), *row[4:])) for row in rows}
+        runs = {
+            run: RunFacts(Decimal(earned), Decimal(penalty), Decimal(most), *others)
+            for run, earned, penalty, most, *others in rows
+        }
         return cls(runs, best)

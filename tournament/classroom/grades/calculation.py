@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from datetime import date
 from decimal import Decimal
-
-from django.db.models import Q
 
 from tournament.classroom.marks.text import plain, rounded, score
 from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import CourseRole, Enrolment
-from tournament.domain.tournaments.late_window import open_filter
+from tournament.domain.tournaments.graded_runs import graded_by
+from tournament.domain.tournaments.late_code import late_code_can_enter, late_code_in
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
@@ -64,9 +62,7 @@ def source_tournaments(grading: Grading) -> list[Tournament]:
             return [last]
         earlier = runs.filter(series=last.series_id, night__lt=last.night)
         return [last, *earlier[: grading.nights - 1]]
-    if grading.series_id is None:
-        return []
-    return list(runs.filter(series=grading.series_id, night__range=_graded_days(grading)))
+    return list(runs.filter(graded_by(grading.scope))) if grading.series_id else []
 
 
 def runs_revealed_by(
@@ -81,30 +77,24 @@ def runs_revealed_by(
 
 
 def is_provisional(grading: Grading) -> bool:
-    """Return True until all graded runs of a series count, with the extra time in them.
+    """Return True until all graded runs of a series count, and no late code can enter them.
 
-    Any grade is provisional during a late window, because late code can still lower it.
+    A single tournament's grades are provisional only for its late window, which is open to every
+    team. One team's extra time holds back that team's release instead (`selectors.team_issues`).
     """
+    if run := grading.tournament:
+        return late_code_in([run])[run].can_enter_from_window
     if grading.series_id is None:
-        used = Q(extensions__window_until__isnull=False, extensions__outcome="")
-        return Tournament.objects.filter(
-            open_filter() | used, pk=grading.tournament_id or 0
-        ).exists()
-    first, last = days = _graded_days(grading)
-    runs = list(Tournament.objects.filter(series=grading.series_id, night__range=days))
+        return False
+    runs = list(Tournament.objects.filter(graded_by(grading.scope)))
     graded = [run for run in runs if run.state != TournamentState.CANCELLED]
     if not all(run.state == TournamentState.FINISHED and is_public(grading, run) for run in graded):
         return True
     series = Series.objects.select_related("course").get(pk=grading.series_id)
     planned = set(series.days_from(series.next_at)) - {run.night for run in runs}
-    if any(first <= day <= last for day in planned):
+    if any(map(grading.covers, planned)):
         return True
-    may_change = open_filter() | Q(extensions__outcome="")
-    return Tournament.objects.filter(may_change, pk__in=[run.pk for run in graded]).exists()
-
-
-def _graded_days(grading: Grading) -> tuple[date, date]:
-    return grading.first_day or date.min, grading.last_day or date.max
+    return Tournament.objects.filter(late_code_can_enter(), graded_by(grading.scope)).exists()
 
 
 def calculate_grades(grading: Grading) -> list[Grade]:

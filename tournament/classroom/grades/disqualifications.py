@@ -1,7 +1,7 @@
 """Disqualifications by student, which follow the student into other teams and columns.
 
 They change no grade by themselves. They are shown wherever the student gets marks, so that staff
-can decide.
+can decide. A release is such a decision, so it ends the warning for that grade.
 """
 
 from __future__ import annotations
@@ -15,11 +15,14 @@ from django.db.models import OuterRef, Q, Subquery
 
 from tournament.core.plurals import listed
 from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.graded_runs import RunKey, grades
 from tournament.domain.tournaments.models import Entry, Participant
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
 from .models import Grade, Grading, Override
-from .rules import Mark
+from .rules import DISQUALIFIED, Mark, Sanctions
+
+_SEEN = "seen-"  # a prefix of keys in `Sanctions`, which has no effect on the grade
 
 
 class Disqualification(NamedTuple):
@@ -29,11 +32,22 @@ class Disqualification(NamedTuple):
     name: str
     series: int | None
     day: date | None
+    entry: int = 0
+    is_for_all_runs: bool = False
 
     def is_graded_by(self, grading: Grading) -> bool:
-        if not (self.day and self.series and self.series == grading.series_id):
-            return self.tournament == grading.tournament_id
-        return grading.covers(self.day)
+        return grades(grading.scope, RunKey(self.tournament, self.series, self.day))
+
+    def concerns(self, grading: Grading | None) -> bool:
+        """A sanction for one run of a series is not meant to affect other columns."""
+        is_for_one_run = self.series and not self.is_for_all_runs
+        return not is_for_one_run or (grading is not None and self.is_graded_by(grading))
+
+    def was_accepted_in(self, grade: Grade) -> bool:
+        """Return True if staff released this grade after the sanction. See `new_warning`."""
+        is_overridden = grade.base_reason is not None and not grade.grading.is_manual
+        keys = {f"{prefix}{self.entry}" for prefix in (_SEEN, DISQUALIFIED)}
+        return not (is_overridden or keys.isdisjoint(grade.sanctions or ()))
 
 
 ByStudent = Mapping[int, Sequence[Disqualification]]
@@ -48,7 +62,8 @@ def of_course(course: int) -> ByStudent:
     found = Participant.objects.filter(entry__in=counted.values("pk")).annotate(
         person=Subquery(enrolment.values("pk"))
     )
-    fields = (f"entry__tournament__{name}" for name in ("pk", "name", "series", "night"))
+    fields = [f"entry__tournament__{name}" for name in ("pk", "name", "series", "night")]
+    fields += ["entry", "entry__is_out_of_series"]
     by_person = defaultdict(list)
     for person, *row in found.order_by("entry__tournament_id").values_list("person", *fields):
         if person:
@@ -61,12 +76,61 @@ def describe(own: Sequence[Disqualification]) -> str:
     return f"disqualified from {listed([one.name for one in own], 2)}" if own else ""
 
 
+def as_seen(mark: Mark, own: Sequence[Disqualification]) -> Sanctions | None:
+    """Return the sanctions to store with a released grade, which record what staff knew."""
+    if mark.sanctions is None:
+        return None
+    others = (one for one in own if f"{DISQUALIFIED}{one.entry}" not in mark.sanctions)
+    return mark.sanctions | {f"{_SEEN}{one.entry}": 0.0 for one in others}
+
+
 def warning(course: int, grades: Mapping[int, Grade | Mark]) -> str:
     """Return a sentence about the disqualified students whom `grades` give marks, or ""."""
+    return _sentence(_with_marks(course, grades), grades)
+
+
+def new_warning(course: int, grades: Mapping[int, Grade | Mark], column: Grading | None) -> str:
+    """Return `warning` without the cases that staff have released. None stands for the total.
+
+    A release does not end the warning about an override of a calculated grade, because staff may
+    have entered that override for other reasons. In a manual column, a changed mark is a new case.
+    """
+    if not (found := _with_marks(course, grades)):
+        return ""
+    stored = Grade.objects.filter(person__in=found, **{"grading": column} if column else {})
+    released = defaultdict(list)
+    for grade in stored.select_related("grading").defer("reason", "basis"):
+        released[grade.person_id].append(grade)
+
+    def is_new(one: Disqualification, new: Grade | Mark, own: list[Grade]) -> bool:
+        if column and not one.concerns(column):
+            return False
+        if isinstance(new, Mark) and new.overrides and [str(new)] != list(map(str, own)):
+            return True
+        concerned = [grade for grade in own if one.concerns(grade.grading)]
+        if accepted := list(filter(one.was_accepted_in, concerned)):
+            return any(_has_marks(grade) for grade in concerned if grade not in accepted)
+        return bool(concerned) or one.concerns(column)
+
+    cases = {
+        pk: [one for one in own if is_new(one, grades[pk], released[pk])]
+        for pk, own in found.items()
+    }
+    return _sentence({pk: own for pk, own in cases.items() if own}, grades)
+
+
+def _has_marks(grade: Grade | Mark) -> bool:
+    return bool(grade.value or grade.is_excused)
+
+
+def _with_marks(course: int, grades: Mapping[int, Grade | Mark]) -> ByStudent:
     found = of_course(course)
-    marked = [pk for pk, one in grades.items() if pk in found and (one.value or one.is_excused)]
-    people = Enrolment.objects.select_related("user").in_bulk(marked)
-    cases = [f"{people[pk]} ({grades[pk]}; {describe(found[pk])})" for pk in marked]
+    return {pk: found[pk] for pk, one in grades.items() if pk in found and _has_marks(one)}
+
+
+def _sentence(found: ByStudent, grades: Mapping[int, Grade | Mark]) -> str:
+    people = Enrolment.objects.select_related("user").in_bulk(list(found))
+    cases = [f"{people[pk]} ({grades[pk]}; {describe(own)})" for pk, own in found.items()]
     return f"These students were disqualified, but do not get 0: {listed(cases)}." if cases else ""
 
 
@@ -75,7 +139,7 @@ def surviving_overrides(entry: Entry) -> str:
     if not entry.tournament.entries.filter(pk=entry.pk, state=EntryState.DISQUALIFIED).exists():
         return ""
     run = entry.tournament
-    graded = Q(grading__tournament=run) | Q(grading__series=run.series_id or 0)
+    graded = Q(grading__in=[one for one in run.course.gradings.all() if one.is_for(run)])
     users = entry.participants.values("user")
     theirs = Q(team=entry.team_id) | Q(person__user__in=users)
     found = Override.objects.filter(graded, theirs, Q(value__gt=0) | Q(kind=Override.Kind.EXCUSE))

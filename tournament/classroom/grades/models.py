@@ -17,6 +17,7 @@ from django.utils import timezone
 from tournament.classroom.marks.document import write_parts
 from tournament.classroom.marks.scheme import BY_BEATING, Measure, Part, Scheme
 from tournament.core.background.work import Work
+from tournament.domain.tournaments.graded_runs import RunKey, Scope, grades
 from tournament.domain.tournaments.models import Tournament
 
 from . import rules, stored_parts
@@ -187,15 +188,17 @@ class Grading(models.Model):
         older = (getattr(self, name) for name in (*RULES, *SOURCE) if name != unset)
         return [*older, *filter(None, newer)]
 
+    @property
+    def scope(self) -> Scope:
+        return Scope(self.tournament_id, self.series_id, self.first_day, self.last_day)
+
     def covers(self, day: date) -> bool:
-        """Return True if a run on this day is between the first and the last graded day."""
-        return (self.first_day or day) <= day <= (self.last_day or day)
+        """Return True if this column would grade a run of its series on this day."""
+        return grades(self.scope, RunKey(None, self.series_id, day))
 
     def is_for(self, run: Tournament) -> bool:
         """Return True if this column grades the tournament, which may be unsaved."""
-        if self.series_id and run.night:
-            return self.series_id == run.series_id and self.covers(run.night)
-        return self.tournament_id is not None and self.tournament_id == run.pk
+        return grades(self.scope, RunKey.of(run))
 
     @property
     def source_name(self) -> str:

@@ -76,7 +76,7 @@ def of_scheme(grading: Grading) -> Released:
     preview = selectors.preview_of(grading, with_users=False)
     if preview.differs or preview.is_pending:
         found.warnings.append("Changes that have not been released are not included.")
-    found.warnings += grade_warnings(grading.course_id, found.grades)
+    found.warnings += grade_warnings(grading.course_id, found.grades, grading)
     return found
 
 

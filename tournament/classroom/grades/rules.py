@@ -6,6 +6,7 @@
    the student's *result*.
 4. The team's override applies to the result, and then the student's own (`with_overrides`).
 5. A released final result is kept if the new one would give a lower grade (`decide`).
+6. A student who has left the course keeps the released result (`decide`).
 
 A provisional result is never kept, or the first release of a series would be a minimum for all
 later ones. Only the result is kept, so adding, changing or removing an override always takes
@@ -15,7 +16,7 @@ override, so the result beneath it stays protected for the day when the excuse i
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
@@ -175,12 +176,15 @@ def decide(
     calculated: Mapping[int, Mark],
     overrides: Overrides,
     most: Decimal,
+    left: Collection[int] = (),
 ) -> dict[int, Decision]:
     """Return a decision for each student who has or would have a grade, by enrolment ID.
 
     A team's override applies to its recorded members. In a single tournament, the students who are
     graded with the team take their place, so that a correction of the participants moves the
     override too. `calculated` must therefore include those students.
+
+    The students in `left` have left the course. Only an override changes their released grades.
 
     Students who share their `Mark` objects and have no override share their decision too.
     """
@@ -191,12 +195,22 @@ def decide(
     found = {}
     for person in dict.fromkeys([*calculated, *teams, *overrides.people, *released]):
         old, now = released.get(person), calculated.get(person, no_result)
+        if old and person in left:
+            new = with_overrides(_result_of(old), overrides.of(person, old.team))
+            found[person] = Decision(old, new, new)
+            continue
         key = person if person in teams or person in overrides.people else (id(old), id(now))
         if key not in shared:
             now = now if now.team else now._replace(team=teams.get(person))
             shared[key] = _decide(old, now, overrides, person)
         found[person] = shared[key]
     return found
+
+
+def _result_of(mark: Mark) -> Mark:
+    """Return a released grade as it was calculated, before its overrides."""
+    explanation = mark.result_explanation or mark.explanation
+    return mark._replace(explanation=explanation, result_explanation=None)
 
 
 def _decide(old: Mark | None, now: Mark, overrides: Overrides, person: int) -> Decision:

@@ -20,7 +20,8 @@ from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.actions import Action
-from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Tournament
+from tournament.domain.tournaments.late_code import late_code_in
+from tournament.domain.tournaments.models import AuditEvent, Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.visibility import withholding
 
@@ -163,24 +164,27 @@ def hidden_runs_note(grading: Grading) -> str:
     return f"The grades leave out {counted(len(hidden), 'run')} whose results are not public yet."
 
 
-def grade_warnings(course: int, grades: Sequence[Grade] | Mapping[int, Mark]) -> list[str]:
-    """Return the warnings for staff who release, export or send these grades."""
+def grade_warnings(
+    course: int, grades: Sequence[Grade] | Mapping[int, Mark], column: Grading | None = None
+) -> list[str]:
+    """Return the warnings for staff who release, export or send a column's grades, or the total."""
     by_person = grades if isinstance(grades, Mapping) else {one.person_id: one for one in grades}
-    found = [disqualifications.warning(course, by_person)]
-    if any(one.is_provisional for one in by_person.values()):
+    found = [disqualifications.new_warning(course, by_person, column)]
+    provisional = [pk for pk, one in by_person.items() if one.is_provisional]
+    if provisional and Enrolment.objects.filter(pk__in=provisional, has_left=False).exists():
         found.append(PROVISIONAL_WARNING)
     return list(filter(None, found))
 
 
 def team_issues(grading: Grading) -> list[TeamIssue]:
     """Return the teams' undecided pairings, open extensions and open disputes."""
-    sources = [one.pk for one in graded_tournaments(grading)]
-    graded = [grading.tournament_id] if grading.tournament_id else sources
+    sources = graded_tournaments(grading)
+    graded = list(filter(grading.is_for, sources))
     undecided = Job.objects.filter(tournament__in=sources, state=JobState.UNDECIDED)
-    extended = Extension.objects.filter(tournament__in=graded, outcome="")
+    extended = [one for late in late_code_in(graded).values() for one in late.waiting]
     disputes = open_disputes().filter(job__tournament__in=graded).exclude(team=None)
     waiting = list(chain(*undecided.values_list("first__team", "second__team")))
-    late = {one.team_id: _EXTRA_TIME if one.is_personal else _LATE_WINDOW for one in extended}
+    late = {one.team: _EXTRA_TIME if one.is_personal else _LATE_WINDOW for one in extended}
     disputing = list(disputes.values_list("team", flat=True))
     teams = Team.objects.in_bulk({*waiting, *late, *disputing})
     issues = [

@@ -20,7 +20,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.results.notices.services import Notification, notify_users
 
-from . import calculated
+from . import calculated, disqualifications
 from .basis import Basis
 from .calculation import graded_tournaments, runs_revealed_by
 from .comparison.preview import Change, Preview
@@ -30,6 +30,11 @@ from .rules import Mark
 from .selectors import groups_of, preview_of, publication_blocker, team_issues
 
 ALL = "all"
+
+
+class NoGrades(Refusal):
+    def __init__(self) -> None:
+        super().__init__("There are no grades to release yet.")
 
 
 class Publication(NamedTuple):
@@ -76,8 +81,9 @@ def publish(
             "The grades have changed since you opened this page. Review them and release again."
         )
     if not (preview.rows or grading.tournament or grading.published_at):
-        raise Refusal("There are no grades to release yet.")
+        raise NoGrades
     rows = _selected_rows(grading, preview, only, lower)
+    rows = [row for row in rows if row.differs or not row.person.has_left]
     selected = {row.person.pk for row in rows}
     others = [row for row in preview.rows if row.person.pk not in selected]
     changes = [row for row in rows if row.changes_value]
@@ -89,15 +95,19 @@ def publish(
     )
     key = _log(grading, actor, f"Released the “{grading}” grades ({outcome}).")
     now, runs = timezone.now(), [run.pk for run in graded_tournaments(grading)]
-    kept = grading.grades.filter(person__in=[row.person.pk for row in rows if row.is_kept])
+    with_old_result = [row.person.pk for row in rows if row.is_kept or row.person.has_left]
+    kept = grading.grades.filter(person__in=with_old_result)
     kept_runs = {one.person_id: runs_revealed_by(one, grading) for one in kept}
     earlier_changes = dict(grading.grades.values_list("person", "changes"))
-    grades = []
+    disqualified, grades = disqualifications.of_course(grading.course_id), []
     for row in rows:
         if row.new:
             grade = row.to_model(now, kept_runs.get(row.person.pk, runs))
             grade.run_marks = _run_marks(grading, row.new)
             grade.changes = _changes(grading, row) or earlier_changes.get(row.person.pk)
+            grade.sanctions = disqualifications.as_seen(
+                row.new, disqualified.get(row.person.pk, ())
+            )
             grades.append(grade)
     grading.grades.filter(person__in=selected).delete()
     Grade.objects.bulk_create(grades, batch_size=200)
@@ -106,7 +116,8 @@ def publish(
         grading.published_at = now
     grading.save(update_fields=["published_at", "has_unpublished_changes"])
     notifications = {}
-    for change in changes:  # omit the grade itself, which must not be emailed
+    for change in (row for row in changes if not row.person.has_left):
+        # Omit the grade itself, which must not be emailed.
         text = "Your grade has changed." if change.old else "Your grade has been released."
         notifications[change.person.user_id] = Notification(
             key, grading.name, text, "my-team/grades/", "View grade"

@@ -18,9 +18,9 @@ from tournament.core.background.work import WorkState
 from tournament.domain.agents.active_version import by_priority
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
-from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.actions import Action
-from tournament.domain.tournaments.models import AuditEvent, Extension, Job, Match, Tournament
+from tournament.domain.tournaments.late_code import late_code_can_enter
+from tournament.domain.tournaments.models import AuditEvent, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import SETTLED
 from tournament.pipeline.submissions.trials import newer_submissions
@@ -55,8 +55,7 @@ def expired_runs(cutoff: datetime, among: QuerySet[Tournament]) -> list[int]:
         Exists(newer),  # Team pages and the front page show the latest public run.
         ~Exists(published),
         ~Exists(Job.objects.filter(tournament=run, state=JobState.UNDECIDED)),
-        ~Exists(Extension.objects.filter(tournament=run, outcome="")),
-        ~late_window.open_filter(),
+        ~late_code_can_enter(),
         series__isnull=False,
         finished_at__lt=cutoff,
         # Only incremental tournaments are sources for `result_reuse`. Because they never expire, a

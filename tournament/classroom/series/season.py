@@ -8,6 +8,7 @@ from datetime import date, datetime
 
 from django.utils import timezone
 
+from tournament.domain.tournaments.graded_runs import RunKey
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, UPCOMING_STATES, TournamentState
 
@@ -30,6 +31,10 @@ class Run:
     def target(self) -> Tournament | FutureRun:
         """The object for which a team gets extra time."""
         return self.tournament or FutureRun(self.series, self.day)
+
+    @property
+    def key(self) -> RunKey:
+        return RunKey(self.tournament.pk if self.tournament else None, self.series.pk, self.day)
 
     @property
     def deadline(self) -> datetime | None:

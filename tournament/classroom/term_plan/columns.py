@@ -11,6 +11,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.problems import scheme_problems
 from tournament.core.plurals import counted, listed
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.graded_runs import RunKey, Scope, grades
 
 from .dates import Shift, ShiftedDate
 
@@ -82,7 +83,7 @@ def copy_league_column(
     for word, old, new in (("from", first, start), ("until", last, end)):
         if old:
             column.dates.append(ShiftedDate(f"“{original}” grades {word}", old, new))
-    graded = sum((start or date.min) <= day <= (end or date.max) for day in runs)
+    graded = sum(grades(Scope(None, 0, start, end), RunKey(None, 0, day)) for day in runs)
     if graded < needed:
         column.warnings.append(
             f"“{original}” needs {counted(needed, 'run')}, but will have {graded}. Change its"

@@ -8,7 +8,7 @@ from __future__ import annotations
 from django.conf import settings
 from django.db.models import Q
 
-from tournament.domain.tournaments import late_window
+from tournament.domain.tournaments.late_code import late_code_can_enter
 from tournament.domain.tournaments.models import Backend, ComputedBy, Tournament
 from tournament.domain.tournaments.time_estimates import Estimate
 from tournament.domain.tournaments.visibility import RESTRICTED
@@ -41,8 +41,7 @@ COMPUTED_BY_PHRASES = {
 
 def still_private() -> Q:
     """Return a filter for tournaments whose code or results stay private after the deadline."""
-    may_submit = Q(series__next_at__isnull=False) | Q(extensions__outcome="")
-    return may_submit | late_window.open_filter() | RESTRICTED
+    return Q(series__next_at__isnull=False) | late_code_can_enter() | RESTRICTED
 
 
 def uses_volunteers() -> bool:

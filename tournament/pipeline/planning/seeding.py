@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import chain
 from typing import NamedTuple
 
 from django.db.models import Q
@@ -15,11 +16,12 @@ from tournament.core.plurals import counted, listed
 from tournament.core.sentences import mention
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.entrants import Entrant, NotPlayingReason
-from tournament.domain.tournaments.late_window import open_filter
+from tournament.domain.tournaments.graded_runs import RunKey, Season
+from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.seed_sources import season_in, season_key
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
-from tournament.domain.tournaments.visibility import withholding
+from tournament.domain.tournaments.visibility import SETTLED, withholding
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.season import average_ranks
 from tournament.results.standings.selectors import standings
@@ -114,7 +116,8 @@ class _Source(NamedTuple):
 
 def _source_of(knockout: Tournament) -> _Source:
     if not knockout.seeded_from:
-        return _Source(leaderboard_ranks(knockout), warnings=list(_hidden_results(knockout)))
+        warnings = [*_hidden_results(knockout), *_ungraded_runs(knockout)]
+        return _Source(leaderboard_ranks(knockout), warnings=warnings)
     if series := season_in(knockout.seeded_from):
         return _season(knockout, series)
     same_course = Tournament.objects.filter(course=knockout.course_id)
@@ -123,23 +126,31 @@ def _source_of(knockout: Tournament) -> _Source:
         return _Source(problem=_GONE)
     if problem := _unready(source):
         return _Source(problem=problem)
-    return _Source({line.entry.team_id: line.rank for line in standings(source) if line.rank})
+    ranks = {line.entry.team_id: line.rank for line in standings(source) if line.rank}
+    return _Source(ranks, warnings=_late_code_warnings([source], source.name))
 
 
 def _season(knockout: Tournament, pk: int) -> _Source:
     """A run that is hidden or being played is missing from the season, so the knockout waits."""
     if not (series := knockout.course.series.filter(pk=pk).first()):
         return _Source(problem=_GONE)
-    runs = series.nights.exclude(pk=knockout.pk).order_by("night")
-    for run in runs.filter(state__in=(TournamentState.STARTING, *STARTED_STATES)):
-        if problem := _unready(run):
-            return _Source(problem=problem)
-    warnings = []
-    if series.next_at:
-        warnings.append(f"{series} has more runs. The seeds use those played before the start.")
-    elif runs.filter(open_filter() | Q(extensions__outcome="")).exists():
-        warnings.append(f"Late submissions can still change the season of {series}.")
-    return _Source(average_ranks(pk), warnings=warnings)
+    season, states = Season.load(pk), (TournamentState.STARTING, *STARTED_STATES)
+    started = series.nights.exclude(pk=knockout.pk).filter(state__in=states).order_by("night")
+    runs = [run for run in started if season.counts(RunKey.of(run))]
+    if problem := next(filter(None, map(_unready, runs)), ""):
+        return _Source(problem=problem)
+    next_runs = map(RunKey.of, series.open_drafts)
+    later_runs = (RunKey(None, pk, day) for day in series.days_from(series.next_at))
+    if any(map(season.counts, chain(later_runs, next_runs))):
+        warnings = [f"{series} has more runs. The seeds use those played before the start."]
+    else:
+        warnings = _late_code_warnings(runs, f"the season of {series}")
+    return _Source(average_ranks(runs), warnings=warnings)
+
+
+def _late_code_warnings(runs: list[Tournament], source: str) -> list[str]:
+    can_change = any(one.can_enter for one in late_code_in(runs).values())
+    return [f"Late submissions can still change {source}."] * can_change
 
 
 def _unready(source: Tournament) -> str:
@@ -198,6 +209,16 @@ def _hidden_results(knockout: Tournament) -> Iterator[str]:
             f"The leaderboard gives the seeds, and leaves out the hidden results of"
             f" {listed(names, 3)}. To use those results, release them before the start."
         )
+
+
+def _ungraded_runs(knockout: Tournament) -> Iterator[str]:
+    for series in knockout.course.series.all():
+        season, rated = Season.load(series.pk), series.nights.filter(SETTLED, counts=True)
+        if names := [run.name for run in rated if not season.counts(RunKey.of(run))]:
+            yield (
+                f"The leaderboard gives the seeds, and includes runs that are not graded:"
+                f" {listed(names, 3)}. To leave them out, seed from the season of {series}."
+            )
 
 
 def _random_choices(ordered: list[Team], ranks: Mapping[int, Exact], places: int) -> Iterator[str]:

@@ -80,14 +80,16 @@ def notify_ranks(tournament: Tournament) -> None:
     """Notify the participants of a finished tournament of their team's rank.
 
     Call this after the totals are stored. If a rank changes later, calling it again updates the
-    notification. Errors are mentioned only to users who are still in the team.
+    notification. Errors are mentioned only to users who are still in the team, and nothing is sent
+    to those who have left the course.
     """
     if tournament.state != TournamentState.FINISHED or tournament.withholds:
         return
     totals = EntryTotals.objects.filter(entry__tournament=tournament).defer("against").in_bulk()
     errors = _errors(Fault.objects.filter(entry__tournament=tournament))
     teams = dict(Membership.objects.filter(course=tournament.course_id).values_list("user", "team"))
-    people = Participant.objects.filter(entry__in=totals).order_by()
+    left = tournament.course.enrolments.filter(has_left=True).values("user")
+    people = Participant.objects.filter(entry__in=totals).exclude(user__in=left).order_by()
     with_rank = Counter(one.rank for one in totals.values())
     notifications = {
         user: _rank_notification(

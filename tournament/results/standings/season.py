@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Sequence
 from fractions import Fraction
 
+from tournament.domain.tournaments.models import Tournament
 from tournament.results.standings.models import EntryTotals
 
 
-def average_ranks(series: int) -> dict[int, Fraction]:
+def average_ranks(counted: Sequence[Tournament]) -> dict[int, Fraction]:
     """Return each ranked team's average over the finished, public runs, by the team's ID.
 
-    A run without a rank counts as last place among all teams of the season. No run has a worse
-    rank to give, so staying away never helps.
+    Pass the runs that `Season.counts`. A run without a rank counts as last place among all teams
+    of those runs. No run has a worse rank to give, so staying away never helps.
     """
-    ranked = EntryTotals.objects.filter(entry__tournament__series=series, rank__gt=0).order_by()
+    ranked = EntryTotals.objects.filter(entry__tournament__in=counted, rank__gt=0).order_by()
     by_team: defaultdict[int, dict[int, int]] = defaultdict(dict)
     for team, run, rank in ranked.values_list("entry__team", "entry__tournament", "rank"):
         by_team[team][run] = rank or 0

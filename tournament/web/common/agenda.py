@@ -59,11 +59,15 @@ class Agenda:
 
     @cached_property
     def releases(self) -> list[TodoItem]:
-        return list(map(_release_item, self._due))
+        """Only the first step is checked for obstacles, so that the cost does not grow."""
+        items: list[TodoItem] = []
+        for one in self._due:
+            items.append(_release_item(one, "" if first_step(items) else one.obstacle()))
+        return items
 
     def is_release_due(self, source: Source) -> bool:
         return any(
-            schemes_of(source, [one.column])
+            schemes_of(source, [one.column]) and not one.obstacle()
             if one.column
             else source in (*one.runs, one.runs[0].series)
             for one in self._due
@@ -114,13 +118,20 @@ class Agenda:
         return has_released and not (self.unsettled or self._course.archived_at)
 
 
-def _release_item(due: Due) -> TodoItem:
+def _release_item(due: Due, obstacle: str) -> TodoItem:
     if column := due.column:
         url = reverse("grades:publish", args=[column.pk])
         text = f"{column}: {'some' if column.published_at else 'the'} grades have not been released"
+        if obstacle:
+            edit = reverse("grades:edit", args=[column.pk])
+            return TodoItem(f"{text}. {obstacle}", edit, link=f"Edit the marks of {column}")
         return TodoItem(text, url, link=f"Release {column}", can_wait=due.can_wait)
     run = due.runs[0]
     source = run.series or run
     text = f"{run if len(due.runs) == 1 else counted(len(due.runs), 'run')}: the results are hidden"
-    text += ". You can show them in the projector view first" * run.is_knockout
-    return TodoItem(text, f"{source.get_absolute_url()}release/", link=f"Release {source}")
+    if due.can_wait:
+        text += ", and late code can still enter"
+    elif run.is_knockout:
+        text += ". You can show them in the projector view first"
+    url = f"{source.get_absolute_url()}release/"
+    return TodoItem(text, url, link=f"Release {source}", can_wait=due.can_wait)

@@ -46,7 +46,7 @@ class ColumnStatus:
     def spread(self) -> str:
         overview = self.overview
         values = [f"{name} {plain(rounded(value))}" for name, value in overview.spread.items()]
-        text = " · ".join([counted(len(overview.people), "student"), *values])
+        text = " · ".join([counted(len(overview.students), "student"), *values])
         return f"{text} of {plain(overview.grading.most)}" if values else ""
 
     @cached_property

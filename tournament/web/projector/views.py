@@ -17,8 +17,7 @@ from tournament.classroom import release
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.deadlines import open_extensions
-from tournament.domain.tournaments.late_window import open_windows
+from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import reveal
@@ -48,8 +47,7 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
         "tournament_url": tournament.get_absolute_url(),
         "show": projector_document(tournament, _playback_url, knockout),
         "may_release": tournament.withholds,
-        "has_extra_time": open_extensions().filter(tournament=tournament).exists()
-        or open_windows().filter(pk=tournament.pk).exists(),
+        "has_extra_time": late_code_in([tournament])[tournament].can_be_submitted,
     }
     if knockout and tournament.withholds:
         context["reveal"] = {

@@ -7,9 +7,8 @@ from datetime import date
 from tournament.classroom.grades.basis import Basis
 from tournament.classroom.grades.comparison.causes import causes_of
 from tournament.classroom.grades.comparison.preview import Change
-from tournament.classroom.grades.comparison.steps import Step
+from tournament.classroom.grades.comparison.steps import Step, run_marks_text
 from tournament.classroom.grades.rules import ZERO
-from tournament.classroom.marks.text import plain
 from tournament.core.plurals import listed
 
 MAX_STEPS = 12  # keeps the page under 150 kB
@@ -21,9 +20,10 @@ def reasons_of(row: Change) -> list[Step]:
     if not old:
         runs = Basis.loads(new.basis).runs.values() if new and new.basis else ()
         marks = [
-            f"{date.fromisoformat(one.day):%-d %b} {plain(one.value(new.most))}"
+            (f"{date.fromisoformat(one.day):%-d %b} " if one.day else "")
+            + run_marks_text(one, new.most)
             for one in runs
-            if new and one.day and one.entry
+            if new and one.entry and (one.day or one.replaced)
         ]
         return [Step("First release" + (f": {listed(marks, MAX_STEPS)}" if marks else ""))]
     steps = shortened(causes_of(row))

@@ -14,8 +14,9 @@ from tournament.classroom.grades.calculation import graded_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.scheme_texts import missing_baselines
 from tournament.core.plurals import listed
-from tournament.domain.tournaments import deadlines, late_window
-from tournament.domain.tournaments.models import PERSONAL, Tournament
+from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.late_code import LateCode, late_code_in
+from tournament.domain.tournaments.models import Tournament
 
 from .selection import Selection, is_browsing
 from .table import GradeTable
@@ -27,6 +28,7 @@ class Choice(StrEnum):
     GRADES = "grades"
 
 
+_ALL_RUNS = "all-runs"
 _LABELS = {
     Choice.BOTH: "Results and grades",
     Choice.RESULTS: "Results only",
@@ -34,51 +36,72 @@ _LABELS = {
 }
 
 
+def shown_offer(source: release.Source | None, query: QueryDict) -> release.Offer:
+    offer = release.offer_for(source)
+    if _ALL_RUNS in query and offer.later:
+        return release.Offer(sorted([*offer.runs, *offer.later], key=lambda run: run.pk), [], True)
+    return offer
+
+
 def review_context(
-    source: release.Source | None, grading: Grading | None, query: QueryDict, posted: QueryDict
+    source: release.Source | None,
+    offer: release.Offer,
+    grading: Grading | None,
+    query: QueryDict,
+    posted: QueryDict,
+    *,
+    is_column: bool,
 ) -> dict[str, Any]:
-    """`posted` has the selection of a refused release or of another page, which is shown again."""
-    runs = list(release.hidden_runs(source)) if source else []
+    """`posted` has the selection of a refused release or of another page, which is shown again.
+
+    `is_column` is true if the user came for this column, rather than for the tournament.
+    """
     grading = grading and release.after_release(grading, [])
-    offered = _choices(bool(runs), grading)
+    offered = _choices(offer.runs, grading, is_column=is_column)
     what = next((one for one in offered if one == query.get("what")), offered[0])
-    runs = [] if what == Choice.GRADES else runs
-    extended = deadlines.open_extensions().filter(PERSONAL, tournament__in=runs)
+    runs, later = ([], []) if what == Choice.GRADES else (offer.runs, offer.later)
+    grading = None if what == Choice.RESULTS else grading and release.after_release(grading, runs)
+    graded = graded_tournaments(grading) if grading else []
+    late = late_code_in({*runs, *graded})
+    extended = (one.team_name for run in runs for one in late[run].submitting if one.is_personal)
+    kept = f"&{_ALL_RUNS}" * (_ALL_RUNS in query)
     context: dict[str, Any] = {
         "source": source or grading,
         "what": what,
-        "choices": [(f"?what={one}", _LABELS[one]) for one in offered if one != what],
+        "choices": [(f"?what={one}{kept}", _LABELS[one]) for one in offered if one != what],
         "choose": "choose" in query,
         "runs": runs,
+        "later": listed([f"{run.night:%-d %B}" for run in later]),
+        "all_runs_url": f"?what={what}&{_ALL_RUNS}",
         "button": f"Release {_LABELS[what].lower().removesuffix(' only')}",
-        "action": "",
-        "schemes": [],
+        "action": reverse("grades:publish", args=[grading.pk]) if grading else "",
+        "schemes": _scheme_links(source, grading) if source and grading else [],
         "grading": None,
         "obstacle": "",
         "is_pending": False,
-        "still_submitting": listed(sorted(set(extended.values_list("team__name", flat=True)))),
+        "still_submitting": listed(sorted(set(extended))),
+        "late_window": _late_window_note(late, runs, graded),
     }
-    if grading is None or what == Choice.RESULTS:
-        return context | {"late_window": _late_window_note(runs, [])}
-    grading = release.after_release(grading, runs)
-    context["late_window"] = _late_window_note(runs, graded_tournaments(grading))
-    context["action"] = reverse("grades:publish", args=[grading.pk])
-    context["schemes"] = _scheme_links(source, grading) if source else []
-    return context | _grades(grading, query, posted)
+    context["action"] += f"?what={what}{kept}"
+    return context | _grades(grading, query, posted) if grading else context
 
 
-def _choices(has_hidden_results: bool, grading: Grading | None) -> list[Choice]:
-    """Grades alone are offered only if they would not reveal hidden results."""
-    if grading is None or not has_hidden_results:
+def _choices(runs: list[Tournament], grading: Grading | None, *, is_column: bool) -> list[Choice]:
+    """Return the default first. Grades alone are offered only if they reveal no hidden results."""
+    if grading is None or not runs:
         return [Choice.GRADES if grading else Choice.RESULTS]
-    alone = [] if selectors.publication_blocker(grading) else [Choice.GRADES]
-    return [Choice.BOTH, Choice.RESULTS, *alone]
+    has_grades = grading.published_at or graded_tournaments(grading)
+    alone = [Choice.GRADES] if has_grades and not selectors.publication_blocker(grading) else []
+    if any(map(grading.is_for, runs)):
+        return [Choice.BOTH, Choice.RESULTS, *alone]
+    return [*alone, Choice.RESULTS] if is_column else [Choice.RESULTS, *alone]
 
 
-def _late_window_note(runs: list[Tournament], graded: list[Tournament]) -> str:
+def _late_window_note(
+    late: dict[Tournament, LateCode], runs: list[Tournament], graded: list[Tournament]
+) -> str:
     """The window concerns every team, so it unticks only those that have used it."""
-    windows = late_window.open_windows().filter(pk__in=[one.pk for one in (*runs, *graded)])
-    ends = {one: one.late_until for one in windows if one.late_until}
+    ends = {run: one.window_until for run, one in late.items() if one.window_until}
     if not ends:
         return ""
     end = deadlines.format_moment(max(ends.values()), next(iter(ends)).course.zone)
@@ -110,7 +133,7 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
         selection.warning,
         *missing_baselines.warnings(grading),
         selectors.hidden_runs_note(grading),
-        disqualifications.warning(grading.course_id, preview.marks),
+        disqualifications.new_warning(grading.course_id, preview.marks, grading),
     ]
     return {
         "grading": grading,

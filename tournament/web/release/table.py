@@ -125,6 +125,8 @@ class GradeTable:
             return Line(name, box, tag, issues)
         row = min(rows, key=lambda one: (one.has_own_override, one.has_moved))
         old, new = (_text(grade, self._most) for grade in (row.old, row.new))
+        if row.old and row.new and row.old.most != row.new.most:
+            old, new = old + _percentage(row.old), new + _percentage(row.new)
         lower = self._lower_box(rows) if row.is_kept else None
         return Line(name, box, tag, issues, old, new, _trend(row), reasons_of(row), lower)
 
@@ -148,6 +150,12 @@ def _text(grade: Mark | None, most: Decimal) -> str:
     return str(grade) if grade.is_excused or grade.most != most else f"{grade.value:.2f}"
 
 
+def _percentage(grade: Mark) -> str:
+    if grade.is_excused or not grade.most:
+        return ""
+    return f" ({format_number(rounded(100 * grade.value / grade.most))}%)"
+
+
 def _trend(row: Change) -> str:
     old, new = row.old, row.new
     if row.is_kept:
@@ -164,8 +172,9 @@ def _trend(row: Change) -> str:
 def _summary(preview: Preview) -> str:
     counts = {"going down": len(preview.lowered), "kept": len(preview.kept)}
     others = (f"{number} {label}" for label, number in counts.items() if number)
-    changes = f"{len(preview.changes)} of {counted(len(preview.rows), 'grade')} new or changed"
-    is_provisional = any(one.is_provisional for one in preview.marks.values())
+    rows = [row for row in preview.rows if row.changes_value or not row.person.has_left]
+    changes = f"{len(preview.changes)} of {counted(len(rows), 'grade')} new or changed"
+    is_provisional = any(row.new and row.new.is_provisional for row in rows)
     return (
         ", ".join([changes, *others])
         + ". They are provisional until the last result" * is_provisional

@@ -15,6 +15,7 @@ from tournament.classroom.grades.rules import Mark
 from tournament.classroom.grades.selectors import Group
 from tournament.domain.tournaments.models import Participant
 
+_LEFT = "Left the course"
 _Runs = Mapping[tuple[int, int], int]
 """The number of graded runs, by the primary keys of a team and of a user who played for it."""
 
@@ -42,7 +43,8 @@ def _equal_grades(group: Group) -> list[list[Change]]:
         return [group.rows]
     parts = defaultdict(list)
     for row in group.rows:
-        parts[_value(row.old), _value(row.new), _value(row.recalculated)].append(row)
+        values = map(_value, (row.old, row.new, row.recalculated))
+        parts[(*values, row.person.has_left)].append(row)
     return list(parts.values())
 
 
@@ -62,25 +64,28 @@ def _separate(grading: Grading, group: Group, parts: list[list[Change]], runs: _
     """The team's grade is the one without a reason to differ, or else the most common one."""
     if not (team := group.team):
         return TeamGrades(group, [], [(row, "") for row in group.rows])
+    if all(row.person.has_left for row in group.rows):
+        return TeamGrades(group, [], [(row, _LEFT) for row in group.rows])
     if len(parts) == 1:
         return TeamGrades(group, group.rows, [])
     played = {row.key: runs.get((team.pk, row.person.user_id), 0) for row in group.rows}
     most = max(played.values())
     labels = {row.key: _label(grading, row, played[row.key] < most) for row in group.rows}
 
-    def claim(part: list[Change]) -> tuple[bool, int]:
-        return any(not labels[row.key] for row in part), len(part)
+    def claim(part: list[Change]) -> tuple[bool, bool, int]:
+        return not part[0].person.has_left, any(not labels[row.key] for row in part), len(part)
 
     first, second, *_ = sorted(parts, key=claim, reverse=True)
     shared = first if claim(first) > claim(second) else []
     others = [row for part in parts if part is not shared for row in part]
-    # In a manual column, a student's own mark is no exception, so it needs no label.
-    return TeamGrades(
-        group, shared, [(row, "" if grading.is_manual else labels[row.key]) for row in others]
-    )
+    if grading.is_manual:  # A student's own mark is no exception there, so it needs no label.
+        labels = {key: label if label == _LEFT else "" for key, label in labels.items()}
+    return TeamGrades(group, shared, [(row, labels[row.key]) for row in others])
 
 
 def _label(grading: Grading, row: Change, missed_runs: bool) -> str:
+    if row.person.has_left:
+        return _LEFT
     if row.has_own_override:
         return "override"
     if row.has_moved:

@@ -7,31 +7,30 @@ from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods
 
-from tournament.classroom import release
+from tournament.classroom import due_releases, release
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.learning_platform import send_url
 from tournament.web.common.tournament_lookups import get_tournament
 
-from .review import Choice, review_context
+from .review import Choice, review_context, shown_offer
 from .selection import is_browsing, posted_keys
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def of_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament(request, slug)
-    return _page(request, tournament, _first_due(tournament))
+    return _page(request, get_tournament(request, slug))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def of_series(request: SignedInRequest, pk: int) -> HttpResponse:
-    series = get_object_or_404(Series, pk=pk)
-    return _page(request, series, _first_due(series))
+    return _page(request, get_object_or_404(Series, pk=pk))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -41,24 +40,29 @@ def of_scheme(request: SignedInRequest, pk: int) -> HttpResponse:
     return _page(request, grading.tournament or grading.series, grading)
 
 
-def _first_due(source: release.Source) -> Grading | None:
+def _first_due(source: release.Source, runs: list[Tournament]) -> Grading | None:
+    """Prefer a column that grades one of the `runs`, and then one with something to release."""
     schemes = source.gradings.select_related("tournament", "series")
     return min(
-        schemes,
-        key=lambda one: bool(one.published_at) and not one.has_unpublished_changes,
+        due_releases.with_grades(schemes),
+        key=lambda one: (
+            not any(map(one.is_for, runs)),
+            not vars(one)["has_grades"],
+            bool(one.published_at) and not one.has_unpublished_changes,
+        ),
         default=None,
     )
 
 
 def _page(
-    request: SignedInRequest, source: release.Source | None, grading: Grading | None
+    request: SignedInRequest, source: release.Source | None, asked_for: Grading | None = None
 ) -> HttpResponse:
-    data = request.POST
+    data, offer = request.POST, shown_offer(source, request.GET)
+    grading = asked_for or (_first_due(source, offer.runs) if source else None)
     releases = request.method == "POST" and not is_browsing(data)
     if releases:
         # Only what the page showed is released, not a run that has finished since.
-        hidden = release.hidden_runs(source) if source else []
-        runs = [run for run in hidden if str(run.pk) in data.getlist("run")]
+        runs = [run for run in (*offer.runs, *offer.later) if str(run.pk) in data.getlist("run")]
         has_grades = grading is not None and data.get("what") != Choice.RESULTS
         with flash_result(request):
             outcome = release.release(
@@ -82,5 +86,5 @@ def _page(
             return redirect((grading if has_grades else source) or "tournaments:list")
         if "only" not in data and grading:
             return redirect(grading)
-    context = review_context(source, grading, request.GET, data)
+    context = review_context(source, offer, grading, request.GET, data, is_column=bool(asked_for))
     return render(request, "release/page.html", context, status=422 if releases else 200)

@@ -27,11 +27,17 @@ class Cell(NamedTuple):
 _UPCOMING = Cell("·", label="Upcoming")
 
 
+def marks_text(marks: Decimal, *, has_decimals: bool) -> str:
+    """If any marks in a table have decimals, all get them, so that they are easy to compare."""
+    return f"{marks:.2f}" if has_decimals or marks % 1 else f"{marks:.0f}"
+
+
 @dataclass(frozen=True)
 class Column:
     """One run as the visitor may see it. `results` is None if there are none to show.
 
     `extended` has a note for each team that can still enter, as far as the visitor may know.
+    `grading_note` says that the run is not graded, or differently from the one before.
     """
 
     run: Run
@@ -39,6 +45,8 @@ class Column:
     extended: dict[int, str]
     is_next: bool
     has_menu: bool
+    grading_note: str = ""
+    has_decimals: bool = False
 
     @cached_property
     def is_hidden(self) -> bool:
@@ -81,12 +89,7 @@ class Column:
         return Cell(self._value(result) or NONE, shown)
 
     def marks_text(self, marks: Decimal) -> str:
-        """All marks of a run have the same number of decimals, so that their digits align."""
-        return f"{marks:.2f}" if self._has_decimals or marks % 1 else f"{marks:.0f}"
-
-    @cached_property
-    def _has_decimals(self) -> bool:
-        return any(one.marks % 1 for one in (self.results or {}).values() if one.marks)
+        return marks_text(marks, has_decimals=self.has_decimals)
 
     def _value(self, result: TeamResult) -> str:
         if result.marks is not None:

@@ -7,8 +7,12 @@ their own released grades. Nothing else in their table may depend on a result.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Collection
 from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
 from functools import cached_property
+from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 from urllib.parse import urlencode
@@ -20,15 +24,17 @@ from django.http import QueryDict
 from tournament.classroom.grades.basis import Basis
 from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.results.run_results import results_of
+from tournament.classroom.grades.terms import Terms
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.season import Run
 from tournament.core.database import folding
 from tournament.domain.agents.models import COMPETES, Team
 from tournament.domain.agents.selectors import in_natural_order, teams_matching
 from tournament.domain.tournaments.deadlines import active_extensions
+from tournament.domain.tournaments.graded_runs import Season
 from tournament.domain.tournaments.models import PERSONAL, Entry, Tournament
 
-from .cells import NONE, Cell, Column
+from .cells import NONE, Cell, Column, marks_text
 from .totals import COUNTED_RULE, GradeTotals, Line, RankTotals
 
 TEAMS_PER_PAGE, RUNS_PER_PAGE = 30, 14  # these keep the page under 150 kB
@@ -46,18 +52,18 @@ class Visitor(NamedTuple):
 class Row(NamedTuple):
     """A team's row, or that of a student below it.
 
-    Each cell comes with its URL, which is "" if it leads nowhere, and whether it counts.
+    Each cell comes with its URL, which is "" if it leads nowhere, and its CSS class.
     """
 
     team: Team
-    cells: list[tuple[Cell, str, bool]]
+    cells: list[tuple[Cell, str, str]]
     line: Line
     is_own: bool
 
 
 class OwnMarks(NamedTuple):
     label: str
-    marks: list[tuple[str, bool]]
+    marks: list[tuple[str, str]]
     grade: str
     is_provisional: bool
 
@@ -68,6 +74,7 @@ class SeasonTable:
 
     series: Series
     runs: list[Run]
+    season: Season
     visitor: Visitor
     query: QueryDict
     totals: GradeTotals | RankTotals
@@ -95,6 +102,8 @@ class SeasonTable:
         shown = self.runs[self._first : self._first + RUNS_PER_PAGE]
         results, extended = results_of(self._visible(shown), self.grading), self._extended()
         upcoming = next((run for run in self.runs if run.is_upcoming), None)
+        marks = (one.marks for own in results.values() for one in own.values() if one.marks)
+        has_decimals, notes = any(one % 1 for one in marks), self._grading_notes(shown)
         return [
             Column(
                 run,
@@ -102,6 +111,8 @@ class SeasonTable:
                 extended[run.day],
                 is_next=run is upcoming,
                 has_menu=self.visitor.manages and bool(run.is_movable or run.tournament),
+                grading_note=notes.get(run.day, ""),
+                has_decimals=has_decimals,
             )
             for run in shown
         ]
@@ -192,6 +203,17 @@ class SeasonTable:
         started = (run.started for run in runs if run.started)
         return [one for one in started if self.visitor.is_staff or not one.withholds]
 
+    def _grading_notes(self, shown: list[Run]) -> dict[date, str]:
+        notes = {run.day: "Not graded" for run in shown if not self.season.counts(run.key)}
+        if not (grading := self.grading):
+            return notes
+        notes = {run.day: "Other column" for run in shown if not grading.covers(run.day)} | notes
+        if grading.earlier_terms:
+            graded = [run for run in self.runs if grading.covers(run.day) and not run.is_cancelled]
+            terms = [(run.day, _meaning(grading.terms_of(run.key.tournament))) for run in graded]
+            notes |= {day: "New marks" for (_, old), (day, new) in pairwise(terms) if old != new}
+        return notes
+
     def _window_url(self, first: int) -> str:
         return self.url_with(**{"from": self.runs[max(first, 0)].day.isoformat()})
 
@@ -242,18 +264,28 @@ class SeasonTable:
                 cell = Cell(column.marks_text(line.marks[run]))
             else:
                 cell = Cell(NONE if run in line.counted else "")
-            cells.append(
-                (cell, "" if line.person else prefix and prefix + path, run in line.counted)
-            )
+            url = "" if line.person else prefix and prefix + path
+            cells.append((cell, url, _css_class(run, line.counted, line.marks)))
         return Row(team, cells, line, is_own and line.person is None)
 
 
-def _own_marks(grade: Grade, runs: list[int]) -> list[tuple[str, bool]]:
+def _meaning(terms: Terms) -> tuple[object, ...]:
+    """Leave out `Scheme.is_exact`, which an upgrade has set rather than staff."""
+    return terms.scheme.parts, terms.scheme.most, terms.scheme.confidence, terms.late
+
+
+def _css_class(run: int, counted: Collection[int], played: Collection[int]) -> str:
+    return "counts-in" if run in counted else "is-dropped" if run in played else ""
+
+
+def _own_marks(grade: Grade, runs: list[int]) -> list[tuple[str, str]]:
     """Grades of earlier releases lack the marks by run, or the runs that count."""
     basis = Basis.loads(grade.basis) if grade.basis else Basis({}, 1)
-    counted = basis.counted(basis.played(grade.most))
-    marks = grade.run_marks
-    known = (
-        {run: marks.get(str(run), NONE) for run in grade.runs or ()} if marks is not None else {}
-    )
-    return [(known.get(run, ""), run in counted) for run in runs]
+    played = basis.played(grade.most)
+    counted, known = basis.counted(played), {}
+    if grade.run_marks is not None:
+        marks = {int(run): Decimal(value) for run, value in grade.run_marks.items()}
+        has_decimals = any(one % 1 for one in marks.values())
+        for run in grade.runs or ():
+            known[run] = marks_text(marks[run], has_decimals=has_decimals) if run in marks else NONE
+    return [(known.get(run, ""), _css_class(run, counted, played)) for run in runs]

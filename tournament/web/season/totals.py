@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from decimal import Decimal
 from functools import cached_property
 from itertools import chain
@@ -16,17 +16,16 @@ from tournament.classroom.grades.basis import Basis
 from tournament.classroom.grades.comparison.overview import Overview
 from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.marks.text import plain
-from tournament.classroom.series.models import Series
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.models import Entry
+from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.season import average_ranks
 
 from .cells import NONE
 
 COUNTED_RULE = (
-    "A grade is the average of the highlighted runs, where a missed run is worth 0."
-    " Hidden runs count once they are released."
+    "A grade is the average of the best runs, where a missed run is worth 0. The others are struck"
+    " out. Hidden runs count once they are released."
 )
 _NO_BASIS = Basis({}, 1)
 
@@ -54,8 +53,8 @@ class RankTotals:
 
     heading, note = "Average", "rank"
 
-    def __init__(self, series: Series) -> None:
-        self.order = {team: float(rank) for team, rank in average_ranks(series.pk).items()}
+    def __init__(self, counted: Sequence[Tournament]) -> None:
+        self.order = {team: float(rank) for team, rank in average_ranks(counted).items()}
         last = ordinal(len(self.order))
         self.rule = (
             f"In the average rank, a missed run counts as last place ({last})."
@@ -79,9 +78,9 @@ class GradeTotals:
         self._cells, self._members = overview.cells, defaultdict(list)
         enrolled = Enrolment.objects.filter(course=grading.course_id)
         placed = enrolled.filter(user__memberships__course=grading.course_id)
-        for person, team in (
-            placed.values_list("pk", "user__memberships__team") if is_current else ()
-        ):
+        teams = list(placed.values_list("pk", "user__memberships__team")) if is_current else []
+        self._with_members = {team for _, team in teams} if is_current else None
+        for person, team in teams:
             if (cell := self._cells.get(person)) and cell.latest:
                 self._members[team].append(person)
         self.order = {
@@ -105,7 +104,9 @@ class GradeTotals:
         entries = defaultdict(set)
         for team, entry in entered.exclude(state=EntryState.WITHDRAWN).values_list("team", "pk"):
             entries[team].add(entry)
-        found, others = {}, dict[int, int]()
+        dissolved = () if self._with_members is None else {*teams} - self._with_members
+        found = {team: [Line(Total(note="no members"))] for team in dissolved}
+        others = dict[int, int]()
         for team, people in members.items():
             typical = [
                 one
@@ -113,7 +114,7 @@ class GradeTotals:
                 if one not in texts or _entries_of(bases[one]) == entries[team]
             ]
             first = min(typical, key=lambda one: bool(self._total(one).note), default=None)
-            own = self._line(first, bases[first]) if first else Line(Total(""))
+            own = self._line(first, bases[first]) if first else Line(Total(note="by student"))
             found[team] = [own._replace(url=self._urls[0].format(team))]
             others |= {one: team for one in people if self._total(one).text != own.total.text}
         for one in Enrolment.objects.filter(pk__in=others).select_related("user"):

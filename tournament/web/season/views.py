@@ -22,6 +22,7 @@ from tournament.classroom.series.models import Series
 from tournament.classroom.series.season import Run, run_on, runs_of, skipped_days
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.graded_runs import Season
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.agenda import Agenda, first_step
 from tournament.web.common.current_course import current_access
@@ -49,9 +50,11 @@ def table(request: HttpRequest, pk: int) -> HttpResponse:
     series, visitor = _series(pk), _visitor(request)
     runs, user = runs_of(series), request.user.pk
     has_results = any(run.started for run in runs)
-    gradings = list(series.gradings.all()) if visitor.is_staff else []
+    columns = list(Grading.objects.filter(Season.columns(series.pk))) if visitor.is_staff else None
+    gradings = [one for one in columns or () if one.series_id]
     grading = _shown_column(gradings, runs, request.GET.get("column", ""))
     context: dict[str, Any] = {"skipped": skipped_days(series) if visitor.manages else []}
+    season = Season.load(pk) if columns is None else Season(pk, [one.scope for one in columns])
     last: GradeTotals | RankTotals
     if grading:
         grading.loaded_sources = source_tournaments(grading)
@@ -61,12 +64,13 @@ def table(request: HttpRequest, pk: int) -> HttpResponse:
         pending = {"is_pending": has_results}
         context |= status_context(request, overview) if is_current else pending
     else:
-        last = RankTotals(series)
+        last = RankTotals([run.started for run in runs if run.started and season.counts(run.key)])
     released = own_grades(user, series.course) if user and not visitor.is_staff else []
     own = [one for one in released[::-1] if one.grading.series_id == series.pk]
     context |= _next_step(request, series, context) if visitor.manages else {}
-    context["table"] = season = SeasonTable(series, runs, visitor, request.GET, last, grading, own)
-    context["views"] = _views(season, gradings) if has_results else []
+    shown = SeasonTable(series, runs, season, visitor, request.GET, last, grading, own)
+    context["table"] = shown
+    context["views"] = _views(shown, gradings) if has_results else []
     return render_tab(request, series, "overview", "season/table.html", **context)
 
 

@@ -142,7 +142,7 @@ def _series_header(request: HttpRequest, series: Series, tab: str) -> dict[str, 
 
 def _release_button(source: Source, schemes: list[Grading]) -> dict[str, Any]:
     own = release.schemes_of(source, schemes)
-    hidden = list(release.hidden_runs(source).values_list("night", flat=True))
+    hidden = [run.night for run in release.offer_for(source).runs]
     if not (own or hidden):
         return {}
     what = ""
@@ -157,7 +157,8 @@ def _projector_button(tournament: Tournament) -> dict[str, Any]:
         return {}
     button = {"projector_url": reverse("tournaments:projector", args=[tournament.slug])}
     if tournament.is_knockout and tournament.withholds:
-        return button | {"is_projector_due": True, "is_release_due": False}
+        is_due = not release.offer_for(tournament).is_early
+        return button | {"is_projector_due": is_due, "is_release_due": False}
     return button if tournament.is_knockout or tournament.withholds else {}
 
 

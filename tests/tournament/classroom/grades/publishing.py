@@ -1,5 +1,10 @@
 """Helpers that override and publish grades through the site's pages."""
 
+from urllib.parse import urlencode, urljoin
+
+import lxml.html
+from django.contrib.messages import get_messages
+
 from tournament.classroom import due_releases
 from tournament.classroom.grades import calculated, selectors, services
 from tournament.classroom.grades.models import Grading
@@ -42,6 +47,19 @@ def release(grading, actor):
     seen = selectors.preview_of(grading, calculated.refresh(grading)).digest
     services.publish(grading=grading, seen=seen, actor=actor)
     grading.refresh_from_db()
+
+
+def confirm_release(client, url):
+    """Press the yellow button of a Release page, which must succeed. Return the form's text."""
+    page = lxml.html.fromstring(client.get(url).text)
+    (form,) = page.xpath("//main//form[.//*[@name='what']]")
+    (button,) = form.find_class("button-main")
+    pressed = [(button.get("name"), button.get("value"))] if button.get("name") else []
+    data, kind = urlencode([*form.form_values(), *pressed]), "application/x-www-form-urlencoded"
+    answer = client.post(urljoin(url, form.action), data, content_type=kind)
+    assert answer.status_code == 302
+    assert {one.level_tag for one in get_messages(answer.wsgi_request)} == {"success"}
+    return " ".join(form.text_content().split())
 
 
 def todo_items(course):

@@ -330,10 +330,11 @@ def test_a_disqualification_follows_the_student_into_a_new_team(
     move(eve, fresh)
     move(vic, rivals[1])
     play(1, upset=True)
-    assert publish(staff, league)["eve"] == 50
+    calculated.refresh(league)
     warnings = " ".join(staff.get(f"/gradings/{league.pk}/publish/").context["warnings"])
     assert "eve" in warnings
     assert "vic" not in warnings
+    assert publish(staff, league)["eve"] == 50
 
 
 def test_grades_are_out_of_date_exactly_while_they_differ(cup, staff, eve, rivals, course, ada):

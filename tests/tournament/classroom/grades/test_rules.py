@@ -188,3 +188,28 @@ def test_a_grade_is_out_of_date_exactly_when_it_reads_differently(old, new, chan
     found = Decision(old, new, new)
     assert (found.changes_value, found.is_lowered) == (changes, is_lowered)
     assert (str(old) != str(new)) == changes
+
+
+@pytest.mark.parametrize("is_provisional", [True, False])
+@pytest.mark.parametrize("now", [{}, {ANN: mark(20)}, {ANN: mark(190, most=200, team=LARKS)}])
+def test_a_student_who_has_left_keeps_the_released_grade(now, is_provisional):
+    old = mark(80, is_provisional=is_provisional)
+    released, calculated = {ANN: old, BEN: old}, now | {BEN: mark(90)}
+    found = decide(released, calculated, Overrides(), MOST, left={ANN})
+    assert found[ANN] == (old, old, old)
+    assert found[BEN].new.value == 90
+
+
+def test_only_an_override_changes_the_grade_of_a_student_who_has_left():
+    before, after = Explanation.line("Result"), Explanation.line("Result and override")
+    old = mark(85, result=Decimal(80), explanation=after, result_explanation=before)
+    overrides = Overrides(teams={OWLS: rule("adjust", 10), LARKS: rule("set", 1)})
+    found = decide({ANN: old}, {ANN: mark(20, team=LARKS)}, overrides, MOST, left={ANN})[ANN]
+    assert (found.new.value, found.new.explanation, found.is_kept) == (90, before, False)
+    assert found.new.result_explanation is None
+    own = Overrides({ANN: rule("set", 7)})
+    assert values(decide({ANN: old}, {}, own, MOST, left={ANN})) == {ANN: 7}
+
+
+def test_a_student_who_left_before_any_release_has_the_calculated_grade():
+    assert values(decide({}, {ANN: mark(20)}, Overrides(), MOST, left={ANN})) == {ANN: 20}

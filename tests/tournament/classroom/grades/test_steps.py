@@ -11,6 +11,7 @@ from tournament.classroom.grades.rules import ADJUST, EXCUSE, SET, Mark, Rule, w
 from tournament.web.release.reasons import MAX_STEPS, shortened
 
 MINUS = "\N{MINUS SIGN}"
+OUT = "disqualified"
 USUAL = {"entry": 1, "state": "active", "version": 1, "rank": 1, "results": "r", "marks": "m"}
 
 
@@ -55,6 +56,17 @@ def test_a_late_penalty_is_blamed_for_its_own_share_only():
         (run(50), run(40, results="other"), "(results changed)"),
         (run(50), run(40, rank=2), "(2nd instead of 1st)"),
         (run(50), run(40), "(other results changed)"),
+        (run(50, removed=""), run(40, removed=OUT, results="other"), "(1 other team disqualified)"),
+        (run(50, removed=f"{OUT} {OUT}"), run(40, removed=""), "(2 other teams reinstated)"),
+        (run(50, removed=OUT), run(40, removed=f"{OUT} withdrawn"), "(1 other team withdrawn)"),
+        (run(50, removed=OUT), run(40, removed=OUT, results="other"), "(results changed)"),
+        (run(50), run(40, removed=OUT, results="other"), "(results changed)"),
+        (run(50, removed=OUT), run(40, results="other"), "(results changed)"),
+        (
+            run(50, removed=""),
+            run(40, removed=OUT, version=2),
+            "(v2 replaced v1, and 1 other team disqualified)",
+        ),
         (
             run(50),
             run(40, marks="new", rank=2),
@@ -77,7 +89,8 @@ def test_a_changed_run_says_why(before, after, why):
     [
         (RunFacts(), "2 Mar new, missed", "no effect"),
         (run(70, 10), f"2 Mar new, 60 (late penalty: {MINUS}10)", "+10"),
-        (run(20, most=50, marks="new"), "2 Mar new, 40 (with changed marks)", "no effect"),
+        (run(20, most=50, marks="new"), "2 Mar new, 40", "no effect"),
+        (run(10, version=3, replaced=1), "2 Mar new, 10 (v3 replaced v1)", "no effect"),
         (run(0, state="disqualified"), "2 Mar new, 0 (team disqualified)", "no effect"),
     ],
 )

@@ -29,17 +29,17 @@ def test_a_missed_run_counts_as_last_among_all_teams_of_the_season(league):
     store_run(league, {b: 1, c: 2, d: 2})
     store_run(league, {a: 1, b: 2})
     sums = {a: 1 + 4 + 1, b: 2 + 1 + 2, c: 4 + 2 + 4, d: 4 + 2 + 4}
-    assert average_ranks(league.pk) == {team.pk: Fraction(sums[team], 3) for team in sums}
+    assert average_ranks(league.nights.all()) == {team.pk: Fraction(sums[team], 3) for team in sums}
 
 
 def test_a_removal_counts_as_a_missed_run_and_a_team_without_any_rank_is_left_out(league):
     a, b, c = make_teams(3)
     store_run(league, {a: 1, b: 2, c: None})
     store_run(league, {a: None, b: 1})
-    assert average_ranks(league.pk) == {a.pk: Fraction(3, 2), b.pk: Fraction(3, 2)}
+    assert average_ranks(league.nights.all()) == {a.pk: Fraction(3, 2), b.pk: Fraction(3, 2)}
 
 
 def test_the_runs_of_another_series_do_not_count(league, course):
     a, b = make_teams(2)
     store_run(course.series.create(name="Other", at=time(12)), {a: 1, b: 2})
-    assert average_ranks(league.pk) == {}
+    assert average_ranks(league.nights.all()) == {}

@@ -82,14 +82,15 @@ def test_a_student_with_an_override_is_named_for_staff_only(
     assert "ann" not in counted(anonymous, league)
 
 
-def test_the_marks_of_a_run_have_the_same_decimals(clock, rivals, staff):
+def test_the_marks_of_a_table_have_the_same_decimals(clock, rivals, staff):
     league = League(clock, staff, late_hours=48, **{"marks-late_penalty": "2.5"})
     league.play(DAYS[0])
     submit(rivals[0], late=True)
     league.play(DAYS[0], 3 * DAY)
     league.play(DAYS[1])
     table = league.table()
-    assert [table[one.name][:2] for one in rivals] == [["97.50 late", "100"], ["20.00", "20"]]
+    expected = [["97.50 late", "100.00"], ["20.00", "20.00"]]
+    assert [table[one.name][:2] for one in rivals] == expected
 
 
 def test_a_cell_has_one_row_for_each_opponent_with_the_scores(clock, rivals, staff):

@@ -55,7 +55,7 @@ def test_one_won_run_does_not_lead_the_season(league, teams):
     for _ in range(2):
         play(league, teams[1:3])
     play(league, teams[:3])
-    ranks = average_ranks(league.pk)
+    ranks = average_ranks(league.nights.all())
     assert [round(3 * ranks[team.pk]) for team in teams[:3]] == [7, 4, 7]
     assert seeding(league, teams).seeds[0] == teams[1]
     assert set(seeding(league, teams, top=6).seeds) == set(teams[:3])
@@ -69,7 +69,7 @@ def test_staying_away_never_helps(league, teams, course, seed):
         others = rng.sample([team for team in teams if team != absent], rng.randint(2, 3))
         play(league, [*others, absent])
         play(other, others if week else [*others, absent])
-    assert average_ranks(other.pk)[absent.pk] >= average_ranks(league.pk)[absent.pk]
+    assert average_ranks(other.nights.all())[absent.pk] >= average_ranks(league.nights.all())[absent.pk]
 
 
 def test_the_season_must_be_public_and_finished(league, teams):

@@ -27,6 +27,7 @@ class Overview:
         self.grading, self._overrides = grading, overrides.of_scheme(grading)
         columns = Columns(grading.course, [grading], {grading.pk: self._overrides})
         self.cells = {person: own[grading.pk] for person, own in load_cells(columns).items()}
+        self._left = columns.left
         self._latest = {pk: cell.latest for pk, cell in self.cells.items() if cell.latest}
 
     @cached_property
@@ -35,6 +36,11 @@ class Overview:
         by_team = self.grading.calculated.order_by("pk").values_list("person", flat=True)
         found = [pk for pk in dict.fromkeys([*by_team, *self._latest]) if pk in self._latest]
         return sorted(found, key=lambda pk: (self._latest[pk].is_excused, -self._latest[pk].value))
+
+    @cached_property
+    def students(self) -> set[int]:
+        """The `people` who are still in the course."""
+        return self._latest.keys() - self._left
 
     @cached_property
     def groups(self) -> list[list[int]]:
@@ -65,7 +71,8 @@ class Overview:
 
     @cached_property
     def spread(self) -> dict[str, Decimal]:
-        values = sorted(cell.value for cell in self._latest.values() if not cell.is_excused)
+        cells = map(self._latest.__getitem__, self.students)
+        values = sorted(cell.value for cell in cells if not cell.is_excused)
         if not values:
             return {}
         return {"lowest": values[0], "median": median(values), "highest": values[-1]}

@@ -6,6 +6,7 @@ up to the whole change, although a grade from the best runs is not a sum.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from datetime import date
 from decimal import Decimal
@@ -68,12 +69,10 @@ def _result_changes(old: Mark, new: Mark) -> Iterator[_Change]:
         elif text := _changed_run(was, now.runs[run], most):
             runs[run] = now.runs[run]
             yield text, Basis(runs, count).result(most)
-    marks = ""
     for run, facts in now.runs.items():
         if run not in runs:
             runs[run] = facts
-            yield _new_run(facts, most, marks), Basis(runs, count).result(most)
-        marks = facts.marks or marks
+            yield _new_run(facts, most), Basis(runs, count).result(most)
     if now.best != count:
         yield f"Best {counted(now.best, 'run')} instead of {count}", now.result(most)
 
@@ -129,8 +128,11 @@ def _causes(was: RunFacts, now: RunFacts) -> str:
     if was.state != EntryState.ACTIVE:
         return "team reinstated"
     found = ["regraded with other marks"] if was.marks != now.marks else []
+    removals = _removals(was, now)
     if was.version != now.version:
-        found.append(f"v{now.version} replaced v{was.version}")
+        found += [f"v{now.version} replaced v{was.version}", *removals]
+    elif removals:
+        found += removals
     elif was.results != now.results:
         found.append("results changed")
     elif was.rank != now.rank:
@@ -138,18 +140,31 @@ def _causes(was: RunFacts, now: RunFacts) -> str:
     return ", and ".join(found) or "other results changed"
 
 
-def _new_run(facts: RunFacts, most: Decimal, earlier_marks: str) -> str:
-    if not facts.entry:
-        return f"{_name(facts)} new, missed"
+def _removals(was: RunFacts, now: RunFacts) -> list[str]:
+    """The teams are not named, because the text is stored, and a team's name can be erased."""
+    if was.removed is None or now.removed is None:
+        return []
+    before, after = Counter(was.removed.split()), Counter(now.removed.split())
+    changes = after - before
+    changes["reinstated"] = (before - after).total()
+    return [f"{counted(count, 'other team')} {how}" for how, count in changes.items() if count]
+
+
+def _new_run(facts: RunFacts, most: Decimal) -> str:
+    return f"{_name(facts)} new, " + (run_marks_text(facts, most) if facts.entry else "missed")
+
+
+def run_marks_text(facts: RunFacts, most: Decimal) -> str:
+    """Return a played run's marks, with whatever about them a reader may not expect."""
     value = facts.value(most)
     penalty = rescaled(facts.earned, facts.most, most) - value
     notes = {
         f"team {facts.state}": facts.state != EntryState.ACTIVE,
-        "with changed marks": earlier_marks not in ("", facts.marks),
+        f"v{facts.version} replaced v{facts.replaced}": facts.replaced,
         f"late penalty: {_signed(-penalty)}": penalty,
     }
     why = "; ".join(text for text, applies in notes.items() if applies)
-    return f"{_name(facts)} new, {plain(value)}" + (f" ({why})" if why else "")
+    return plain(value) + (f" ({why})" if why else "")
 
 
 def _name(facts: RunFacts) -> str:

@@ -47,7 +47,8 @@ def rows(
     marks = [*released.values(), *results.values()]
     used = {*(mark.team for mark in marks), *current.values(), *own.members.values()} - {None}
     column, found = Column(grading, Team.objects.in_bulk(used), marks), []
-    for key, decision in decide(released, results, own, rounded(grading.most)).items():
+    left = {pk for pk, person in people.items() if person.has_left}
+    for key, decision in decide(released, results, own, rounded(grading.most), left).items():
         if person := people.get(key):
             old, new, _ = decision = explained(decision, is_manual=grading.is_manual)
             team = (new and new.team) or (old and old.team) or current.get(person.user_id)

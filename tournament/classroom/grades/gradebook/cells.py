@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
+from functools import cached_property
 from typing import NamedTuple
 
 from tournament.classroom.grades import overrides
@@ -64,6 +65,12 @@ class Columns:
         changes = overrides.of_course(course.pk, person=person)
         return cls(course, list(course.gradings.all()), changes, person)
 
+    @cached_property
+    def left(self) -> set[int]:
+        """The enrolment IDs of the people who have left the course."""
+        left = self.course.enrolments.filter(has_left=True).order_by()
+        return set(left.values_list("pk", flat=True))
+
 
 def load_cells(columns: Columns) -> Cells:
     people = [columns.person] if columns.person else None
@@ -73,24 +80,26 @@ def load_cells(columns: Columns) -> Cells:
     for scheme in columns.schemes:
         pk, most = scheme.pk, scheme.most
         own = columns.overrides.get(pk) or Overrides()
-        decisions = decide(released[pk], calculated[pk], own, most)
+        decisions = decide(released[pk], calculated[pk], own, most, columns.left)
         is_provisional = any(mark.is_provisional for mark in calculated[pk].values())
         distinct = {id(one): one for one in decisions.values()}
-        shared = {key: _cell(scheme, one, most, is_provisional) for key, one in distinct.items()}
+        shared = {key: _cell(scheme, one, is_provisional) for key, one in distinct.items()}
         for person in released[pk] | decisions:
             if cell := shared[id(decisions[person])]:
                 cells[person][pk] = cell
+        for person in columns.left & released[pk].keys():  # no result can change these
+            cells[person][pk] = cells[person][pk]._replace(is_provisional=False)
     return dict(cells)
 
 
-def _cell(scheme: Grading, decision: Decision, most: Decimal, is_provisional: bool) -> Cell | None:
+def _cell(scheme: Grading, decision: Decision, is_provisional: bool) -> Cell | None:
     # Without calculated grades, nothing is known about whether the published ones are current.
     is_known = bool(scheme.calculated_from) or scheme.is_manual
     old, new = decision.old, decision.new if is_known else decision.recalculated
     is_overridden = bool(new and new.overrides and not (scheme.is_manual or new.is_excused))
     is_outdated, upcoming = is_known and decision.changes_value, None
     if new and (is_outdated or not old):
-        upcoming = Cell(new.value, most, False, is_overridden, new.is_excused, is_provisional)
+        upcoming = Cell(new.value, new.most, False, is_overridden, new.is_excused, is_provisional)
     if not old:
         return upcoming
     shown = (old.value, old.most, True, is_overridden, old.is_excused, old.is_provisional)

@@ -221,7 +221,7 @@ def scheme_source(grading: Grading) -> Source:
     grades, warning = selectors.grades_to_export(grading), selectors.export_warning(grading)
     most = grades[0].most if grades else grading.most
     warnings = [warning] if warning else []
-    warnings += selectors.grade_warnings(grading.course_id, grades)
+    warnings += selectors.grade_warnings(grading.course_id, grades, grading)
     if excused := [str(one.person) for one in grades if one.is_excused]:
         warnings.append(
             f"The file leaves out excused students: {listed(excused)}. Excuse them in your learning"

@@ -65,8 +65,7 @@ def results_of(runs: Sequence[Tournament], grading: Grading | None = None) -> di
 
 def has_marks(grading: Grading, run: Tournament) -> bool:
     """False for a run that is not graded, and for marks that need ratings, which no page fits."""
-    is_graded = run.night is not None and grading.covers(run.night)
-    return is_graded and not grading.terms_of(run.pk).needs_ratings
+    return grading.is_for(run) and not grading.terms_of(run.pk).needs_ratings
 
 
 def _results(run: Tournament, grading: Grading | None) -> Results:

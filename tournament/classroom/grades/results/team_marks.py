@@ -25,7 +25,7 @@ from tournament.classroom.marks.text import format_score, marks, plain
 from tournament.core.digests import repr_digest
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Team
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Entry, ReplacedSubmission, Tournament
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.selectors import StandingsLine, standings
 
@@ -81,6 +81,8 @@ def team_marks(
     scheme, most = terms.scheme, grading.most
     results = results_by_entry(scheme, sources, lines)
     names, found = baseline_names(scheme.named_baselines), []
+    removed = " ".join(sorted(line.entry.state for line in lines if not line.entry.is_active))
+    replaced = _replaced_versions([line.entry for line in lines if line.entry.one_sided])
     for line in lines:
         entry = line.entry
         parts = calculate(scheme, results[entry.pk], names) if line.rank else []
@@ -97,6 +99,7 @@ def team_marks(
         if line.rank and scheme.most != most:
             reason = reason.followed_by(scaling_line(earned - deducted, scheme.most, most))
         facts = _facts(line, terms, earned, deducted)
+        facts = facts._replace(replaced=replaced.get(entry.pk, 0), removed=removed)
         lacks = any(one.lacks_matches for one in parts)
         found.append(
             TeamMarks(entry, facts.value(most), reason, sanctions, line.rank, lacks, facts)
@@ -112,6 +115,12 @@ def scaling_line(
         format_score(rescaled(value, old_most, most), most),
     )
     return Explanation.line(f"Total: {before}, scaled to {after}.", kind=kind)
+
+
+def _replaced_versions(entries: list[Entry]) -> dict[int, int]:
+    """Return the version that each entry had before its present one, by entry ID."""
+    found = ReplacedSubmission.objects.filter(entry__in=entries)
+    return dict(found.values_list("entry", "agent__version"))
 
 
 def _facts(line: StandingsLine, terms: Terms, earned: Decimal, deducted: Decimal) -> RunFacts:

@@ -100,13 +100,9 @@ def _future_plan(source: Tournament | Series) -> Plan:
     return plan_for(source, candidates(source))
 
 
-def _future_columns(source: Tournament | Series) -> QuerySet[Grading]:
-    if isinstance(source, Series):
-        later = Q(last_day=None) | Q(last_day__gte=timezone.localdate())
-        graded = Q(later, series=source) | Q(tournament__in=source.open_drafts)
-    else:
-        graded = Q(tournament=source)
-        if source.night:
-            outside = Q(first_day__gt=source.night) | Q(last_day__lt=source.night)
-            graded |= Q(series=source.series_id) & ~outside
-    return Grading.objects.filter(graded)
+def _future_columns(source: Tournament | Series) -> list[Grading]:
+    if isinstance(source, Tournament):
+        return [one for one in source.course.gradings.all() if one.is_for(source)]
+    days = {timezone.localdate(), *source.days_from(timezone.now())}
+    own = Grading.objects.filter(Q(series=source) | Q(tournament__in=source.open_drafts))
+    return [one for one in own if one.tournament_id or any(map(one.covers, days))]

@@ -14,7 +14,8 @@ from tournament.core.errors import Refusal
 from tournament.core.plurals import listed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import deadlines, models
-from tournament.domain.tournaments.late_window import EARLY_START, open_windows
+from tournament.domain.tournaments.late_code import late_code_in
+from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
@@ -146,13 +147,14 @@ def delete_draft(request: SignedInRequest, slug: str) -> Status[None]:
 
 def check_open_extensions(tournaments: list[models.Tournament]) -> None:
     """Raise a Problem if a team could still submit to one of the tournaments."""
-    if late := open_windows().filter(pk__in=[one.pk for one in tournaments]).first():
+    found = late_code_in(tournaments)
+    if late := next((run for run, one in found.items() if one.window_until), None):
         raise confirmation_required(
             f"The late window of {late} is open, so teams could study the results and replays"
             " before they submit."
         )
-    extended = deadlines.open_extensions().filter(tournament__in=tournaments)
-    if teams := list(dict.fromkeys(extended.values_list("team__name", flat=True))):
+    extended = (team.team_name for one in found.values() for team in one.submitting)
+    if teams := list(dict.fromkeys(extended)):
         raise confirmation_required(
             "These teams have an open extension, and could study the results and replays before"
             f" they submit: {listed(teams)}."

@@ -1,0 +1,96 @@
+"""The rule for whether late code can still enter a tournament, as a function and as a filter.
+
+Late code comes from the late window, an extension or an accommodation. It can enter until the
+master has processed the end of that time, which is somewhat after the last moment to submit.
+`late_window.entrant_of` decides which submission it is.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from datetime import datetime
+from typing import NamedTuple
+
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
+
+from tournament.domain.tournaments.deadlines import active_extensions, earliest_open
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import EntryState, TournamentState
+
+
+class ExtraTime(NamedTuple):
+    """A team's extra time or use of the window, whose end has not been processed.
+
+    `entry_state` is None if the team has no entry.
+    """
+
+    team: int
+    team_name: str
+    until: datetime
+    is_personal: bool = True
+    uses_window: bool = False
+    entry_state: str | None = None
+
+
+class LateCode(NamedTuple):
+    """`window_until` is set while the window is open. `submitting` is a part of `waiting`."""
+
+    window_until: datetime | None = None
+    waiting: tuple[ExtraTime, ...] = ()
+    submitting: tuple[ExtraTime, ...] = ()
+
+    @property
+    def can_enter(self) -> bool:
+        return bool(self.window_until or self.waiting)
+
+    @property
+    def can_be_submitted(self) -> bool:
+        return bool(self.window_until or self.submitting)
+
+    @property
+    def can_enter_from_window(self) -> bool:
+        return bool(self.window_until) or any(one.uses_window for one in self.waiting)
+
+
+def late_code(run: Tournament, extra: Iterable[ExtraTime], minute: datetime) -> LateCode:
+    """`minute` is the start of the current minute, because a deadline includes its minute.
+
+    Extra time is of no use to a team that was removed, or that is not in a knockout's bracket.
+    """
+    if run.state == TournamentState.CANCELLED:
+        return LateCode()
+    is_fixed = run.is_knockout and run.started_at
+    allowed = (EntryState.ACTIVE,) if is_fixed else (EntryState.ACTIVE, None)
+    waiting = tuple(one for one in extra if one.entry_state in allowed)
+    window = run.late_until if run.late_until and run.late_until >= minute else None
+    return LateCode(window, waiting, tuple(one for one in waiting if one.until >= minute))
+
+
+def late_code_in(runs: Iterable[Tournament]) -> dict[Tournament, LateCode]:
+    """Return the answer for each of these tournaments, with one query."""
+    runs, extra = list(runs), defaultdict(list)
+    rows = active_extensions().filter(tournament__in=runs)
+    for row in rows.annotate(name=F("team__name"), entry=Subquery(_entry().values("state")[:1])):
+        kind = row.is_personal, row.window_until is not None
+        extra[row.tournament_id].append(
+            ExtraTime(row.team_id, row.name, row.until, *kind, row.entry)
+        )
+    minute = earliest_open()
+    return {run: late_code(run, extra[run.pk], minute) for run in runs}
+
+
+def late_code_can_enter() -> Q:
+    """Return the filter for `LateCode.can_enter`, on tournaments."""
+    is_fixed = Q(tournament__system=System.KNOCKOUT, tournament__started_at__isnull=False)
+    is_active = Exists(_entry().filter(state=EntryState.ACTIVE))
+    own = active_extensions().filter(tournament=OuterRef("pk"))
+    waiting = own.filter(is_active | (~is_fixed & ~Exists(_entry())))
+    is_open = Q(late_until__isnull=False, late_until__gte=earliest_open())
+    return (is_open | Exists(waiting)) & ~Q(state=TournamentState.CANCELLED)
+
+
+def _entry() -> QuerySet[Entry]:
+    """Return a subquery for the entry that belongs to an outer `Extension`."""
+    return Entry.objects.filter(tournament=OuterRef("tournament"), team=OuterRef("team"))
