@@ -107,6 +107,11 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
         help="replace your entry in an open late window, after you have confirmed the penalty",
     )
     parser.add_argument(
+        "--keep",
+        action="store_true",
+        help="keep your entry in a tournament for which your team has extra time",
+    )
+    parser.add_argument(
         "--tournament", metavar="SLUG", help="with --late, which of several late windows to use"
     )
     parser.add_argument(

@@ -122,8 +122,17 @@ class Submitter:
                 raise
 
     def use_late_window(self, submission_id: int, tournament: str) -> None:
+        self._choose("PUT", submission_id, tournament)
+
+    def keep_entries(self, submission_id: int) -> None:
+        """Keep the entries that a stored submission would replace."""
+        for one in self._get(f"/submissions/{submission_id}").get("late_penalties", []):
+            if one.get("kept_version") and not one["needs_choice"]:
+                self._choose("DELETE", submission_id, one["tournament"]["slug"])
+
+    def _choose(self, method: str, submission_id: int, tournament: str) -> None:
         path = f"/submissions/{submission_id}/late-windows/{quote(tournament, safe='')}"
-        self._retrying(lambda: self._connection.request("PUT", path))
+        self._retrying(lambda: self._connection.request(method, path))
 
     def _get(self, path: str) -> dict[str, Any]:
         document: dict[str, Any] = self._retrying(lambda: self._connection.get(path))

@@ -122,7 +122,7 @@ def _deadline_lines(submission: Mapping[str, Any], course: Mapping[str, Any]) ->
     )
     coming = submission["next_tournament"]
     penalties = submission.get("late_penalties", [])  # older sites do not send them
-    lines = [f"Late: {one['message']}" for one in penalties]
+    lines = [("Late: " if one["days"] else "") + one["message"] for one in penalties]
     if not missed:
         is_in_time = coming and all(
             one["tournament"]["slug"] != coming["slug"] for one in penalties

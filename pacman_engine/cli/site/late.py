@@ -1,4 +1,4 @@
-"""`submit --late`, which chooses a submission for a late window after showing its price."""
+"""`submit --late`, which chooses a submission after a deadline, and shows its price first."""
 
 from __future__ import annotations
 
@@ -11,6 +11,8 @@ from pacman_engine.client.submitting import Submitter
 
 def check_options(options: argparse.Namespace) -> None:
     """A workflow that runs on every push has no terminal, so it cannot use the window unasked."""
+    if options.late and options.keep:
+        raise UsageError("--late replaces your entry and --keep keeps it. Use only one of them.")
     if not options.late and (options.yes or options.tournament):
         raise UsageError("--yes and --tournament apply only with --late.")
     if options.late and not (options.yes or is_interactive()):

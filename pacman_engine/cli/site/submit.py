@@ -99,10 +99,11 @@ def _submit(
         # A new upload would lose the original's time, which may have been before a deadline.
         say("The last check of this code failed because of a server error. Checking it again.")
         submitter.check_again(submission)
+        if options.keep:
+            submitter.keep_entries(submission["id"])
     else:
-        submission = submitter.send(
-            filename, content, {"main": archive.main, "note": _short(options.note)}
-        )
+        fields = {"main": archive.main, "note": _short(options.note), "keep": "true" * options.keep}
+        submission = submitter.send(filename, content, fields)
     version = f"v{submission['version']}"
     if submitter.is_repeat:
         when = format_time(submission["submitted_at"], course)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+
+from django.utils import timezone
 
 from pacman_engine.teams.upload.archive import TeamArchive
 from tournament.classroom.tables.import_questions import PREVIEW_OUTDATED
@@ -17,6 +19,7 @@ from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.submissions import late_choices
 from tournament.pipeline.submissions.uploads import first_report
 
 from .closed_tournaments import closed_tournaments
@@ -62,14 +65,27 @@ def import_submissions(
 
 
 def upload_for_team(
-    *, team: Team, by: User, filename: str, archive: TeamArchive, deadline: str = ""
+    *,
+    team: Team,
+    by: User,
+    filename: str,
+    archive: TeamArchive,
+    deadline: str = "",
+    late: Sequence[str] = (),
+    keep: Sequence[str] = (),
 ) -> Agent:
     """Store `archive` as the team's next submission, and record that in the activity log.
 
-    `deadline` is a key of `closed_tournaments`, if the submission is to count as on time. Raises
-    Refusal if the course is archived or if the upload would change nothing.
+    `deadline` is a key of `closed_tournaments`, if the submission is to count as on time. `late`
+    and `keep` are a member's choices, as in `uploads.upload`. Raises Refusal if the course is
+    archived or if the upload would change nothing.
     """
     sha256, report = store.put(archive.to_zip()), first_report(archive)
+
+    def chosen(agent: Agent) -> Agent:
+        for slug in late:
+            late_choices.store_choice(agent, slug, by, timezone.now())
+        return agent
 
     def change() -> Agent:
         course = enrolment.lock(team.course_id)
@@ -79,12 +95,15 @@ def upload_for_team(
         is_repeat = newest and newest.added_by_id and newest.sha256 == sha256
         cutoff = on_time_for and deadlines.cutoff(on_time_for)
         if newest and is_repeat and (not cutoff or newest.uploaded_at <= cutoff):
-            raise Refusal(f"This code has already been uploaded as {newest}.")
+            if not late:
+                raise Refusal(f"This code has already been uploaded as {newest}.")
+            return chosen(newest)
+        late_choices.keep_playing(team, keep, by, timezone.now())
         submission = StaffSubmission(team, sha256, report, on_time_for)
         (agent,) = add_submissions([submission], by=by, filename=filename, is_imported=False)
         sentence = f"Uploaded a submission on behalf of a team.{_deadline_note(on_time_for)}"
         CourseEvent.objects.create(course=course, actor=by, sentence=sentence, agent=agent)
-        return agent
+        return chosen(agent)
 
     return atomically(change)
 

@@ -18,7 +18,9 @@ from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import audit, deadlines
 from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.late_window import open_windows
 from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.submissions import window_use
 from tournament.pipeline.submissions.checks import queue
 from tournament.pipeline.submissions.uploads import display_filename
 
@@ -55,6 +57,8 @@ def add_submissions(
 ) -> list[Agent]:
     """Add one submission to each team, regardless of the teams' upload quotas.
 
+    In a late window or extra time, the code enters exactly if a member's upload would.
+
     The caller must hold the lock on the course and must have called `lock_teams`.
     """
     now, keys = timezone.now(), [one.team.pk for one in submissions]
@@ -87,6 +91,9 @@ def add_submissions(
         plays_without_members=True
     )
     _record_backdating(submissions, by)
+    if submissions:
+        for run in open_windows().filter(course=submissions[0].team.course_id).order_by("pk"):
+            window_use.update_teams(run, keys)
     return [made[key] for key in keys]
 
 

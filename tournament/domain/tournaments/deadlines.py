@@ -14,7 +14,7 @@ from tournament.domain.tournaments.deadline_rule import (
     minute_of,
     team_deadline,
 )
-from tournament.domain.tournaments.late_rate import rate_sentence
+from tournament.domain.tournaments.late_rate import NO_PENALTY, rate_sentence
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
@@ -85,8 +85,8 @@ def penalty_note(run: Tournament, penalty_after: datetime | None) -> str:
     """Return the sentences that follow the end of a team's extra time, with a leading space."""
     if penalty_after is None:
         return ""
-    late = format_moment(penalty_after, run.course.zone)
-    return f" The late penalty applies after {late}. {rate_sentence(run)}"
+    late, price = format_moment(penalty_after, run.course.zone), rate_sentence(run)
+    return f" Code is late after {late}." + ("" if price == NO_PENALTY else f" {price}")
 
 
 def format_moment(moment: datetime, zone: tzinfo) -> str:

@@ -23,6 +23,7 @@ from tournament.domain.agents import active_version
 from tournament.domain.agents.models import COMPETES, PLAYS, Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.deadlines import cutoff
+from tournament.domain.tournaments.extra_time import is_in_force
 from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
 
 if TYPE_CHECKING:
@@ -41,6 +42,7 @@ class NotPlayingReason(StrEnum):
     NATIVE = "can play only in native tournaments"
     LATE = "was submitted after the deadline"
     NOT_CHOSEN = "is not the team's active submission"
+    PUBLIC_BRACKET = "needs an instructor's approval, because the bracket's results are public"
     NOTHING = "no code has been submitted"
     NOT_QUALIFIED = "not among the highest seeds"
     UNRANKED = "has no rank, so it cannot qualify"
@@ -73,6 +75,7 @@ class Entrant:
 
     `other` is a submission that the team might expect to play instead, and `reason` explains why it
     does not. `has_entered` is set if `agent` is the team's entry in a started tournament.
+    `must_qualify` is set until a knockout that takes only the best teams has started.
     """
 
     team: Team
@@ -80,11 +83,17 @@ class Entrant:
     other: Agent | None = None
     reason: NotPlayingReason | None = None
     has_entered: bool = False
+    must_qualify: bool = False
 
     @property
     def expected(self) -> Agent | AgentVersion | None:
         """The submission that plays if every pending check passes."""
         return self.other if self.is_awaited else self.agent
+
+    @property
+    def version(self) -> int:
+        """The version of the `expected` submission, or 0 if there is none."""
+        return self.expected.version if self.expected else 0
 
     @property
     def is_awaited(self) -> bool:
@@ -104,8 +113,13 @@ class Entrant:
         plays = f"v{self.agent.version} will play" if self.agent else "your team will not take part"
         if self.agent and self.has_entered:
             plays = f"your team keeps its entry, v{self.agent.version}"
+        elif self.agent and self.must_qualify:
+            plays = f"v{self.agent.version} plays if your team qualifies"
         if self.other and self.is_awaited:
-            return f"v{self.other.version} will play if it passes its check (otherwise {plays})"
+            condition = "if it passes its check"
+            if self.must_qualify:
+                return f"v{self.other.version} plays {condition} and your team qualifies"
+            return f"v{self.other.version} will play {condition} (otherwise {plays})"
         own_choice = self.reason == NotPlayingReason.NOT_CHOSEN
         return f"{plays} ({self.explanation})" if self.explanation and not own_choice else plays
 
@@ -116,8 +130,20 @@ def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entran
     if team is not None:
         teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
     parts = _by_deadline(tournament, teams, extensions)
-    entrants = [entrant for part in parts for entrant in _entrants(*part)]
-    return sorted(entrants, key=lambda entrant: (fold(entrant.team.name), entrant.team.pk))
+    entrants = {one.team.pk: one for part in parts for one in _entrants(*part)}
+    own = {one.team_id: one for one in extensions if one.team_id in entrants}
+    chosen = tournament.late_choices.filter(is_for_extra_time=True, team__in=own) if own else ()
+    for choice in chosen:
+        active = entrants[choice.team_id]
+        if choice.agent and is_in_force(choice, own[choice.team_id], active.version):
+            punctual = punctual_entrant(tournament, choice.team_id)
+            entrants[choice.team_id] = entrant_with(tournament, choice.agent, punctual)
+    return sorted(entrants.values(), key=lambda one: (fold(one.team.name), one.team.pk))
+
+
+def punctual_entrant(tournament: Tournament, team: int) -> Entrant:
+    """Return the team and the submission that plays for it without any extra time."""
+    return _entrants(tournament, Team.objects.filter(pk=team))[0]
 
 
 def entrant_after_extension(tournament: Tournament, team: int, until: datetime) -> Entrant:
@@ -128,7 +154,7 @@ def entrant_after_extension(tournament: Tournament, team: int, until: datetime) 
     extended = copy(tournament)
     extended.submissions_close_at = until
     extended.start_asked_at = extended.started_at = None
-    return _entrants(extended, Team.objects.filter(pk=team))[0]
+    return replace(punctual_entrant(extended, team), must_qualify=must_qualify(tournament))
 
 
 def entrant_before_deadline(team: int, backend: str) -> Entrant:
@@ -136,13 +162,18 @@ def entrant_before_deadline(team: int, backend: str) -> Entrant:
 
     The result applies to every tournament with this backend whose deadline the team can still meet.
     """
-    return _entrants(Tournament(backend=backend), Team.objects.filter(pk=team))[0]
+    return punctual_entrant(Tournament(backend=backend), team)
+
+
+def must_qualify(tournament: Tournament) -> bool:
+    """Return True while no team can be sure of a place. The answer reveals no result."""
+    return tournament.has_qualification and not tournament.started_at
 
 
 def entrant_with(tournament: Tournament, chosen: Agent, otherwise: Entrant) -> Entrant:
     """Return the team with the `chosen` submission, or as `otherwise` if that cannot play."""
     if _eligible(Tournament(backend=tournament.backend)).filter(pk=chosen.pk).exists():
-        return Entrant(otherwise.team, AgentVersion.of(chosen))
+        return Entrant(otherwise.team, AgentVersion.of(chosen), must_qualify=otherwise.must_qualify)
     return replace(otherwise, other=chosen, reason=_reason_of_state(chosen))
 
 
@@ -160,7 +191,8 @@ def _by_deadline(
     closes = tournament.submissions_close_at
     ends: dict[int, datetime | None] = {one.team_id: one.until for one in extensions}
     if in_window := {one.team_id: one.own_until for one in extensions if one.window_until}:
-        chosen = tournament.late_choices.filter(team__in=in_window).exclude(agent=None)
+        choices = tournament.late_choices.filter(team__in=in_window, is_for_extra_time=False)
+        chosen = choices.exclude(agent=None)
         ends |= {team: in_window[team] for team in chosen.values_list("team", flat=True)}
     later = {team: end for team, end in ends.items() if closes and end and end > closes}
     yield tournament, teams.exclude(pk__in=later) if later else teams
@@ -227,9 +259,8 @@ def _entrant(
     reasons = [(other, _reason(tournament, other, agent)) for other in others]
     # A submission with a pending check can still change who plays, so it is reported first.
     reasons.sort(key=lambda pair: pair[1] not in PENDING_REASONS)
-    if reasons:
-        return Entrant(team, agent, *reasons[0])
-    return Entrant(team, agent, None, None if agent else NotPlayingReason.NOTHING)
+    other, reason = reasons[0] if reasons else (None, None if agent else NotPlayingReason.NOTHING)
+    return Entrant(team, agent, other, reason, must_qualify=must_qualify(tournament))
 
 
 def _reason(

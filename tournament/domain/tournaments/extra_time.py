@@ -10,8 +10,9 @@ from django.db.models import IntegerField, OuterRef, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.domain.agents.models import Membership
-from tournament.domain.tournaments.deadline_rule import hours_after
-from tournament.domain.tournaments.models import Accommodation
+from tournament.domain.tournaments.deadline_rule import end_of, hours_after
+from tournament.domain.tournaments.deadlines import cutoff
+from tournament.domain.tournaments.models import Accommodation, Extension, LateChoice
 
 
 def accommodations_by_team(course: int) -> dict[int, list[Accommodation]]:
@@ -39,3 +40,16 @@ def accommodated(
 ) -> datetime | None:
     hours = accommodated_hours(deadline, accommodations)
     return hours_after(deadline, hours, zone) if hours else None
+
+
+def is_in_force(choice: LateChoice, own: Extension, active_version: int) -> bool:
+    """Return True if a choice for extra time plays instead of the team's active submission.
+
+    It has no effect once the common deadline has moved past it, or once the extra time no longer
+    covers the chosen code.
+    """
+    opens, until, agent = cutoff(own.tournament), own.own_until, choice.agent
+    if not (opens and until and agent):
+        return False
+    is_overtaken = choice.last_declined is not None and active_version > choice.last_declined
+    return opens < choice.chosen_at and agent.uploaded_at <= end_of(until) and not is_overtaken

@@ -6,8 +6,9 @@ those columns through Django's registry.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from decimal import Decimal
+from decimal import ROUND_HALF_UP, Decimal
 from functools import cached_property
 from typing import Any, NamedTuple
 
@@ -34,6 +35,31 @@ class LateRate(NamedTuple):
         return f"The late penalty is {self}." if self.daily else NO_PENALTY
 
 
+class Price(NamedTuple):
+    """A rate in a column whose maximum is `most` marks."""
+
+    rate: LateRate
+    most: Decimal
+
+    def amount(self, percent: Decimal) -> str:
+        """Return a percentage in marks, unless the column gives no marks yet."""
+        if not self.most:
+            return f"{format_number(percent)}%"
+        marks = (self.most * percent / 100).quantize(Decimal("0.01"), ROUND_HALF_UP)
+        return f"{format_number(marks)} mark{'' if marks == 1 else 's'}"
+
+    def __str__(self) -> str:
+        daily, cap = self.rate
+        return self.amount(daily) + (f" (at most {self.amount(cap)})" if cap else "")
+
+
+def in_columns(amounts: Mapping[str, object]) -> str:
+    """Join amounts by the name of their column, which is left out if there is only one."""
+    if len(amounts) == 1:
+        return str(*amounts.values())
+    return " and ".join(f"{amount} in “{name}”" for name, amount in amounts.items())
+
+
 @dataclass(frozen=True)
 class Rates:
     """The late rates of the course with this ID, loaded once. A tournament may be unsaved."""
@@ -45,17 +71,16 @@ class Rates:
         columns = apps.get_model("grades.Grading").objects
         return list(columns.filter(course=self.course, manual_maximum=None))
 
-    def of(self, run: Tournament) -> dict[LateRate, str]:
-        """Return the different rates that apply to `run`, each with the name of a column."""
-        rates = {one.terms_of(run.pk).late: one.name for one in self._columns if one.is_for(run)}
-        return {rate: name for rate, name in rates.items() if rate.daily}
+    def of(self, run: Tournament) -> dict[str, Price]:
+        """Return the different prices that apply to `run`, by the name of a column."""
+        graded = (one for one in self._columns if one.is_for(run))
+        names = {Price(one.terms_of(run.pk).late, one.most): one.name for one in graded}
+        return {name: price for price, name in names.items() if price.rate.daily}
 
     def sentence(self, run: Tournament) -> str:
         """Students always get this sentence, even if they may not read the rest of the marks."""
-        rates = self.of(run)
-        if len(rates) < 2:
-            return next(iter(rates), LateRate()).sentence
-        return " ".join(f"In “{name}”, the late penalty is {rate}." for rate, name in rates.items())
+        prices = self.of(run)
+        return f"Each started day late costs {in_columns(prices)}." if prices else NO_PENALTY
 
 
 def rate_sentence(run: Tournament) -> str:

@@ -1,22 +1,24 @@
-"""The late window, in which every team may submit after the deadline, with the late penalty.
+"""The rule for which submission plays for a team that can submit after the common deadline.
 
-A team that has an entry keeps it, unless it chooses a submission for the window. A team without one
-enters by uploading. Either is stored as a `LateChoice`.
+In the late window, a team that has an entry keeps it, unless it chooses a submission. A team
+without one enters by uploading. In its own extra time, a team's active submission enters, unless it
+chooses another, such as its entry. Each choice is stored as a `LateChoice`. Extra time comes first,
+and its result is the entry that the team keeps in the window.
 
 The window is extra time that a team gets by using it: `pipeline/submissions/window_use.py` stores
-an `Extension` only for such a team. Code that asks whether any team can still submit must therefore
-check `open_windows` as well as the extensions.
+an `Extension` only for such a team. `late_code.py` says whether any team can still submit.
 """
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, tzinfo
 from typing import NamedTuple
 
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
-from tournament.domain.agents.models import Membership, Team
+from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.deadline_rule import (
     Deadline,
@@ -24,6 +26,7 @@ from tournament.domain.tournaments.deadline_rule import (
     Window,
     end_of,
     hours_after,
+    minute_of,
     team_deadline,
 )
 from tournament.domain.tournaments.entrants import (
@@ -33,7 +36,10 @@ from tournament.domain.tournaments.entrants import (
     candidates,
     entrant_after_extension,
     entrant_with,
+    punctual_entrant,
+    removals_from_series,
 )
+from tournament.domain.tournaments.extra_time import is_in_force
 from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.models import Extension, LateChoice, Participant, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
@@ -101,16 +107,95 @@ def is_in_window(tournament: Tournament, own: Extension | None, moment: datetime
     return end is not None and end_of(own_deadline(tournament, own)) < moment <= end_of(end)
 
 
+def is_in_extra_time(tournament: Tournament, own: Extension, moment: datetime) -> bool:
+    """Return True between the common deadline and the end of the team's own extra time."""
+    opens, until = deadlines.cutoff(tournament), own.own_until
+    return bool(opens and until and not own.outcome and opens < moment <= end_of(until))
+
+
+def can_use_extra_time(tournament: Tournament, team: int) -> bool:
+    """Return False for a team that was removed, or that is not in a knockout's bracket."""
+    if tournament.started_at and (entry := tournament.entries.filter(team=team).first()):
+        return entry.is_active
+    if tournament.started_at and tournament.is_knockout:
+        return False
+    return not removals_from_series(tournament).filter(team=team).exists()
+
+
+def has_public_bracket(tournament: Tournament) -> bool:
+    """Return True once students can see a knockout's results, on the site or on the projector."""
+    if not (tournament.is_knockout and tournament.started_at):
+        return False
+    return not tournament.is_hidden or tournament.jobs.exclude(revealed_at=None).exists()
+
+
+def needs_approval(tournament: Tournament, own: Extension) -> bool:
+    """Return True if only staff can let new code in, because it would change a public bracket."""
+    return not (own.may_change_bracket or own.is_on_time) and has_public_bracket(tournament)
+
+
 def choice_of(tournament: Tournament, team: int, own: Extension | None) -> LateChoice | None:
-    """A choice has no effect while extra time or a moved deadline puts it outside the window."""
-    choice = tournament.late_choices.filter(team=team).select_related("agent").first()
+    """Return the team's choice for the window.
+
+    It has no effect while extra time or a moved deadline puts it outside the window.
+    """
+    choice = _stored_choice(tournament, team, is_for_extra_time=False)
     return choice if choice and is_in_window(tournament, own, choice.chosen_at) else None
+
+
+def _stored_choice(
+    tournament: Tournament, team: int, *, is_for_extra_time: bool
+) -> LateChoice | None:
+    choices = tournament.late_choices.filter(team=team, is_for_extra_time=is_for_extra_time)
+    return choices.select_related("agent").first()
+
+
+class Options(NamedTuple):
+    """The submission that a team can keep, the one that will play, and the choice in force."""
+
+    kept: Entrant
+    playing: Entrant
+    choice: LateChoice | None = None
+
+
+def _extra_time_options(tournament: Tournament, own: Extension, until: datetime) -> Options:
+    playing = active = entrant_after_extension(tournament, own.team_id, until)
+    kept = _entry_of(tournament, active.team)
+    choice = _stored_choice(tournament, own.team_id, is_for_extra_time=True)
+    if choice and choice.agent and is_in_force(choice, own, active.version):
+        playing = entrant_with(tournament, choice.agent, kept)
+    else:
+        choice = None
+    would_replace = kept.has_entered and playing.expected and playing.version != kept.version
+    if would_replace and needs_approval(tournament, own):
+        declined = playing.team.agents.get(version=playing.version)
+        if not is_same_code(kept, declined):
+            playing = replace(kept, other=declined, reason=NotPlayingReason.PUBLIC_BRACKET)
+    has_entered = kept.has_entered and playing.agent and playing.agent.version == kept.version
+    return Options(kept, replace(playing, has_entered=bool(has_entered)), choice)
+
+
+def _entry_of(tournament: Tournament, team: Team) -> Entrant:
+    """Return the team with its entry, which before the start is its punctual submission."""
+    if not tournament.started_at:
+        return punctual_entrant(tournament, team.pk)
+    if entry := tournament.entries.filter(team=team).select_related("agent").first():
+        return Entrant(team, AgentVersion.of(entry.agent), has_entered=True)
+    return Entrant(team, None, reason=NotPlayingReason.NOTHING)
+
+
+def is_same_code(entrant: Entrant, agent: Agent) -> bool:
+    same = Agent.objects.filter(team=agent.team_id, sha256=agent.sha256)
+    return same.filter(version=entrant.version).exists()
 
 
 def kept_entrant(tournament: Tournament, team: int, own: Extension | None) -> Entrant:
     """Return the team with the submission that it has without the window."""
     due = own_deadline(tournament, own)
-    punctual = entrant_after_extension(tournament, team, due)
+    if own and own.is_personal:
+        punctual = _extra_time_options(tournament, own, due).playing
+    else:
+        punctual = entrant_after_extension(tournament, team, due)
     if deadlines.is_open(due) or not tournament.started_at:
         return punctual
     entry = tournament.entries.filter(team=team).select_related("agent").first()
@@ -125,51 +210,86 @@ def kept_entrant(tournament: Tournament, team: int, own: Extension | None) -> En
     return Entrant(punctual.team, None, reason=NotPlayingReason.NOTHING)
 
 
-def entrant_of(tournament: Tournament, team: int, own: Extension | None) -> Entrant:
-    """Return the team with the submission that it will have when the window has ended."""
+def _window_options(tournament: Tournament, team: int, own: Extension | None) -> Options:
     choice = choice_of(tournament, team, own)
-    if choice and choice.agent is None and tournament.late_until:
-        return entrant_after_extension(tournament, team, tournament.late_until)
-    kept = kept_entrant(tournament, team, own)
-    return entrant_with(tournament, choice.agent, kept) if choice and choice.agent else kept
+    playing = kept = kept_entrant(tournament, team, own)
+    if choice and choice.agent:
+        playing = entrant_with(tournament, choice.agent, kept)
+    elif choice and tournament.late_until:
+        playing = entrant_after_extension(tournament, team, tournament.late_until)
+    return Options(kept, playing, choice)
+
+
+def options_of(tournament: Tournament, team: int, own: Extension | None) -> Options:
+    """`own` is the team's stored extension. Without one, the tournament must have a window."""
+    if own and not own.window_until and not (own.outcome and tournament.late_until):
+        return _extra_time_options(tournament, own, deadlines.deadline_of(own).closes)
+    return _window_options(tournament, team, own)
+
+
+def entrant_of(tournament: Tournament, team: int, own: Extension | None) -> Entrant:
+    """Return the team with the submission that it will have when its time has ended."""
+    return options_of(tournament, team, own).playing
 
 
 class Offer(NamedTuple):
-    """A late window that a team can use now. See `kept_entrant` and `entrant_of`."""
+    """A late window or extra time in which a team can change its entry now. See `Options`."""
 
     tournament: Tournament
     deadline: Deadline
     kept: Entrant
     playing: Entrant
     choice: LateChoice | None
+    is_extra_time: bool = False
+    needs_approval: bool = False
 
     @property
     def takes_uploads(self) -> bool:
-        """True if the team's next upload enters without being chosen."""
+        """True if the team's next upload or activation enters without being chosen."""
+        if self.is_extra_time:
+            is_fixed = self.choice is not None and self.choice.last_declined is None
+            return not (is_fixed or self.needs_approval)
         return self.choice.agent is None if self.choice else self.kept.expected is None
 
 
 def offer_to(team: int, tournament: Tournament, moment: datetime) -> Offer | None:
+    if tournament.state == TournamentState.CANCELLED:
+        return None
     own = tournament.extensions.filter(team=team).first()
-    if tournament.state == TournamentState.CANCELLED or not is_in_window(tournament, own, moment):
+    if own and is_in_extra_time(tournament, own, moment):
+        return _extra_time_offer(tournament, own)
+    if not (tournament.late_until and is_in_window(tournament, own, moment)):
         return None
     deadline = deadlines.deadline_of(own) if own and own.window_until else None
     if not (deadline := deadline or offered(tournament, team, own)):
         return None
-    entrants = kept_entrant(tournament, team, own), entrant_of(tournament, team, own)
-    return Offer(tournament, deadline, *entrants, choice_of(tournament, team, own))
+    return Offer(tournament, deadline, *_window_options(tournament, team, own))
 
 
-def open_offers(team: Team) -> list[Offer]:
-    now = timezone.now()
-    windows = open_windows().filter(course=team.course_id, submissions_close_at__lt=now)
-    ordered = windows.filter(course__archived_at=None).select_related("course").order_by("pk")
-    return list(filter(None, (offer_to(team.pk, one, now) for one in ordered)))
+def _extra_time_offer(tournament: Tournament, own: Extension) -> Offer | None:
+    if not can_use_extra_time(tournament, own.team_id):
+        return None
+    deadline = deadlines.deadline_of(own)
+    options = _extra_time_options(tournament, own, deadline.closes)
+    return Offer(tournament, deadline, *options, True, needs_approval(tournament, own))
 
 
-def window_note(tournament: Tournament) -> str:
+def open_offers(team: Team, moment: datetime | None = None) -> list[Offer]:
+    """Return the offers at `moment`, which is now or the arrival of the current request."""
+    moment = moment or timezone.now()
+    minute = minute_of(moment)
+    extended = team.extensions.filter(until__gte=minute, outcome="").values("tournament")
+    has_closed = Q(submissions_close_at__lt=moment) | ~Q(state=TournamentState.DRAFT)
+    in_window = Q(late_until__gte=minute, submissions_close_at__lt=moment)
+    found = Tournament.objects.filter(in_window | Q(has_closed, pk__in=extended))
+    found = found.filter(course=team.course_id, course__archived_at=None)
+    ordered = found.select_related("course").order_by("pk")
+    return list(filter(None, (offer_to(team.pk, one, moment) for one in ordered)))
+
+
+def window_note(tournament: Tournament, *, with_price: bool = True) -> str:
     """Return the sentences that follow a deadline with a late window, with a leading space."""
     if tournament.late_until is None:
         return ""
     ends = deadlines.format_moment(tournament.late_until, tournament.course.zone)
-    return f" You can submit late until {ends}. {rate_sentence(tournament)}"
+    return f" You can submit late until {ends}." + (f" {rate_sentence(tournament)}" * with_price)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from functools import cached_property
 
 from django.db.models import Exists, OuterRef, Q, Subquery
 from django.utils import timezone
@@ -13,7 +14,7 @@ from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.deadline_rule import Deadline, end_of, latest
-from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
+from tournament.domain.tournaments.entrants import Entrant, entrants_of
 from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
@@ -32,7 +33,8 @@ class TeamDeadline:
     While the team's submission can still change, `entrant` describes the submission that would
     play. Once the submission is fixed, `played` holds its version number.
 
-    `extension` includes an open late window, even if the team has not used it.
+    `extension` includes an open late window, even if the team has not used it. `offer` is set
+    while the team can change its entry after the common deadline.
     """
 
     tournament: Tournament
@@ -40,6 +42,7 @@ class TeamDeadline:
     played: int | None = None
     extension: Deadline | None = None
     extended_until: datetime | None = None  # set even if the extension has ended
+    offer: late_window.Offer | None = None
 
     @property
     def closes(self) -> datetime | None:
@@ -60,10 +63,16 @@ class TeamDeadline:
         """The deadline after which the team's extra time has a late penalty, if it has one."""
         return self.extension.free_until if self.extension else None
 
-    @property
+    @cached_property
     def rate_sentence(self) -> str:
         """The price of being late, or "" if the team has no time in which it is late."""
         return rate_sentence(self.tournament) if self.penalty_after else ""
+
+    @property
+    def is_overtime(self) -> bool:
+        """True if the team has more time, and the common deadline has passed."""
+        closed = deadlines.cutoff(self.tournament)
+        return self.extension is not None and closed is not None and closed < timezone.now()
 
     @property
     def is_penalty_ahead(self) -> bool:
@@ -148,13 +157,17 @@ def open_deadlines(course: Course, team: int | None) -> list[TeamDeadline]:
     is_open_to_team = Q(all_ready=True) | Q(teams=team or 0)
     is_draft = Q(state=TournamentState.DRAFT, submissions_close_at__gte=since)
     found = course.tournaments.filter(is_open_to_team, is_draft | late_window.open_filter())
+    entries = Entry.objects.filter(team=team or 0)
+    barred = entries.filter(is_out_of_series=True, tournament__series=OuterRef("series"))
+    found = found.filter(~Exists(barred)) if team else found
     team_deadlines = {one.pk: TeamDeadline(one) for one in found}
     if team:
         extensions = deadlines.active_extensions().filter(team=team, until__gte=since)
         extensions = extensions.exclude(tournament__state=TournamentState.CANCELLED)
         for one in extensions.select_related("tournament"):
-            own = deadlines.deadline_of(one)
-            team_deadlines[one.tournament_id] = TeamDeadline(one.tournament, extension=own)
+            run, own = one.tournament, deadlines.deadline_of(one)
+            if run.pk in team_deadlines or late_window.can_use_extra_time(run, team):
+                team_deadlines[run.pk] = TeamDeadline(run, extension=own)
     for tournament in found:
         if extension := _window_extension(tournament, team):
             team_deadlines[tournament.pk] = TeamDeadline(tournament, extension=extension)
@@ -203,11 +216,14 @@ def _extended(tournament: Tournament, team: Team, *, has_extension: bool) -> Tea
     row = tournament.extensions.filter(team=team).first()
     if not (own := own or (deadlines.deadline_of(row) if row else None)):
         return None
-    if own.is_late_window:
-        entrant = late_window.entrant_of(tournament, team.pk, row)
-    else:
-        entrant = entrant_after_extension(tournament, team.pk, own.extra_until)
-    return TeamDeadline(tournament, entrant, extension=own)
+    deadline = TeamDeadline(tournament, extension=own)
+    if deadline.is_overtime and (
+        offer := late_window.offer_to(team.pk, tournament, timezone.now())
+    ):
+        return replace(deadline, entrant=offer.playing, offer=offer)
+    if not (own.is_late_window or late_window.can_use_extra_time(tournament, team.pk)):
+        return None
+    return replace(deadline, entrant=late_window.entrant_of(tournament, team.pk, row))
 
 
 def _team_deadline(

@@ -1,7 +1,7 @@
 """Deadline extensions for single teams, and entering late submissions into a started tournament.
 
 An extension never delays a tournament, which starts on time with the team's current submission. If
-the team has a different active submission when the extension ends, `late_entry` enters it.
+`late_window.entrant_of` names a different one when the extension ends, `late_entry` enters it.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from datetime import UTC, datetime, tzinfo
 from functools import partial
 
 from django.db import transaction
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 from django.utils import timezone
 
 from tournament.core.database.transactions import retried
@@ -28,9 +28,8 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH, record
 from tournament.domain.tournaments.deadline_rule import end_of, hours_after
 from tournament.domain.tournaments.entrants import (
-    Entrant,
+    NotPlayingReason,
     agents_of,
-    entrant_after_extension,
     entrants_of,
 )
 from tournament.domain.tournaments.extra_time import accommodations_by_team
@@ -44,6 +43,8 @@ from tournament.pipeline.planning.pinned_versions import pins_for
 from tournament.pipeline.submissions import uploads_during_start, window_use
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 from tournament.results.notices.services import Notification, notify_teams
+
+_APPROVAL = " To approve it, select Add team on the Teams and extra time tab."
 
 
 @dataclass(frozen=True)
@@ -74,12 +75,14 @@ def extend(
     always do. `replaces` is the `version_of` the team's extra time that the caller has seen.
 
     If the new deadline has already passed and the tournament has started, try to enter the team's
-    submission immediately. Raise Refusal if the extension is not allowed.
+    submission immediately. Extra time in a knockout whose results are public is the staff's
+    approval to change its bracket. Raise Refusal if the extension is not allowed.
     """
     now = timezone.now()
     with transaction.atomic():
         row = _lock(tournament)
         zone, closes = row.course.zone, deadlines.common_deadline(row)
+        is_immediate = not (hours or until)
         until = hours_after(closes, hours, zone) if hours and closes else until or now
         _validate_extension(row, team, until)
         extension = row.extensions.filter(team=team).first() or Extension(tournament=row, team=team)
@@ -91,7 +94,9 @@ def extend(
         has_ended = extension.outcome or (previous and not deadlines.is_open(previous))
         if previous and previous < until and has_ended and not extension.is_penalised:
             extension.excused_until, extension.excused_hours = previous, extension.hours
+        _review_choice(extension, until, is_immediate=is_immediate)
         extension.set_deadlines(until, extension.accommodated_until)
+        extension.may_change_bracket = late_window.has_public_bracket(row)
         extension.hours, extension.is_on_time = hours, False
         extension.reason, extension.outcome, extension.is_penalised = reason, "", is_penalised
         extension.counts_for_all = counts_for_all or team.is_baseline
@@ -102,10 +107,38 @@ def extend(
         if extension.until > until:
             ends = deadlines.format_moment(extension.until, zone)
         penalty = deadlines.penalty_note(row, deadlines.deadline_of(extension).free_until)
-        message = granted_message(team, ends, reason, penalty)
+        effect = "" if is_immediate else _effect(extension, now)
+        message = granted_message(team, ends, reason, penalty + effect)
         _announce(extension, Action.EXTEND, message, actor)
-    is_over = row.started_at and extension.until <= now
-    return (retried(partial(settle, extension)) if is_over else None) or Outcome(message)
+    is_over = extension.until <= now
+    enters_now = row.started_at and (is_over or (is_immediate and not extension.window_until))
+    enter = partial(settle, extension, ends=is_over)
+    return (retried(enter) if enters_now else None) or Outcome(message)
+
+
+def _review_choice(extension: Extension, until: datetime, *, is_immediate: bool) -> None:
+    """Limit the team's earlier choice for its extra time, before that time changes to `until`.
+
+    Staff who enter a team at once overrule it. Time that follows ended time is for new code, so the
+    choice then keeps out only the code that the team had declined.
+    """
+    team, ended = extension.team, extension.own_until if extension.pk else None
+    choice = extension.tournament.late_choices.filter(team=team, is_for_extra_time=True)
+    if is_immediate:
+        choice.delete()
+    elif ended and ended < until and not deadlines.is_open(ended):
+        declined = team.agents.filter(uploaded_at__lte=end_of(ended)).aggregate(last=Max("version"))
+        choice.filter(last_declined=None).update(last_declined=declined["last"] or 0)
+
+
+def _effect(extension: Extension, now: datetime) -> str:
+    """Return a sentence, with a leading space, if existing code will replace the team's entry."""
+    if extension.until <= now or not extension.tournament.started_at:
+        return ""
+    kept, playing, _ = late_window.options_of(extension.tournament, extension.team_id, extension)
+    if not (kept.version and playing.version) or kept.version == playing.version:
+        return ""
+    return f" v{playing.version} will replace v{kept.version}, unless the team keeps its entry."
 
 
 def version_of(until: datetime | None) -> str:
@@ -200,11 +233,13 @@ def _may_enter() -> Q:
     return for_all | Q(tournament__unpaired=0) | Q(Exists(one_sided))
 
 
-def settle(extension: Extension) -> Outcome | None:
-    """Enter the team's submission after its extension. Return None if that must wait."""
-    stored = (extension.tournament.course_id, end_of(extension.until))
-    seen = uploads_during_start.stored_count(*stored, team=extension.team_id)
-    entrant = _entrant_at_end(extension)
+def settle(extension: Extension, *, ends: bool = True) -> Outcome | None:
+    """Enter the team's submission after its extension. Return None if that must wait.
+
+    Without `ends`, the team keeps its remaining time, but not the approval to change a bracket.
+    """
+    seen = _inputs(extension, extension.tournament)
+    entrant = late_window.entrant_of(extension.tournament, extension.team_id, extension)
     agent = next(iter(agents_of([entrant])), None)
     lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
     if lacks_numpy and missing_numpy():
@@ -217,12 +252,15 @@ def settle(extension: Extension) -> Outcome | None:
         current = same.filter(_may_enter()).first()
         if current is None or row.state not in STARTED_STATES:
             return None
-        if uploads_during_start.stored_count(*stored, team=extension.team_id) != seen:
+        if _inputs(extension, row) != seen:
             return None
         refused = False
-        choice_failed = bool(current.window_until and entrant.other and entrant.has_entered)
+        choice_failed = entrant.reason == NotPlayingReason.PUBLIC_BRACKET or bool(
+            current.window_until and entrant.other and entrant.has_entered
+        )
         is_unused = (
             agent is None
+            or (row.is_knockout and not row.entries.filter(team=agent.team_id).exists())
             or row.entries.filter(team=agent.team_id, agent__sha256=agent.sha256).exists()
         )
         try:
@@ -233,22 +271,29 @@ def settle(extension: Extension) -> Outcome | None:
         except Refusal as refusal:
             outcome = mention(entrant.team) + f" could not enter: {refusal}"
             refused = True
-        same.update(outcome=outcome[:MAX_MESSAGE_LENGTH])
+        changes = {"outcome": outcome[:MAX_MESSAGE_LENGTH]} if ends else {}
+        same.update(may_change_bracket=ends and current.may_change_bracket, **changes)
         if is_unused and not (current.one_off_until or choice_failed):
             # Nobody asked for this extra time, so it is not worth a message if it changes nothing.
             return Outcome(outcome, refused)
         key = _announce(extension, Action.LATE_ENTRY, outcome, None)
         if refused:
-            uploads_during_start.notify_instructors(row, key, outcome)
+            advice = _APPROVAL * (entrant.reason == NotPlayingReason.PUBLIC_BRACKET)
+            uploads_during_start.notify_instructors(row, key, outcome + advice)
     if row.unpaired:
         retried(partial(add_jobs, row))
     return Outcome(outcome, refused)
 
 
-def _entrant_at_end(extension: Extension) -> Entrant:
-    if extension.window_until:
-        return late_window.entrant_of(extension.tournament, extension.team_id, extension)
-    return entrant_after_extension(extension.tournament, extension.team_id, extension.until)
+def _inputs(extension: Extension, tournament: Tournament) -> tuple[object, ...]:
+    """Return the facts that a request can change while `settle` does not yet hold the lock."""
+    team, end = extension.team_id, end_of(extension.until)
+    choices = tournament.late_choices.filter(team=team).order_by("pk")
+    return (
+        uploads_during_start.stored_count(tournament.course_id, end, team=team),
+        list(choices.values_list("agent", "chosen_at", "last_declined")),
+        late_window.has_public_bracket(tournament),
+    )
 
 
 def _enter(tournament: Tournament, extension: Extension, agent: Agent, image: str) -> str:

@@ -13,6 +13,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.utils import timezone
 
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
@@ -144,12 +145,22 @@ def restore(*, entry: Entry, version: int, actor: controls.Actor) -> None:
             chosen = {"agent": earlier.agent}
             new = chosen | {"chosen_at": row.late_until}
             row.late_choices.update_or_create(
-                team=current.team, defaults=chosen, create_defaults=new
+                team=current.team, is_for_extra_time=False, defaults=chosen, create_defaults=new
             )
+        _decline_existing_code(row, current)
         event = record(tournament=row, actor=actor, action=Action.LATE_ENTRY, sentence=message)
         update_totals(row)  # before any notification, as the lock order requires
         notification = Notification(f"event-{event.pk}", row.name, message, "my-team/", "My team")
         notify_teams(row.course_id, {current.team_id: notification})
+
+
+def _decline_existing_code(tournament: Tournament, entry: Entry) -> None:
+    """Keep a restored entry through open or later extra time, until the team submits again."""
+    newest = entry.team.agents.latest("version").version
+    fields = {"agent": entry.agent, "chosen_at": timezone.now(), "last_declined": newest}
+    tournament.late_choices.update_or_create(
+        team=entry.team, is_for_extra_time=True, defaults=fields
+    )
 
 
 def _swap(tournament: Tournament, entry: Entry, earlier: ReplacedSubmission) -> str:

@@ -1,30 +1,43 @@
-"""A team's choice to replace its entry in a late window, which it can undo until the end."""
+"""A team's choice to keep or replace its entry in a late window or in its extra time.
+
+The team can undo a choice until that time ends. `late_window.py` has the rule.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 
+from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.core.sentences import mention
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.selectors import lock_team
+from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments import deadlines, late_window
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.entrants import entrant_with
+from tournament.domain.tournaments.deadline_rule import latest
+from tournament.domain.tournaments.entrants import (
+    NotPlayingReason,
+    entrant_after_extension,
+    entrant_with,
+)
 from tournament.domain.tournaments.late_rate import rate_sentence
+from tournament.domain.tournaments.late_window import Offer
 from tournament.domain.tournaments.lateness import first_upload
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import LateChoice, Tournament
 from tournament.pipeline.submissions import window_use
 from tournament.pipeline.submissions.uploads_during_start import submitting
 from tournament.results.notices.services import Notification, notify_teams
 
 
 def choose(*, agent: Agent, slug: str, user: User) -> None:
-    """Let `agent` play in the tournament with this slug when its late window ends.
+    """Let `agent` play in the tournament with this slug when the team's time ends.
 
-    Later uploads do not change the choice. Raises Refusal unless the team can use the window now.
+    Later uploads do not change the choice. The exception is the active submission in extra time:
+    choosing it restores the default. Raises Refusal unless the team can change its entry now.
     """
     with submitting(agent.team) as arrival:
         lock_team(agent.team_id)
@@ -35,34 +48,101 @@ def store_choice(agent: Agent, slug: str, user: User | None, arrival: datetime) 
     """Do the work of `choose` inside `submitting`, which holds the tournament's lock."""
     offer = _offer(agent.team, slug, arrival)
     tournament, kept = offer.tournament, offer.kept.expected
-    if kept and agent.team.agents.filter(pk=kept.pk, sha256=agent.sha256).exists():
-        return _withdraw(offer, user)
+    if late_window.is_same_code(offer.kept, agent):
+        return _withdraw(offer, user, arrival)
+    if offer.needs_approval:
+        raise Refusal(f"v{agent.version} {NotPlayingReason.PUBLIC_BRACKET}.")
     entrant = entrant_with(tournament, agent, offer.kept)
     if entrant.other and not entrant.is_awaited:
         raise Refusal(f"This submission cannot play in {tournament}: {entrant.explanation}.")
-    if offer.choice and offer.choice.agent == agent:
+    if offer.is_extra_time and _active_version(offer) == agent.version:
+        if not _restore_default(offer, agent, arrival):
+            return None
+    elif not _store(offer, agent, arrival):
         return None
-    fields = {"agent": agent, "chosen_at": arrival}
-    tournament.late_choices.update_or_create(team=agent.team, defaults=fields)
-    window_use.update(tournament, agent.team_id)
     instead = f" instead of v{kept.version}" if kept else ""
-    text = f" chose v{agent.version} for the late window{instead}. {rate_sentence(tournament)}"
-    return _announce(offer, text, user)
+    price = f" {rate_sentence(tournament)}" if offer.deadline.free_until else ""
+    return _announce(offer, f" chose v{agent.version}{instead}.{price}", user)
+
+
+def _active_version(offer: Offer) -> int:
+    until = offer.deadline.closes
+    return entrant_after_extension(offer.tournament, offer.kept.team.pk, until).version
+
+
+def _restore_default(offer: Offer, active: Agent, arrival: datetime) -> bool:
+    """Return False if nothing changes. A failed check must not let declined code in."""
+    if offer.choice is None:
+        return False
+    if active.state != AgentState.READY:
+        return _store(offer, active, arrival, last_declined=active.version)
+    offer.choice.delete()
+    return True
+
+
+def _store(offer: Offer, agent: Agent, arrival: datetime, last_declined: int | None = None) -> bool:
+    """Return False if the team has already made this choice."""
+    if offer.choice and (offer.choice.agent, offer.choice.last_declined) == (agent, last_declined):
+        return False
+    fields = {"agent": agent, "chosen_at": arrival, "last_declined": last_declined}
+    offer.tournament.late_choices.update_or_create(
+        team=agent.team, is_for_extra_time=offer.is_extra_time, defaults=fields
+    )
+    window_use.update(offer.tournament, agent.team_id)
+    return True
+
+
+def keep_playing(team: Team, slugs: Sequence[str], user: User | None, arrival: datetime) -> None:
+    """Keep the submissions that would play now. Call this in `submitting`, before a change.
+
+    A tournament that takes no more code from the team has nothing to protect, so it is skipped.
+    """
+    if not slugs:
+        return
+    lock_rows(team.agents.all())  # choices refer to them, and must do so before any user is locked
+    for offer in late_window.open_offers(team, arrival):
+        if offer.tournament.slug in slugs and offer.takes_uploads and offer.playing.expected:
+            _keep(offer, offer.playing.version, user, arrival)
+
+
+def keep_out(*, agent: Agent, user: User) -> None:
+    """Keep the team's entry in every tournament in which `agent` would replace it."""
+    with submitting(agent.team) as arrival:
+        lock_team(agent.team_id)
+        lock_rows(agent.team.agents.all())
+        for offer in late_window.open_offers(agent.team, arrival):
+            if offer.kept.expected and offer.playing.version == agent.version:
+                _withdraw(offer, user, arrival)
+
+
+def _keep(offer: Offer, version: int, user: User | None, arrival: datetime) -> None:
+    if _store(offer, offer.kept.team.agents.get(version=version), arrival):
+        _announce(offer, f" keeps v{version}. New code does not replace it.", user)
+
+
+def admit_activation(team: Team, arrival: datetime) -> None:
+    """Remove the choices that give way to new code, because an activation counts as such."""
+    if LateChoice.objects.filter(team=team).exclude(last_declined=None).exists():
+        for offer in late_window.open_offers(team, arrival):
+            if offer.is_extra_time and offer.takes_uploads:
+                offer.tournament.late_choices.filter(team=team, is_for_extra_time=True).delete()
 
 
 def withdraw(*, team: Team, slug: str, user: User) -> None:
-    """Let the team keep the entry that it had. Raises Refusal once the window has ended."""
+    """Let the team keep the entry that it had. Raises Refusal once its time has ended."""
     with submitting(team) as arrival:
         lock_team(team.pk)
-        _withdraw(_offer(team, slug, arrival), user)
+        _withdraw(_offer(team, slug, arrival), user, arrival)
 
 
-def _withdraw(offer: late_window.Offer, user: User | None) -> None:
+def _withdraw(offer: Offer, user: User | None, arrival: datetime) -> None:
     tournament, team, kept = offer.tournament, offer.kept.team, offer.kept.expected
     if kept is None:
         raise Refusal(f"Your team has no earlier entry in {tournament} to keep.")
+    if offer.is_extra_time:
+        return _keep(offer, kept.version, user, arrival)
     if offer.choice is None:
-        return
+        return None
     own, agent = tournament.extensions.filter(team=team).first(), team.agents.get(pk=kept.pk)
     if late_window.is_in_window(tournament, own, first_upload(agent)):
         # For example, a slow request began in time, but the choice has been carried out since.
@@ -71,26 +151,25 @@ def _withdraw(offer: late_window.Offer, user: User | None) -> None:
     window_use.update(tournament, team.pk)
     if offer.kept.has_entered:  # so the team's own extra time must not enter anything again
         tournament.extensions.filter(team=team).update(outcome="The team kept its entry.")
-    _announce(offer, f" keeps v{kept.version}, and does not use the late window.", user)
+    return _announce(offer, f" keeps v{kept.version}, and does not use the late window.", user)
 
 
-def _offer(team: Team, slug: str, arrival: datetime) -> late_window.Offer:
+def _offer(team: Team, slug: str, arrival: datetime) -> Offer:
     usable = Tournament.objects.filter(course=team.course_id, course__archived_at=None)
-    tournament = usable.filter(slug=slug).exclude(late_until=None).first()
-    if tournament is None or tournament.late_until is None:
-        raise Refusal("Nothing was changed, because that tournament has no late window.")
-    if offer := late_window.offer_to(team.pk, tournament, arrival):
+    tournament = usable.filter(slug=slug).first()
+    if tournament and (offer := late_window.offer_to(team.pk, tournament, arrival)):
         return offer
-    ended = deadlines.format_moment(tournament.late_until, tournament.course.zone)
-    why = (
-        "is not open for your team"
-        if deadlines.is_open(tournament.late_until)
-        else f"ended on {ended}"
-    )
-    raise Refusal(f"Nothing was changed, because the late window of {tournament} {why}.")
+    own = tournament.extensions.filter(team=team).first() if tournament else None
+    until = latest(tournament.late_until, own.until if own else None) if tournament else None
+    if tournament is None or until is None:
+        raise Refusal("Nothing was changed, because that tournament has no late window.")
+    kind = "the late window of" if until == tournament.late_until else "the extra time for"
+    ended = deadlines.format_moment(until, tournament.course.zone)
+    why = "is not open for your team" if deadlines.is_open(until) else f"ended on {ended}"
+    raise Refusal(f"Nothing was changed, because {kind} {tournament} {why}.")
 
 
-def _announce(offer: late_window.Offer, text: str, user: User | None) -> None:
+def _announce(offer: Offer, text: str, user: User | None) -> None:
     tournament, team = offer.tournament, offer.kept.team
     message = mention(team) + text
     event = record(tournament=tournament, actor=user, action=Action.EXTEND, sentence=message)

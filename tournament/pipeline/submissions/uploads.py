@@ -26,7 +26,7 @@ from tournament.domain.agents.states import AgentState
 from tournament.pipeline.submissions.uploads_during_start import submitting
 
 from .checks import queue
-from .late_choices import store_choice
+from .late_choices import keep_playing, store_choice
 from .repeated_uploads import RepeatedUpload, reject_repeat, remember_key
 
 MAX_NOTES = 5
@@ -77,6 +77,7 @@ def upload(
     note: str = "",
     based_on: int | None = None,
     late: Sequence[str] = (),
+    keep: Sequence[str] = (),
 ) -> Agent:
     """Store an upload as the team's next submission and queue its check.
 
@@ -87,7 +88,8 @@ def upload(
     `based_on` is the newest version that the user knows of, or 0 for none. If it is given, raise
     NewerSubmission instead of replacing a later version from a teammate.
 
-    `late` has the slugs of the tournaments for whose late windows the user chose this code.
+    `late` has the slugs of the tournaments past their deadline for which the user chose this code,
+    and `keep` has those in which it must replace nothing.
     """
     check_quota(team)
     archive = _read_archive(data, filename, main)
@@ -99,6 +101,7 @@ def upload(
         note=note,
         based_on=based_on,
         late=late,
+        keep=keep,
     )
 
 
@@ -112,6 +115,7 @@ def upload_once(
     note: str = "",
     based_on: int | None = None,
     key: str = "",
+    keep: Sequence[str] = (),
 ) -> tuple[Agent, bool]:
     """Store an upload as `upload` does, unless it repeats an earlier one (see `repeated_uploads`).
 
@@ -134,6 +138,7 @@ def upload_once(
             note=note,
             based_on=based_on,
             key=key,
+            keep=keep,
         )
     except RepeatedUpload as repeat:
         with transaction.atomic():
@@ -158,6 +163,7 @@ def add_version(
     based_on: int | None = None,
     key: str | None = None,
     late: Sequence[str] = (),
+    keep: Sequence[str] = (),
 ) -> Agent:
     """Store an already parsed archive as the team's next submission and queue its check.
 
@@ -177,6 +183,7 @@ def add_version(
             check_quota(team)
         if based_on is not None:
             _check_nothing_newer(team, user, based_on, sha256)
+        keep_playing(team, keep, user, arrival)
         agent = Agent.objects.create(
             team=team,
             version=_next_version(team),

@@ -6,6 +6,7 @@ an early start and the deadline. The other teams cost no rows, messages or polli
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 
 from django.db.models import Max
@@ -29,16 +30,20 @@ def reschedule(draft: Tournament) -> None:
 
 def update(tournament: Tournament, team: int) -> None:
     """Call this under the tournament's lock after a team's submission or change of extra time."""
+    update_teams(tournament, [team])
+
+
+def update_teams(tournament: Tournament, teams: Sequence[int]) -> None:
     if tournament.late_until and tournament.state != TournamentState.CANCELLED:
-        _update_rows(tournament, {"team": team})
+        _update_rows(tournament, {"team__in": teams})
 
 
-def _update_rows(tournament: Tournament, of_team: dict[str, int]) -> None:
+def _update_rows(tournament: Tournament, of_team: dict[str, Sequence[int]]) -> None:
     rows = {one.team_id: one for one in tournament.extensions.filter(**of_team)}
     submitted = _last_submissions(tournament, of_team, tournament.late_until)
     early = _last_submissions(tournament, of_team, tournament.submissions_close_at)
-    chosen = tournament.late_choices.filter(**of_team).values_list("team", flat=True)
-    active = {*submitted, *chosen}
+    choices = tournament.late_choices.filter(is_for_extra_time=False, **of_team)
+    active = {*submitted, *choices.values_list("team", flat=True)}
     teams = late_window.eligible_teams(tournament).filter(pk__in=active) if active else ()
     eligible = {one.pk for one in teams}
     for team in sorted({*rows, *eligible}):
@@ -67,12 +72,14 @@ def _has_choice(tournament: Tournament, row: Extension, submitted: datetime | No
     if not is_late or late_window.kept_entrant(tournament, row.team_id, row).expected:
         return choice is not None
     fields = {"agent": None, "chosen_at": submitted}
-    tournament.late_choices.update_or_create(team_id=row.team_id, defaults=fields)
+    tournament.late_choices.update_or_create(
+        team_id=row.team_id, is_for_extra_time=False, defaults=fields
+    )
     return True
 
 
 def _last_submissions(
-    tournament: Tournament, of_team: dict[str, int], end: datetime | None
+    tournament: Tournament, of_team: dict[str, Sequence[int]], end: datetime | None
 ) -> dict[int, datetime]:
     """Return the time of each team's last upload or activation from the cutoff to `end`."""
     opens = deadlines.cutoff(tournament)

@@ -15,10 +15,10 @@ from tournament.domain.tournaments.deadlines import (
     format_moment,
     penalty_note,
 )
-from tournament.domain.tournaments.entrants import Entrant, entrant_after_extension, entrants_of
-from tournament.domain.tournaments.late_window import window_note
+from tournament.domain.tournaments.entrants import Entrant, entrants_of
+from tournament.domain.tournaments.late_window import can_use_extra_time, entrant_of, window_note
 from tournament.domain.tournaments.models import Extension, Tournament
-from tournament.domain.tournaments.states import EntryState, TournamentState
+from tournament.domain.tournaments.states import TournamentState
 
 from .mail import DEADLINE_PREFIX
 from .models import Notice
@@ -92,15 +92,14 @@ def remind_of_extension(extension: Extension) -> None:
     key = f"{DEADLINE_PREFIX}-extension-{tournament.pk}-{due_at.timestamp():.0f}"
     reminded = Notice.objects.filter(key=key).values("user")
     people = _subscribers().filter(team=extension.team_id).exclude(user__in=reminded)
-    removed = tournament.entries.filter(team=extension.team_id).exclude(state=EntryState.ACTIVE)
-    if not people or removed.exists():
+    if not people or not can_use_extra_time(tournament, extension.team_id):
         return
     zone = tournament.course.zone
-    when = f"{penalty_note(tournament, own.free_until)} Your extra time ends on ".lstrip()
-    when += f"{format_moment(own.extra_until, zone)}."
+    when = f"Your extra time ends on {format_moment(own.extra_until, zone)}."
+    when += penalty_note(tournament, own.free_until)
     if tournament.late_until and own.closes_before(tournament.late_until):
-        when += window_note(tournament)
-    entrant = entrant_after_extension(tournament, extension.team_id, own.extra_until)
+        when += window_note(tournament, with_price=not own.free_until)
+    entrant = entrant_of(tournament, extension.team_id, extension)
     notification = _reminder(tournament, key, when, entrant)
     with transaction.atomic():
         notify_users(tournament.course_id, {one.user_id: notification for one in people})

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from tournament.classroom.grades.results.late_penalties import LatePenalty
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.entrants import must_qualify
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.team_deadlines import LateSubmission, TeamDeadline
 
@@ -33,6 +34,8 @@ class ClosedDeadline:
         verb = "was played" if self.deadline.tournament.has_ended else "is being played"
         if self.deadline.played:
             return f"{verb} with your submission v{self.deadline.played}."
+        if self.deadline.tournament.has_qualification:
+            return f"{verb} without your team, which did not qualify."
         needed = "on time" if self.is_late else "ready when the tournament started"
         return f"{verb} without your team, because none of your submissions was {needed}."
 
@@ -64,21 +67,37 @@ class DeadlinesCard:
         ]
 
     @property
-    def upcoming(self) -> list[tuple[TeamDeadline, str]]:
+    def upcoming(self) -> list[tuple[TeamDeadline, str, bool]]:
         """The open deadlines, each with a note on the submission that will play.
 
-        A late window is left out if one of the `penalties` already describes it.
+        The flag is set if the upload form or an earlier row has the price of being late. A deadline
+        is left out if one of the `penalties` already describes it.
         """
-        described = {one.tournament for _, own in self.penalties for one in own if one.has_choice}
-        return [
-            (one, one.entrant.status_text if self.newest and one.entrant else "")
-            for one in self.deadlines
-            if one.is_open and one.tournament not in described
-        ]
+        described = {one.tournament for _, own in self.penalties for one in own}
+        rows, prices = [], set()
+        for one in self.deadlines:
+            if one.is_open and one.tournament not in described:
+                note = one.entrant.status_text if self.newest and one.entrant else ""
+                is_priced = one.offer is not None and not one.is_penalty_ahead
+                rows.append((one, note, is_priced or one.rate_sentence in prices))
+                prices |= set() if is_priced else {one.rate_sentence}
+        return rows
 
     @property
-    def has_late_window(self) -> bool:
-        return any(one.is_late_window and not one.is_window_ahead for one in self.deadlines)
+    def next_chance(self) -> str:
+        """The words before the tournament in which a late submission plays instead."""
+        return "It plays in" if self._must_qualify else "It will play in"
+
+    @property
+    def condition(self) -> str:
+        conditions = {"it passes its check": self.awaits_check}
+        conditions["your team qualifies"] = self._must_qualify
+        open_ones = " and ".join(text for text, applies in conditions.items() if applies)
+        return open_ones and f" if {open_ones}"
+
+    @property
+    def _must_qualify(self) -> bool:
+        return bool(self.late and self.late.plays and must_qualify(self.late.plays))
 
     @property
     def awaits_check(self) -> bool:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pacman_engine.trials.plan import Level
+from tournament.classroom.grades.results.late_penalties import UploadOffer
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
@@ -23,12 +25,13 @@ class NewestCard:
     """The newest submission, while it is not the `active` one.
 
     `passed_over` is the newest submission that passed its check. It is set only if the team has
-    selected the active submission itself.
+    selected the active submission itself. `late_offers` has the entries that it can replace.
     """
 
     agent: AgentWithPriority
     active: AgentWithPriority | None
     passed_over: Agent | None = None
+    late_offers: Sequence[UploadOffer] = ()
 
     @property
     def headline(self) -> str:

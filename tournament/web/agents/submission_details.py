@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
 
 from django.http import HttpRequest
 
+from tournament.classroom.grades.results.late_penalties import Statements, UploadOffer
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
 from tournament.domain.permissions import Resource
@@ -54,6 +55,7 @@ class SubmissionRow:
     """`may_choose` is true if the visitor may change the team's active submission.
 
     `changes` says why the level cannot be compared with the previous one, or is "".
+    `late_offers` has the entries that making the submission active can replace.
     """
 
     agent: Agent
@@ -61,6 +63,7 @@ class SubmissionRow:
     is_for_staff: bool
     may_choose: bool
     changes: str = ""
+    late_offers: Sequence[UploadOffer] = ()
 
     @property
     def opponents_beaten(self) -> int:
@@ -79,13 +82,19 @@ class SubmissionRow:
 
 
 def submission_rows(
-    request: HttpRequest, agents: Iterable[Agent], active: Agent | None, *, may_choose: bool
+    request: HttpRequest,
+    agents: Iterable[Agent],
+    active: Agent | None,
+    *,
+    may_choose: bool,
+    may_be_late: bool = True,
 ) -> list[SubmissionRow]:
+    """Pass `may_be_late=False` to save the queries if the team has no late time now."""
     is_staff = may(request, Resource.STAFF)
     may_choose = may_choose and not course_of(request).archived_at
     agents = list(agents)
     changed = level_changes(agents[0].team) if agents else {}
-    return [
+    rows = [
         SubmissionRow(
             agent,
             agent == active,
@@ -95,6 +104,10 @@ def submission_rows(
         )
         for agent in agents
     ]
+    if not (may_be_late and may_choose and agents):
+        return rows
+    statements = Statements.of(agents[0].team)
+    return [replace(row, late_offers=statements.for_activation(row.agent)) for row in rows]
 
 
 def _uploader_name(agent: Agent, is_for_staff: bool) -> str:

@@ -2,24 +2,34 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from django.utils import timezone
 
+from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.late_rate import NO_PENALTY
 from tournament.domain.tournaments.team_deadlines import TeamDeadline
 
 
-def announced_time(deadline: TeamDeadline) -> datetime | None:
-    """Return the time that follows `closing_words`. A late window comes second until it opens."""
-    return deadline.next_due if deadline.is_window_ahead else deadline.closes
-
-
 def closing_words(deadline: TeamDeadline) -> str:
-    """Return the start of a sentence that continues with "on" and the deadline's date."""
+    """Return the start of a sentence that continues with the deadline's date."""
     extension = deadline.extension
     if extension is None:
-        return "Submissions close"
-    if deadline.is_late_window and not deadline.is_window_ahead:
-        return "The late window closes"
-    if deadline.is_window_ahead and extension.own_until != deadline.next_due:
-        return "Submissions close"
-    reason = extension.reason
-    return f"Your extra time ({reason}) ends" if reason else "Your extra time ends"
+        return "Due"
+    own = f"extra time ({extension.reason})" if extension.reason else "extra time"
+    if deadline.is_penalty_ahead:
+        return f"With your {own}, due" if extension.own_until == deadline.next_due else "Due"
+    return "The late window closes on" if deadline.is_late_window else f"Your {own} ends on"
+
+
+def late_time(deadline: TeamDeadline) -> str:
+    """Return the words that follow the date, if the team has time in which it is late."""
+    zone = timezone.get_current_timezone()
+    if deadline.is_penalty_ahead and deadline.closes:
+        return f", or late until {format_moment(deadline.closes, zone)}"
+    if deadline.penalty_after and not deadline.is_late_window:
+        return f" (late since {format_moment(deadline.penalty_after, zone)})"
+    return ""
+
+
+def late_price(deadline: TeamDeadline) -> str:
+    """Return the price of being late, or "" if that costs nothing."""
+    return "" if deadline.rate_sentence == NO_PENALTY else deadline.rate_sentence

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
 from functools import cached_property
 from typing import Any, cast
@@ -12,11 +13,13 @@ from django.utils import timezone
 
 from tournament.classroom.series.planned_deadlines import FutureRun, future_runs
 from tournament.core.database.folding import Folded
+from tournament.core.plurals import listed
 from tournament.domain.agents.enrolled_people import team_of
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.deadline_rule import hours_after
 from tournament.domain.tournaments.deadlines import common_deadline
+from tournament.domain.tournaments.late_window import has_public_bracket
 from tournament.domain.tournaments.models import (
     GRANTED,
     MAX_EXTRA_HOURS,
@@ -132,6 +135,11 @@ class ExtraTimeForm(ExtensionForm):
         chosen = self._source.extensions.filter(GRANTED, outcome="", counts_for_all=True)
         return chosen.filter(team__is_baseline=False, is_on_time=False).exists()
 
+    @cached_property
+    def bracket_warning(self) -> str:
+        """Giving extra time approves a change of a public bracket, so the form must say so."""
+        return bracket_warning(one for one in self._targets.values() if isinstance(one, Tournament))
+
     def show_current(self, granted: Extension | PlannedExtension | None) -> None:
         """Record the one-off extra time that the page shows beside the form."""
         until, is_open = (granted.until, True) if granted else (None, False)
@@ -192,6 +200,15 @@ class ExtraTimeForm(ExtensionForm):
             )
         elif not data["hours"]:
             self.add_error("hours", "Enter the extra hours.")
+
+
+def bracket_warning(tournaments: Iterable[Tournament]) -> str:
+    if not (names := [one.name for one in tournaments if has_public_bracket(one)]):
+        return ""
+    return (
+        f"Students can see the results of {listed(names)}. Extra time that you give there now lets"
+        " new code change the bracket."
+    )
 
 
 def _targets(course: Course, source: Target | None) -> dict[str, list[Target]]:

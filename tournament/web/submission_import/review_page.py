@@ -13,6 +13,7 @@ from pacman_engine.rules.text import title
 from pacman_engine.teams.engine_copies.summary import RulesNotice, rules_notice
 from tournament.classroom.submission_downloads.contents import Download
 from tournament.classroom.submission_import.import_plan import Outcome, Plan
+from tournament.classroom.submission_import.late_effects import late_effects
 from tournament.classroom.tables.import_questions import Question
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Team
@@ -68,9 +69,13 @@ class ImportReview:
     def retired(self) -> list[Team]:
         return self.plan.retired
 
+    @cached_property
+    def late_effects(self) -> list[str]:
+        return late_effects(self.plan)
+
     @property
     def has_warnings(self) -> bool:
-        return bool(self.other_rules or self.download.warnings or self.retired)
+        return bool(self.other_rules or self.download.warnings or self.retired or self.late_effects)
 
     @property
     def has_unused_files(self) -> bool:

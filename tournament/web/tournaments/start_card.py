@@ -11,7 +11,9 @@ from django.utils import timezone
 from tournament.core.plurals import counted
 from tournament.domain.games.labels import joined
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.entrants import NotPlayingReason
 from tournament.domain.tournaments.labels import effective_computed_by, format_duration
+from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -87,6 +89,11 @@ class StartCard:
         return [note for note in notes if note.text]
 
     @property
+    def warnings(self) -> list[str]:
+        """The things to know about a knockout, even before it is ready."""
+        return list(filter(None, (*self.plan.seeding_warnings, self._extra_time_warning())))
+
+    @property
     def starts_at_deadline(self) -> bool:
         return not self.is_waiting and self.tournament.starts_itself
 
@@ -120,6 +127,22 @@ class StartCard:
         closes = "If you start the tournament now, submissions close immediately."
         effect = EARLY_START if self.tournament.late_until else closes
         return f"Submissions are open until {until}. {effect}"
+
+    def _extra_time_warning(self) -> str:
+        """Name the teams of a knockout that can still change their entries after its start."""
+        run, out = self.tournament, NotPlayingReason.NOT_QUALIFIED
+        extra = late_code_in([run])[run].submitting if run.is_knockout else ()
+        left_out = {one.team.pk for one in self.plan.left_out if one.reason == out}
+        ends = {one.team_name: one.until for one in extra if one.team not in left_out}
+        teams = [
+            f"{name} has extra time until {deadlines.format_moment(until, run.course.zone)}."
+            for name, until in ends.items()
+        ]
+        rule = (
+            "New code changes the bracket when that time ends. If students can see any results by"
+            " then, it needs your approval."
+        )
+        return " ".join([*teams, rule]) if teams else ""
 
     def _recheck_warnings(self) -> Iterator[str]:
         status = self.rechecks

@@ -46,12 +46,12 @@ def chosen():
 def test_a_push_keeps_the_entry_and_says_how_to_replace_it(cli):
     done = cli("submit")
     assert (done.code, chosen()) == (0, [])
-    assert all(fact in done.out for fact in ("keeps v1", "costs 35%", "submit --late"))
-    assert all(fact in cli("status").out for fact in ("keeps its entry, v1", "35%"))
+    assert all(fact in done.out for fact in ("keeps v1", "costs 3.5 marks", "submit --late"))
+    assert all(fact in cli("status").out for fact in ("keeps its entry, v1", "3.5 marks"))
     for _ in range(2):
         done = cli("submit", "--late", "--yes")
         assert (done.code, done.err, chosen()) == (0, "", [("cup", 2)])
-        assert "costs 35%" in done.out
+        assert "costs 3.5 marks" in done.out
 
 
 @pytest.mark.parametrize("options", [["--late"], ["--yes"], ["--tournament", "cup"]])
@@ -64,7 +64,7 @@ def test_a_terminal_shows_the_price_and_asks(cli, monkeypatch, answer, choices):
     monkeypatch.setattr("pacman_engine.cli.site.late.is_interactive", lambda: True)
     done = cli("submit", "--late", stdin=answer)
     assert (done.code, len(chosen())) == (0, choices)
-    assert done.out.index("costs 35%") < done.out.index("[y/N]")
+    assert done.out.index("costs 3.5 marks") < done.out.index("[y/N]")
 
 
 def test_one_of_several_windows_must_be_named(cli, bobs_team, eves_team):

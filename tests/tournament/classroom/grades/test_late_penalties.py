@@ -25,7 +25,7 @@ def team(teams):
 
 
 @pytest.fixture
-def cup(teams, team):
+def cup(teams, team, clock):
     """Both teams entered on time, and may submit with a penalty until 04:59 two days later."""
     Course.objects.update(time_zone="Europe/Berlin")
     cup = make_tournament(state="running", submissions_close_at=DUE, started_at=DUE)
@@ -33,6 +33,7 @@ def cup(teams, team):
     enter_teams(cup, teams)
     for one in teams:
         cup.extensions.create(team=one, until=at(30), is_penalised=True)
+    clock.move_to(at(30))
     return cup
 
 
@@ -46,10 +47,14 @@ def message(agent):
     return penalty.message
 
 
-def test_a_submission_has_a_penalty_between_the_two_deadlines(cup, team):
-    for moment, days in ((end(0), 0), (end(0) + TICK, 1), (end(30), 2), (end(30) + TICK, 0)):
+def test_a_submission_has_a_penalty_between_the_two_deadlines(cup, team, clock):
+    for moment, days in ((end(0), 0), (end(0) + TICK, 1), (end(30), 2)):
         found = penalties_of(add_agent(team, uploaded_at=moment))
-        assert [(one.tournament, one.days) for one in found] == ([(cup, days)] if days else [])
+        assert [(one.tournament, one.days) for one in found] == [(cup, days)]
+    last = team.agents.first()
+    clock.move_to(end(30) + TICK)
+    assert penalties_of(add_agent(team)) == []
+    assert [one.days for one in penalties_of(last)] == [2]
 
 
 def test_there_is_no_penalty_if_the_code_cannot_play(team, late):
@@ -60,40 +65,44 @@ def test_there_is_no_penalty_if_the_code_cannot_play(team, late):
 
 def test_free_extra_time_has_no_penalty(cup, late):
     cup.extensions.update(is_penalised=False)
-    assert penalties_of(late) == []
+    assert [(one.days, one.replaces) for one in penalties_of(late)] == [(0, 2)]
 
 
 def test_after_the_extra_time_only_the_code_that_entered_has_a_penalty(cup, teams, team, late):
-    assert " if " in message(late)
+    assert penalties_of(late)[0].has_choice
     cup.extensions.update(outcome="Ended.")
     enter_teams(make_tournament("Other", state="running"), [team])
     cup.entries.filter(team=teams[0]).update(agent=add_agent(teams[0], sha256=late.sha256))
     assert penalties_of(late) == []
     cup.entries.filter(team=team).update(agent=late)
-    assert " if " not in message(late)
+    assert [(one.days, one.has_choice) for one in penalties_of(late)] == [(1, False)]
 
 
 def test_the_message_has_the_days_the_tournament_and_the_local_deadline(cup, late):
-    assert all(fact in message(late) for fact in ("1 day ", cup.name, "23:59"))
+    cup.gradings.create(name="Cup", for_playing=50, late_penalty=10)
+    assert all(fact in message(late) for fact in ("1 day ", cup.name, "04:59"))
     assert "None" not in message(late)
 
 
 @pytest.mark.parametrize(
-    ("schemes", "rates"),
+    ("schemes", "prices"),
     [
-        ([{}], ["20%", "10%"]),
-        ([{"late_penalty_cap": 15}], ["15%", "10%", "15%"]),
-        ([{"is_shown_to_students": False}], ["20%", "10%"]),
+        ([{}], ["10 marks"]),
+        ([{"late_penalty_cap": 15}], ["7.5 marks"]),
+        ([{"is_shown_to_students": False}], ["10 marks"]),
+        ([{"for_playing": 0}], ["20%"]),
         ([{"tournament": None}], []),
-        ([{}, {}, {"late_penalty": 0}], ["20%", "10%"]),
-        ([{}, {"late_penalty": 2}], ["20%", "10%", "4%", "2%"]),
+        ([{}, {}, {"late_penalty": 0}], ["10 marks"]),
+        ([{}, {"late_penalty": 1}], ["10 marks", "1 mark"]),
+        ([{}, {"for_playing": 10}], ["10 marks", "2 marks"]),
     ],
 )
-def test_the_message_has_the_price_and_the_rate_of_each_column(cup, course, team, schemes, rates):
-    shown = {"tournament": cup, "late_penalty": 10, "is_shown_to_students": True}
+def test_the_message_has_the_price_in_each_column(cup, course, team, schemes, prices):
+    shown = {"tournament": cup, "for_playing": 50, "late_penalty": 10, "is_shown_to_students": True}
     for number, fields in enumerate(schemes):
         course.gradings.create(name=f"Marks {number}", **shown | fields)
-    assert re.findall(r"\d+%", message(add_agent(team, uploaded_at=at(26)))) == rates
+    text = message(add_agent(team, uploaded_at=at(26)))
+    assert re.findall(r"[\d.]+(?:%| marks?)", text) == prices
 
 
 def test_a_run_has_the_rate_of_its_series(course, late):

@@ -7,7 +7,7 @@ from tests.tournament.factories import add_agent, enter_teams, make_teams, make_
 from tournament.domain.agents.models import Check, Membership, Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments import late_window
-from tournament.domain.tournaments.models import Extension, Tournament
+from tournament.domain.tournaments.models import HIDDEN, Extension, Tournament
 
 
 @pytest.mark.parametrize("state", ["withdrawn", "disqualified"])
@@ -75,6 +75,7 @@ def test_the_note_on_a_window_has_its_local_time_and_the_rate(course):
     cup = make_tournament(course=course, late_until=DUE)
     cup.gradings.create(name="Cup", late_penalty=35, late_penalty_cap=70)
     assert all(fact in late_window.window_note(cup) for fact in ("23:59", "35%", "70%"))
+    assert "%" not in late_window.window_note(cup, with_price=False)
     assert late_window.window_note(Tournament()) == ""
 
 
@@ -180,13 +181,14 @@ def test_before_the_start_or_the_deadline_nothing_has_entered(cup, bobs_team, cl
 
 def test_the_offer_lasts_from_the_teams_own_deadline_to_the_windows_last_minute(cup, bobs_team):
     def is_offered(moment):
-        return late_window.offer_to(bobs_team.pk, cup, moment) is not None
+        found = late_window.offer_to(bobs_team.pk, cup, moment)
+        return found is not None and not found.is_extra_time
 
     moments = end(0), end(0) + TICK, end(9), end(9) + TICK
     assert list(map(is_offered, moments)) == [False, True, True, False]
     cup.extensions.create(team=bobs_team, until=at(3))
     assert (is_offered(end(3)), is_offered(end(3) + TICK)) == (False, True)
-    assert late_window.open_offers(bobs_team) == []
+    assert [one.is_extra_time for one in late_window.open_offers(bobs_team)] == [True]
     assert late_window.offer_to(bobs_team.pk, cup, at(4)).deadline.free_until == at(3)
     cup.state = "cancelled"
     assert not is_offered(at(4))
@@ -200,3 +202,139 @@ def test_no_offer_goes_to_a_removed_team_another_course_or_an_archived_one(
     assert (len(late_window.open_offers(bobs_team)), late_window.open_offers(eves_team)) == (1, [])
     Course.objects.update(archived_at=DUE)
     assert late_window.open_offers(bobs_team) == []
+
+
+@pytest.fixture
+def own(cup, bobs_team, eves_team):
+    """Both teams have extra time for five hours, and there is no window."""
+    cup.late_until = None
+    cup.save()
+    cup.extensions.create(team=eves_team, until=at(5))
+    return cup.extensions.create(team=bobs_team, until=at(5))
+
+
+def extra_offer(own):
+    """Return the same as `offer`, after checking it against the answer for the end of the time."""
+    (found,) = late_window.open_offers(own.team)
+    run, own = found.tournament, Extension.objects.get(pk=own.pk)
+    assert (run, found.deadline.closes, found.is_extra_time) == (own.tournament, own.until, True)
+    assert found.kept.team == found.playing.team == own.team
+    assert found.playing == late_window.entrant_of(run, own.team_id, own)
+    return found.kept.version, found.playing.version, found.takes_uploads
+
+
+def pin(own, version, **fields):
+    given = {"agent": own.team.agents.get(version=version), "chosen_at": at(2)} | fields
+    own.tournament.late_choices.create(team=own.team, is_for_extra_time=True, **given)
+
+
+def playing(own):
+    return late_window.open_offers(own.team)[0].playing
+
+
+def test_in_extra_time_the_active_submission_plays_unless_the_team_chooses(cup, own, eves_team):
+    add_agent(own.team, uploaded_at=at(6))
+    choose(cup, own.team, 1)
+    pin(eves_team.extensions.get(), 1)
+    assert (extra_offer(own), playing(own).has_entered) == ((1, 2, True), False)
+    pin(own, 1)
+    assert (extra_offer(own), playing(own).has_entered) == ((1, 1, False), True)
+
+
+@pytest.mark.parametrize(
+    ("fields", "expected"),
+    [
+        ({"last_declined": 2}, (1, 1, True)),
+        ({"last_declined": 1}, (1, 2, True)),
+        ({"chosen_at": end(0)}, (1, 2, True)),
+        ({"chosen_at": end(0) + TICK}, (1, 1, False)),
+        ({"agent": None}, (1, 2, True)),
+    ],
+)
+def test_a_choice_gives_way_to_newer_code_or_a_moved_deadline(own, fields, expected):
+    pin(own, 1, **fields)
+    assert extra_offer(own) == expected
+
+
+@pytest.mark.parametrize(("uploaded", "version"), [(end(5), 3), (end(5) + TICK, 2)])
+def test_a_choice_needs_code_from_within_the_extra_time(own, uploaded, version):
+    pin(own, add_agent(own.team, uploaded_at=uploaded).version)
+    assert playing(own).version == version
+
+
+def test_the_entry_stays_if_the_code_chosen_for_extra_time_is_rejected(own):
+    pin(own, add_agent(own.team, state="rejected").version)
+    assert extra_offer(own) == (1, 1, False)
+
+
+def test_extra_time_starts_from_the_punctual_code_or_from_nothing(cup, own):
+    leave_out(cup, own.team)
+    assert extra_offer(own) == (0, 2, True)
+    assert late_window.open_offers(own.team)[0].kept.explanation
+    Tournament.objects.update(state="draft", started_at=None)
+    pin(own, 1)
+    assert (extra_offer(own), playing(own).has_entered) == ((1, 1, False), False)
+
+
+def test_extra_time_lasts_from_the_common_deadline_to_its_own_last_minute(cup, own):
+    moments = end(0), end(0) + TICK, end(5), end(5) + TICK
+    assert [len(late_window.open_offers(own.team, one)) for one in moments] == [0, 1, 1, 0]
+    assert late_window.offer_to(own.team_id, cup, end(5) + TICK) is None
+    Tournament.objects.update(submissions_close_at=None)
+    assert len(late_window.open_offers(own.team)) == 1
+    cup.extensions.filter(pk=own.pk).update(outcome="Ended.")
+    assert late_window.offer_to(own.team_id, cup, at(2)) is None
+
+
+def test_extra_time_is_of_no_use_outside_the_tournament(cup, own, course):
+    cup.entries.filter(team=own.team).update(state="withdrawn")
+    assert late_window.open_offers(own.team) == []
+    leave_out(cup, own.team)
+    Tournament.objects.update(system="knockout")
+    assert late_window.open_offers(own.team) == []
+    Tournament.objects.update(state="draft", started_at=None)
+    assert len(late_window.open_offers(own.team)) == 1
+    series = course.series.create(name="League", at=DUE.time(), pattern={})
+    Tournament.objects.update(series=series)
+    cup.entries.update(is_out_of_series=True)
+    assert len(late_window.open_offers(own.team)) == 1
+    cup.entries.filter(state="withdrawn").update(team=own.team)
+    assert late_window.open_offers(own.team) == []
+
+
+@pytest.mark.parametrize(
+    ("run", "extension", "is_revealed", "enters"),
+    [
+        ({}, {}, False, False),
+        ({}, {"may_change_bracket": True}, False, True),
+        ({}, {"is_on_time": True}, False, True),
+        ({"shown_until": HIDDEN}, {}, False, True),
+        ({"shown_until": HIDDEN}, {}, True, False),
+        ({"state": "draft", "started_at": None}, {}, False, True),
+    ],
+)
+def test_a_public_bracket_takes_only_approved_code(cup, own, run, extension, is_revealed, enters):
+    Tournament.objects.update(system="knockout", **run)
+    cup.extensions.update(**extension)
+    cup.jobs.update(revealed_at=DUE if is_revealed else None)
+    assert extra_offer(own) == (1, 1 + enters, enters)
+    assert playing(own).explanation.startswith("v2 needs") != enters
+
+
+def test_the_code_of_the_entry_needs_no_approval(own):
+    Tournament.objects.update(system="knockout")
+    own.team.agents.update(sha256="a" * 64)
+    assert (playing(own).version, playing(own).explanation) == (2, "")
+
+
+def test_a_choice_for_extra_time_is_the_entry_in_the_window(cup, bobs_team):
+    own = cup.extensions.create(team=bobs_team, until=at(1.5))
+    pin(own, 1, chosen_at=at(1.2))
+    assert offer(cup, bobs_team) == (1, 1, False)
+    own.outcome = "Ended."
+    cup.late_choices.create(team=bobs_team, agent=add_agent(bobs_team), chosen_at=at(2))
+    assert late_window.entrant_of(cup, bobs_team.pk, own).version == 3
+    own.outcome = ""
+    own.set_window(at(9))
+    assert late_window.entrant_of(cup, bobs_team.pk, own).version == 3
+    assert late_window.entrant_of(cup, bobs_team.pk, None).version == 3

@@ -100,8 +100,8 @@ def test_the_penalty_is_named_wherever_the_submission_is_shown(cup, submit, bob,
     check = {"steps": [], "warnings": [], "error": None, "trial": None}
     printed = " ".join(result_lines(submission, check, [], {}, ["myteam"]))
     assert ("in time" in printed) != is_late
-    pages = [client_of(bob).get(url).text for url in ("/my-team/", agent.get_absolute_url())]
-    assert [("2 days late" in text and "10%" in text) for text in (printed, *pages)] == [
+    pages = [client_of(bob).get(url).text for url in ("/my-team/status/", agent.get_absolute_url())]
+    assert [("2 days late" in text and "20 marks" in text) for text in (printed, *pages)] == [
         is_late
     ] * 3
 
@@ -109,13 +109,13 @@ def test_the_penalty_is_named_wherever_the_submission_is_shown(cup, submit, bob,
 def test_the_team_learns_the_cap_of_the_penalty(cup, submit, bob, client_of):
     Grading.objects.update(late_penalty_cap=15)
     page = client_of(bob).get(submit(NEW_CODE, after=DAY + HOUR).get_absolute_url()).text
-    assert "costs 15%" in page
+    assert "costs 15 marks" in page
 
 
 def test_the_rate_is_shown_even_if_the_marks_are_not(cup, submit, bob, client_of):
     Grading.objects.update(is_shown_to_students=False)
     page = client_of(bob).get(submit(NEW_CODE, after=timedelta(hours=1)).get_absolute_url()).text
-    assert ("1 day late" in page, "10% of" in page) == (True, True)
+    assert ("1 day late" in page, "10 marks" in page) == (True, True)
 
 
 def test_only_the_staff_and_the_team_learn_why_a_pairing_was_added(

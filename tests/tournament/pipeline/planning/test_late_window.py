@@ -287,7 +287,7 @@ def test_longer_extra_time_replaces_the_window_until_it_is_revoked(cup, rivals, 
     agent = submit(rivals[0])
     extensions.extend(tournament=cup, team=rivals[0], hours=96, reason="flu", actor=None)
     assert open_deadlines(cup.course, rivals[0].pk)[0].closes == cup.late_until + DAY
-    assert penalties_of(agent) == []
+    assert [one.days for one in penalties_of(agent)] == [0]
     extensions.revoke(extension=cup.extensions.get(), actor=None)
     with pytest.raises(Refusal, match="every team"):
         extensions.revoke(extension=cup.extensions.get(), actor=None)

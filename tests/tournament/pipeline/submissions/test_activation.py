@@ -188,7 +188,7 @@ def test_a_late_team_sees_that_it_will_not_take_part(bobs_team, bob, member):
 def test_a_team_sees_its_submission_deadline(bobs_team, bob, member):
     set_deadline(draft(bobs_team), -3600)
     page = member.get("/my-team/").text
-    assert "Submissions close on" in page
+    assert "Due" in page
     assert "in 59 min" in page or "in 60 min" in page, "the countdown includes the last minute"
     upload_agent(bobs_team, bob)
     assert "v1 will play if it passes its check" in member.get("/my-team/").text

@@ -93,10 +93,12 @@ def test_the_next_opponent_pulses_while_the_trial_runs(is_deferred, pulses):
     ],
 )
 def test_a_started_tournament_says_which_submission_played(played, is_late, ending):
-    deadline = Stub(tournament=Stub(has_ended=True), played=played)
+    deadline = Stub(tournament=Stub(has_ended=True, has_qualification=False), played=played)
     text = ClosedDeadline(deadline, None, is_late).participation
     assert text.startswith("was played ")
     assert text.endswith(ending)
+    deadline.tournament.has_qualification = True
+    assert ("qualify" in ClosedDeadline(deadline, None, is_late).participation) == (not played)
 
 
 @pytest.mark.parametrize(

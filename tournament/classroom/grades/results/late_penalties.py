@@ -1,34 +1,39 @@
-"""Late penalties and late-window choices of a team, for its pages and commands."""
+"""The statement of which entry late code replaces, and what that costs.
+
+Every way to change an entry shows these sentences: the forms before the change, and the team's
+pages, the API and the terminal after it. `late_window.py` decides what they say.
+"""
 
 from __future__ import annotations
 
-from decimal import Decimal
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cached_property
 from typing import NamedTuple
 
 from django.db.models import Exists, OuterRef, Q
 from django.utils import timezone
 
 from tournament.classroom.grades.rules import late_penalty
-from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.deadline_rule import Deadline, minute_of
-from tournament.domain.tournaments.entrants import entrant_with
-from tournament.domain.tournaments.late_rate import NO_PENALTY, Rates
-from tournament.domain.tournaments.late_window import Offer, open_offers
-from tournament.domain.tournaments.lateness import PENALISED, days_late_with, first_upload
-from tournament.domain.tournaments.models import Entry, Extension, Tournament
+from tournament.domain.tournaments.late_rate import Rates, in_columns
+from tournament.domain.tournaments.late_window import Offer, entrant_of, open_offers
+from tournament.domain.tournaments.lateness import PENALISED, days_late_with
+from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
-_RISK = "Its results count even if they are worse."
+_NO_ENTRY = ("has no entry in", "enter")
 
 
 class LatePenalty(NamedTuple):
-    """`needs_choice` is set if the code plays only if the team chooses it for the late window.
+    """The effect of a stored submission on one tournament.
 
-    `kept_version` is the entry that the team can still keep instead.
+    `needs_choice` is set if the code plays only if the team chooses it. `kept_version` is the entry
+    that the team can still keep instead, and `replaces` the version whose place the code takes.
     """
 
     tournament: Tournament
@@ -36,6 +41,7 @@ class LatePenalty(NamedTuple):
     message: str
     needs_choice: bool = False
     kept_version: int | None = None
+    replaces: int | None = None
 
     @property
     def has_choice(self) -> bool:
@@ -43,92 +49,150 @@ class LatePenalty(NamedTuple):
 
 
 class UploadOffer(NamedTuple):
-    """A late window for code that is yet to be uploaded. `label` is "" if no choice is needed."""
+    """The effect that an upload or an activation would have on one tournament.
+
+    `field` and `label` belong to the box that reverses the default. Both are "" if there is none.
+    """
 
     slug: str
-    label: str
-    price: str
+    statement: str
+    enters: bool = False
+    field: str = ""
+    label: str = ""
+    is_ticked: bool = False
+
+
+@dataclass(frozen=True)
+class Statements:
+    """The statements about a team's open `offers`, with the same few queries for any number."""
+
+    team: Team
+    offers: Sequence[Offer]
+
+    @classmethod
+    def of(cls, team: Team) -> Statements:
+        return cls(team, open_offers(team))
+
+    def for_upload(self, moment: datetime | None = None) -> list[UploadOffer]:
+        """`moment` is the time at which the code counts as submitted, by default now."""
+        return [self._before(one, "New code", moment or timezone.now()) for one in self.offers]
+
+    def for_activation(self, agent: Agent) -> list[UploadOffer]:
+        return [
+            self._before(one, f"v{agent.version}", self._first_uploads[agent.sha256])
+            for one in self.offers
+            if _can_play(agent, one) and not self._is_code_of(one.playing.version, agent)
+        ]
+
+    def about(self, agent: Agent) -> list[LatePenalty]:
+        offers = (one for one in self.offers if _can_play(agent, one))
+        return list(filter(None, (self._after(one, agent) for one in offers)))
+
+    def _before(self, offer: Offer, subject: str, submitted: datetime) -> UploadOffer:
+        run, playing = offer.tournament, offer.playing.version
+        if offer.needs_approval:
+            return UploadOffer(run.slug, _approval(offer))
+        text = _effect(offer, subject, playing, enters=offer.takes_uploads)
+        text += f" {_price(run, _days(offer, submitted), self._rates)}"
+        if not offer.takes_uploads:
+            return UploadOffer(run.slug, text, False, "late", f"Also use this code for {run}")
+        box = ("keep", f"Keep v{playing} for {run}") if playing else ()
+        return UploadOffer(run.slug, text, True, *box)
+
+    def _after(self, offer: Offer, agent: Agent) -> LatePenalty | None:
+        run, kept, playing = offer.tournament, offer.kept.version, offer.playing.version
+        if self._is_code_of(kept, agent):
+            return None
+        if offer.needs_approval:
+            return LatePenalty(run, 0, _approval(offer))
+        days, enters = _days(offer, self._first_uploads[agent.sha256]), playing == agent.version
+        if enters and offer.is_extra_time and not (kept or days):
+            return None  # an ordinary submission in time
+        replaced = kept if enters else playing
+        ends = deadlines.format_moment(offer.deadline.closes, run.course.zone)
+        text = _effect(offer, f"v{agent.version}", replaced, enters=enters, ends=ends)
+        text += f" {_price(run, days, self._rates)}"
+        return LatePenalty(run, days, text, not enters, kept or None, replaced or None)
+
+    def _is_code_of(self, version: int, agent: Agent) -> bool:
+        return any(one[:2] == (version, agent.sha256) for one in self._uploads)
+
+    @cached_property
+    def _uploads(self) -> list[tuple[int, str, datetime]]:
+        newest_first = self.team.agents.order_by("-uploaded_at")
+        return list(newest_first.values_list("version", "sha256", "uploaded_at"))
+
+    @cached_property
+    def _first_uploads(self) -> dict[str, datetime]:
+        return {code: moment for _, code, moment in self._uploads}
+
+    @cached_property
+    def _rates(self) -> Rates:
+        return Rates(self.team.course_id)
 
 
 def penalties_of(agent: Agent) -> list[LatePenalty]:
-    """Return the penalties of a submission that has entered late, or can still do so."""
+    """Return the statements about a submission that has entered late, or can still do so."""
     if agent.state == AgentState.REJECTED:
         return []
-    offers = open_offers(agent.team)
     entered = Entry.objects.filter(
         tournament=OuterRef("tournament"), team=agent.team_id, agent__sha256=agent.sha256
     )
-    may_enter = Q(outcome="", window_until=None, until__gte=minute_of(agent.uploaded_at))
+    is_ending = Q(outcome="", until__lt=deadlines.earliest_open())
     extensions = (
-        Extension.objects.filter(PENALISED, may_enter | Exists(entered), team=agent.team_id)
+        Extension.objects.filter(PENALISED, is_ending | Exists(entered), team=agent.team_id)
+        .annotate(has_entered=Exists(entered))
         .exclude(tournament__state=TournamentState.CANCELLED)
         .select_related("tournament__course")
     )
-    found = {}
+    found, rates = [], Rates(agent.team.course_id)
     for one in extensions:
-        if days := days_late_with(one, agent):
-            late = _lateness(one.tournament, deadlines.deadline_of(one), days)
-            late += "" if one.outcome else " It plays there if it is active when your time ends."
-            found[one.tournament] = LatePenalty(one.tournament, days, f"v{agent.version} is {late}")
-    in_windows = filter(None, (_in_window(offer, agent) for offer in offers))
-    return list((found | {one.tournament: one for one in in_windows}).values())
+        run = one.tournament
+        plays = one.has_entered or entrant_of(run, one.team_id, one).version == agent.version
+        if plays and (days := days_late_with(one, agent)):
+            verb = "has entered" if one.has_entered else "is about to enter"
+            message = f"v{agent.version} {verb} {run}. {_price(run, days, rates)}"
+            found.append(LatePenalty(run, days, message))
+    return found + Statements.of(agent.team).about(agent)
 
 
-def upload_offers(team: Team) -> list[UploadOffer]:
-    found = []
-    for offer in open_offers(team):
-        run, playing = offer.tournament, offer.playing.expected
-        days = offer.deadline.days_late(timezone.now(), run.course.zone)
-        if offer.takes_uploads or playing is None:
-            price = f"New code is {_lateness(run, offer.deadline, days)}"
-            price += f" Your submission that is active on {_end(offer)} plays there."
-            found.append(UploadOffer(run.slug, "", price))
-        else:
-            label = f"Also use this code for {run}, instead of v{playing.version}"
-            found.append(
-                UploadOffer(run.slug, label, f"It is {_lateness(run, None, days)} {_RISK}")
-            )
-    return found
+def _can_play(agent: Agent, offer: Offer) -> bool:
+    is_supported = not agent.native_only or offer.tournament.backend == Backend.NATIVE
+    return is_supported and agent.state != AgentState.REJECTED
 
 
-def _in_window(offer: Offer, agent: Agent) -> LatePenalty | None:
-    run, kept, playing = offer.tournament, offer.kept.expected, offer.playing.expected
-    is_kept = kept and agent.team.agents.filter(pk=kept.pk, sha256=agent.sha256).exists()
-    alone = entrant_with(run, agent, offer.kept).expected
-    if is_kept or alone is None or alone.pk != agent.pk:
-        return None
-    days = offer.deadline.days_late(first_upload(agent), run.course.zone)
-    version = kept.version if kept else None
-    if playing and playing.pk == agent.pk:
-        instead = f" instead of v{version}" if kept else ""
-        late = _lateness(run, offer.deadline, days)
-        message = f"v{agent.version} is {late} It plays there{instead} after {_end(offer)}."
-        return LatePenalty(run, days, message, kept_version=version)
-    keeps = f"keeps v{playing.version} for" if playing else "has no entry in"
-    message = (
-        f"Your team {keeps} {run}. Until {_end(offer)}, you can choose v{agent.version} for it."
-        f" That is {_lateness(run, None, days)} {_RISK}"
+def _days(offer: Offer, submitted: datetime) -> int:
+    return offer.deadline.days_late(submitted, offer.tournament.course.zone)
+
+
+def _effect(offer: Offer, subject: str, replaced: int, *, enters: bool, ends: str = "") -> str:
+    """`replaced` is a version, or 0. `ends` is the end of the time, if the page does not say it."""
+    run = offer.tournament
+    risk = ", even if its results are worse" if replaced else ""
+    if not enters:
+        keeps, verb = (f"keeps v{replaced} for", "replace it") if replaced else _NO_ENTRY
+        until = f" until {ends}" if ends else ""
+        return f"The team {keeps} {run}. {subject} can {verb}{until}{risk}."
+    when = f" after {ends}" if ends else ""
+    if replaced:
+        return f"{subject} replaces v{replaced} in {run}{when}{risk}."
+    condition = ", if the team qualifies" * offer.playing.must_qualify
+    return f"{subject} enters {run}{when}{condition}."
+
+
+def _approval(offer: Offer) -> str:
+    return (
+        f"The team keeps v{offer.kept.version} for {offer.tournament}, because its results are"
+        " public. Only an instructor can let new code change the bracket."
     )
-    return LatePenalty(run, days, message, needs_choice=True, kept_version=version)
 
 
-def _lateness(run: Tournament, deadline: Deadline | None, days: int) -> str:
-    """Return the end of a sentence about code, with its price. A `deadline` adds the run's name."""
-    where = f" for {run}" if deadline else ""
-    if not days:
-        return f"free of the late penalty{where}."
-    late = f"{counted(days, 'day')} late{where}"
-    if deadline and deadline.free_until:
-        late += f" (due {deadlines.format_moment(deadline.free_until, run.course.zone)})"
-    rates = Rates(run.course_id).of(run)
-    costs = [
-        f"{plain(late_penalty(Decimal(), days, *rate)[0])}%"
-        + (f" in “{column}”" if len(rates) > 1 else "")
-        + f" ({rate})"
-        for rate, column in rates.items()
-    ]
-    return f"{late}, which costs {' and '.join(costs)}." if costs else f"{late}. {NO_PENALTY}"
-
-
-def _end(offer: Offer) -> str:
-    return deadlines.format_moment(offer.deadline.closes, offer.tournament.course.zone)
+def _price(run: Tournament, days: int, rates: Rates) -> str:
+    prices = rates.of(run) if days else {}
+    if not prices:
+        return "There is no late penalty."
+    costs = {
+        column: price.amount(late_penalty(price.most, days, *price.rate)[0])
+        for column, price in prices.items()
+    }
+    return f"It is {counted(days, 'day')} late, which costs {in_columns(costs)}."

@@ -55,6 +55,8 @@ class Extension(models.Model):
     granted_until = models.DateTimeField(null=True)
     # If set, staff have waived the penalty of a team that used the late window.
     is_waived = models.BooleanField(default=False, db_default=False)
+    # Set if staff gave the extension while students could see the knockout's results.
+    may_change_bracket = models.BooleanField(default=False, db_default=False)
     # A message about the result. Empty until the extension has ended and the tournament has
     # started.
     outcome = models.CharField(max_length=500, blank=True, default="")
@@ -98,11 +100,13 @@ class Extension(models.Model):
         self.granted_until = one_off if accommodated or self.window_until else None
         if one_off is None:
             self.reason, self.is_penalised, self.counts_for_all = "", False, False
-            self.hours, self.is_on_time = None, False
+            self.hours, self.is_on_time, self.may_change_bracket = None, False, False
 
 
 class LateChoice(models.Model):
-    """A team's use of a tournament's late window. Read it with `late_window.choice_of`.
+    """A team's choice for a tournament's late window, or for its own extra time before that.
+
+    Read it with `late_window.entrant_of`.
 
     Without an `agent`, the submission that is active at the window's end plays. The site stores
     such a row when a team without an entry uploads in the window.
@@ -114,10 +118,15 @@ class LateChoice(models.Model):
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="+")
     agent = models.ForeignKey("agents.Agent", on_delete=models.PROTECT, null=True, related_name="+")
     chosen_at = models.DateTimeField()
+    is_for_extra_time = models.BooleanField(default=False, db_default=False)
+    # If set, the choice keeps out only the versions up to this one, so that new code still enters.
+    last_declined = models.PositiveIntegerField(null=True)
 
     class Meta:
         constraints = [
-            models.UniqueConstraint(fields=["tournament", "team"], name="team_chooses_late_once"),
+            models.UniqueConstraint(
+                fields=["tournament", "team", "is_for_extra_time"], name="team_chooses_once"
+            ),
         ]
 
     def __str__(self) -> str:

@@ -12,7 +12,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.classroom.grades.results.late_penalties import penalties_of, upload_offers
+from tournament.classroom.grades.results.late_penalties import Statements, UploadOffer
 from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
@@ -56,10 +56,7 @@ from tournament.web.common.flash_messages import flash_result
 from tournament.web.standings import rating_plots
 
 SIGN_IN_REASON = "You need an account to create or join a team, submit agents and see your results."
-ACTIVATION_NOTE = (
-    "The next submission that passes its check will become active instead."
-    " Tournaments that have started or are past their deadline are not affected."
-)
+ACTIVATION_NOTE = "The next submission that passes its check will become active instead."
 INVITATION_SESSION_KEY = "invitation"
 PAIRINGS_IN_OVERVIEW = 3
 PAIRINGS_IN_RESULTS = 10
@@ -112,7 +109,6 @@ def team_page(
     """Render the *Overview* tab for a member. The form `upload` may contain errors to display."""
     latest = next(iter(history(entries_of(team)[:1])), None)
     status_of_team = status_context(team, leaderboard(course=team.course_id))
-    card = status_of_team["deadlines_card"]
     pairings = recent_pairings(team, PAIRINGS_IN_RESULTS) if latest else []
     context = {
         **status_of_team,
@@ -121,7 +117,7 @@ def team_page(
         "matches": match_counts(latest.entry) if latest else None,
         "recent": pairings[:PAIRINGS_IN_OVERVIEW],
         "upload": upload,
-        "late_offers": upload_offers(team) if card and card.has_late_window else [],
+        "late_offers": upload_offers(request, status_of_team["statements"]),
         "sender": sender_id(request, team),
     }
     return render(request, "agents/my_team.html", context, status=status)
@@ -176,8 +172,10 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
     passed_over = selectors.latest_ready_agent(team) if was_chosen else None
     is_inactive = latest != playing
     deadlines = deadlines_for(team, latest)
-    kept = [one for one in deadlines if one.entrant and one.entrant.has_entered]
-    upcoming = [deadline for deadline in deadlines if deadline.is_open and deadline not in kept]
+    statements = Statements(team, [one.offer for one in deadlines if one.offer])
+    upcoming = [one for one in deadlines if one.is_open and not _is_optional(one)]
+    offers = statements.for_activation(passed_over) if passed_over else []
+    newest_card = NewestCard(latest, playing, passed_over, offers) if latest else None
     return {
         "team": team,
         "header": TeamHeader(team, lines, playing, upcoming, awaits_results(team, playing)),
@@ -188,21 +186,28 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
         "passed_over": passed_over,
         "failures": open_failures(latest, playing),
         "failing": failing_ids(filter(None, (latest, playing))),
-        "newest_card": NewestCard(latest, playing, passed_over) if latest and is_inactive else None,
+        "newest_card": newest_card if is_inactive else None,
         "active_card": ActiveCard(playing, trial_progress(playing)) if playing else None,
-        "deadlines_card": _deadlines_card(deadlines, latest) if deadlines else None,
+        "deadlines_card": _deadlines_card(deadlines, latest, statements) if deadlines else None,
+        "statements": statements,
     }
 
 
-def _deadlines_card(deadlines: list[TeamDeadline], latest: Agent | None) -> DeadlinesCard:
-    is_late = any(one.extension and not one.is_penalty_ahead for one in deadlines)
-    shown = [latest] if latest and is_late else []
-    if latest and is_late:
-        chosen = [one.entrant.expected for one in deadlines if one.is_late_window and one.entrant]
-        shown[:0] = latest.team.agents.filter(
-            pk__in={one.pk for one in chosen if one} - {latest.pk}
-        )
-    penalties = [(agent, penalties_of(agent)) for agent in shown]
+def _is_optional(deadline: TeamDeadline) -> bool:
+    """Return True for a late window in which the team keeps its entry."""
+    offer = deadline.offer
+    return offer is not None and not offer.is_extra_time and offer.playing.has_entered
+
+
+def _deadlines_card(
+    deadlines: list[TeamDeadline], latest: Agent | None, statements: Statements
+) -> DeadlinesCard:
+    shown = [latest] if latest else []
+    if latest:
+        offers = statements.offers
+        chosen = {one.playing.version for one in offers if one.playing.version != one.kept.version}
+        shown[:0] = latest.team.agents.filter(version__in=chosen - {latest.version})
+    penalties = [(agent, statements.about(agent)) for agent in shown]
     return DeadlinesCard(deadlines, latest, late_submission(deadlines, latest), penalties)
 
 
@@ -218,15 +223,29 @@ def status(request: SignedInRequest) -> HttpResponse:
     )
 
 
+def upload_offers(request: HttpRequest, statements: Statements) -> list[UploadOffer]:
+    """A form that is shown again keeps its ticks, or the next attempt could replace an entry."""
+    return [
+        one._replace(is_ticked=one.slug in request.POST.getlist(one.field))
+        for one in statements.for_upload()
+    ]
+
+
+def late_boxes(request: HttpRequest) -> dict[str, Any]:
+    """Return the boxes of `agents/late_offers.html` as arguments of an upload or an activation."""
+    return {name: request.POST.getlist(name) for name in ("late", "keep")}
+
+
 @require_POST
 def activate(request: SignedInRequest, pk: int) -> HttpResponse:
     """Make a submission the team's active submission, which plays in future tournaments."""
     agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
     require(request.user, Resource.UPLOAD, agent.team)
     with flash_result(request):
-        activation.choose(agent=agent, user=request.user)
+        activation.choose(agent=agent, user=request.user, **late_boxes(request))
+        effects = " ".join(one.message for one in Statements.of(agent.team).about(agent))
         messages.success(
-            request, f"v{agent.version} is now your active submission. {ACTIVATION_NOTE}"
+            request, f"v{agent.version} is now your active submission. {effects or ACTIVATION_NOTE}"
         )
     return redirect("agents:submissions" if "from_list" in request.POST else "agents:my_team")
 

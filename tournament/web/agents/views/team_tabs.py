@@ -117,10 +117,12 @@ def _submissions_context(request: HttpRequest, header: TeamHeader) -> dict[str, 
     page = Paginator(comparable_versions(header.team), SUBMISSIONS_PER_PAGE).get_page(
         request.GET.get("page")
     )
+    is_late = any(one.is_overtime for one in header.deadlines)
+    rows = submission_rows(request, page, header.active, may_choose=True, may_be_late=is_late)
     return {
         "header": header,
         "page": page,
         "versions": page,
-        "submission_rows": submission_rows(request, page, header.active, may_choose=True),
+        "submission_rows": rows,
         "failing": failing_ids(page),
     }

@@ -34,7 +34,7 @@ from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.time_plot import TimeUse, time_plot
 from tournament.web.play.submissions import describe_submission
 
-from .team import sender_id, team_page
+from .team import late_boxes, sender_id, team_page
 from .trial_matches import TEAM_ONLY_REASON
 
 NO_TEAM = "Create or join a team before you submit."
@@ -81,9 +81,7 @@ def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Age
         return None
     try:
         with form.upload_arguments() as arguments:
-            return upload(
-                team=team, user=request.user, late=request.POST.getlist("late"), **arguments
-            )
+            return upload(team=team, user=request.user, **late_boxes(request), **arguments)
     except NewerSubmission as conflict:
         form.conflict = conflict
     except Refusal as error:
@@ -95,7 +93,7 @@ def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Age
 
 @require_POST
 def choose_late(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Choose a submission for the late window in `use`, or keep the entry for the one in `keep`."""
+    """Choose a submission for the tournament in `use`, or keep the entry for the one in `keep`."""
     agent, user = get_submission_for(request, pk, Resource.UPLOAD), request.user
     with flash_result(request):
         if slug := request.POST.get("keep"):
@@ -103,7 +101,7 @@ def choose_late(request: SignedInRequest, pk: int) -> HttpResponse:
             messages.success(request, "Your team keeps its entry.")
         else:
             late_choices.choose(agent=agent, slug=request.POST.get("use", ""), user=user)
-            messages.success(request, f"You chose v{agent.version} for the late window.")
+            messages.success(request, f"You chose v{agent.version}.")
     return redirect("agents:my_team")
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from datetime import datetime
 from functools import cache
 from typing import Any
@@ -14,7 +15,7 @@ from tournament.classroom.series.planned_deadlines import PlannedDeadline, plann
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import deadline_rule, late_window
 from tournament.domain.tournaments.deadlines import is_open
-from tournament.domain.tournaments.entrants import Entrant, entrant_before_deadline
+from tournament.domain.tournaments.entrants import Entrant, entrant_before_deadline, must_qualify
 from tournament.domain.tournaments.late_rate import Rates
 from tournament.domain.tournaments.team_deadlines import TeamDeadline, open_deadlines
 from tournament.web.api.access import BearerToken
@@ -56,6 +57,7 @@ class Deadline(Schema):
     extension: OwnExtension | None
     submission: PlayingSubmission | None = Field(
         description="The submission that will play unless your team submits or activates another."
+        " In a final, your team may also have to qualify."
     )
     status: str = Field(description="A text such as `v3 will play`. Empty if you have no team.")
 
@@ -91,8 +93,10 @@ def _existing(
     one: TeamDeadline, team: int | None, entrant_for: Callable[[str], Entrant | None]
 ) -> dict[str, Any]:
     run, entrant = one.tournament, entrant_for(one.tournament.backend)
-    if team and one.is_late_window and not one.is_window_ahead:
+    if team and one.is_overtime:
         entrant = late_window.entrant_of(run, team, run.extensions.filter(team=team).first())
+    elif entrant:
+        entrant = replace(entrant, must_qualify=must_qualify(run))
     return {
         "name": one.tournament.name,
         "tournament": one.tournament,

@@ -31,7 +31,7 @@ from tournament.web.api.schemas import TeamReference
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
 from tournament.web.common.tournament_lookups import get_tournament
-from tournament.web.extensions.forms import ExtensionForm
+from tournament.web.extensions.forms import ExtensionForm, bracket_warning
 from tournament.web.extensions.granting import needs_preview, published_code_warning
 from tournament.web.extensions.rows import row_of
 
@@ -101,6 +101,8 @@ def grant_extension(
     active submission, and the other teams keep their points. With `counts_for_all`, or for a
     baseline, their points can change. The response is then 409 with the possible changes, unless
     you send `confirm`.
+
+    In a knockout whose results are public, the extension lets new code change the bracket.
     """
     tournament = get_tournament(request, slug)
     given = confirmed_terms(body, course_of(request), tournament)
@@ -135,7 +137,10 @@ def confirmed_terms(
 
 def warnings_about(outcome: extensions.Outcome, tournament: models.Tournament | None) -> list[str]:
     refusal = outcome.message if outcome.is_refused else ""
-    return list(filter(None, (refusal, published_code_warning(tournament) if tournament else "")))
+    risks = (
+        (published_code_warning(tournament), bracket_warning([tournament])) if tournament else ()
+    )
+    return list(filter(None, (refusal, *risks)))
 
 
 def _extension_of(tournament: models.Tournament, team: str) -> models.Extension:

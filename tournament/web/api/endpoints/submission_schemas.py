@@ -84,15 +84,17 @@ class NextTournament(TournamentReference):
 
 
 class LatePenalty(Schema):
-    """A penalty that applies if the submission plays in this tournament."""
+    """The entry that the submission replaces after a deadline, and the penalty for that."""
 
     tournament: TournamentReference
-    days: int = Field(description="The started days by which the code was late.")
+    days: int = Field(description="The started days by which the code was late. It can be 0.")
     message: str
     needs_choice: bool = Field(
-        description="True if the submission plays there only if you choose it for the late window."
+        description="True if the submission plays there only if you choose it."
     )
     price: str = Field(description="The `message` without the advice on how to choose.")
+    replaces: int | None = Field(description="The version whose place the submission takes there.")
+    kept_version: int | None = Field(description="The entry that your team can still keep instead.")
 
 
 class Submission(SubmissionSummary):
@@ -102,7 +104,8 @@ class Submission(SubmissionSummary):
         description="The current tournaments that this submission was too late for."
     )
     next_tournament: NextTournament | None = Field(
-        description="The first tournament that this submission will play in, if it is accepted."
+        description="The first tournament that this submission will play in, if it is accepted"
+        " and, in a final, if your team qualifies."
     )
     late_penalties: list[LatePenalty]
 
@@ -149,13 +152,18 @@ def _late_penalty(penalty: late_penalties.LatePenalty, agent: Agent) -> LatePena
     if penalty.needs_choice:
         advice = f" To choose it, open {url} or run an up-to-date `pacman-engine submit --late`."
     elif penalty.has_choice:
-        advice = f" To keep v{penalty.kept_version} instead, open {url} before then."
+        advice = (
+            f" To keep v{penalty.kept_version} instead, open {url} or submit the same code with an"
+            " up-to-date `pacman-engine submit --keep`."
+        )
     return LatePenalty(
         tournament=TournamentReference.from_orm(penalty.tournament),
         days=penalty.days,
         message=penalty.message + advice,
         needs_choice=penalty.needs_choice,
         price=penalty.message,
+        replaces=penalty.replaces,
+        kept_version=penalty.kept_version,
     )
 
 

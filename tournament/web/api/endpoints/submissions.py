@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from typing import Any
 
+from django import forms
 from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Field, Header, Query, Router, Status
 
 from pacman_engine.teams.upload.archive import ArchiveError
 from tournament.core.database.transactions import retried
+from tournament.core.http.arrival_time import arrival_time
 from tournament.domain.accounts.models import TokenScope
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import MAX_NOTE, Agent, Team
 from tournament.domain.permissions import Resource, require
+from tournament.domain.tournaments.late_window import open_offers
 from tournament.pipeline.submissions import late_choices, uploads
 from tournament.pipeline.submissions.checks import retry_check
 from tournament.pipeline.submissions.repeated_uploads import KeyReused
@@ -32,6 +35,7 @@ from .submission_schemas import Submission, SubmissionSummary, describe, summari
 router = Router(tags=["Submissions"])
 
 CHECK_RETRY_SECONDS = 5
+_BOOLEANS = [("true", "true"), ("false", "false")]
 _UPLOAD_FIELDS = {
     "file": {
         "type": "string",
@@ -49,6 +53,11 @@ _UPLOAD_FIELDS = {
         "minimum": 0,
         "description": "The team's newest version that you know of, or 0 for none. If you send it,"
         " the upload does not replace a later submission from a teammate.",
+    },
+    "keep": {
+        "type": "boolean",
+        "description": "If true, the upload replaces nothing in tournaments whose common deadline"
+        " has passed, even if your team has extra time.",
     },
 }
 _UPLOAD = {
@@ -88,7 +97,8 @@ def create_submission(
     team has made another submission active or a new check could have a better result.
 
     A late upload is stored, but does not play in the tournaments in `missed_deadlines`. In a late
-    window, it replaces your team's entry only if you choose that: see `late_penalties`.
+    window, it replaces your team's entry only if you choose that. In your team's extra time, it
+    does so unless you send `keep`. See `late_penalties`.
 
     | Status | Code | Meaning |
     | --- | --- | --- |
@@ -109,18 +119,24 @@ def create_submission(
         del form.fields["consent"]  # given when the token was created
         if getattr(request, "upload_too_large", False):
             raise Problem(413, "too-large", form.too_large_message)
-        cleaned_data(form)
-        agent, is_new = _store_upload(request, team, form, key)
+        form.fields["keep"] = forms.TypedChoiceField(
+            choices=_BOOLEANS, coerce=lambda text: text == "true", required=False
+        )
+        keep = cleaned_data(form).pop("keep")
+        slugs = [one.tournament.slug for one in open_offers(team, arrival_time())] if keep else []
+        agent, is_new = _store_upload(request, team, form, key, slugs)
+    if slugs and not is_new:
+        late_choices.keep_out(agent=agent, user=request.user)
     return Status(201 if is_new else 200, describe(agent))
 
 
 def _store_upload(
-    request: SignedInRequest, team: Team, form: UploadForm, key: str
+    request: SignedInRequest, team: Team, form: UploadForm, key: str, keep: list[str]
 ) -> tuple[Agent, bool]:
     try:
         with form.upload_arguments() as arguments:
             # The view cannot be repeated, because it has consumed the request's body.
-            given = {"team": team, "user": request.user, "key": key, **arguments}
+            given = {"team": team, "user": request.user, "key": key, "keep": keep, **arguments}
             return retried(lambda: uploads.upload_once(**given))
     except ArchiveError as error:
         raise Problem(422, "invalid-archive", error.sentence, choices=error.choices) from None
@@ -187,10 +203,11 @@ _SUBMITS = BearerToken(Resource.ACCOUNT, TokenScope.SUBMIT)
 
 @router.put(_LATE, auth=_SUBMITS, response=Submission)
 def use_late_window(request: SignedInRequest, id: int, tournament: str) -> Submission:
-    """Choose this submission for a tournament's late window, at the price in `late_penalties`.
+    """Choose this submission for a late window or extra time, at the price in `late_penalties`.
 
-    It replaces your team's entry and its results when the window ends, if it passes its check.
-    Later uploads do not change the choice.
+    It replaces your team's entry and its results when that time ends, if it passes its check.
+    Later uploads do not change the choice. In extra time, choosing the active submission restores
+    the default, so that they enter again.
     """
     agent = get_submission_for(request, id, Resource.UPLOAD)
     late_choices.choose(agent=agent, slug=tournament, user=request.user)
@@ -199,7 +216,7 @@ def use_late_window(request: SignedInRequest, id: int, tournament: str) -> Submi
 
 @router.delete(_LATE, auth=_SUBMITS, response=Submission)
 def keep_entry(request: SignedInRequest, id: int, tournament: str) -> Submission:
-    """Undo your team's choice for an open late window, so that it keeps its entry."""
+    """Keep your team's entry in a tournament whose late window or extra time is open."""
     agent = get_submission_for(request, id, Resource.UPLOAD)
     late_choices.withdraw(team=agent.team, slug=tournament, user=request.user)
     return describe(agent)

@@ -18,7 +18,7 @@ from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.deadline_rule import MINUTE, minute_of
 from tournament.results.agent_status import CHECK_FAILED, FAILING, display_status
 from tournament.web.common.check_steps import CheckSteps
-from tournament.web.common.deadline_item import announced_time, closing_words
+from tournament.web.common.deadline_item import closing_words, late_price, late_time
 from tournament.web.common.emblems import emblem
 from tournament.web.common.failure_card import failure_card
 from tournament.web.common.table_columns import as_columns
@@ -30,7 +30,8 @@ register.filter("condition", display_status)
 register.filter("emblem", emblem)
 register.filter("place_of", guide_link)
 register.filter("check_steps", lambda steps: CheckSteps(steps))
-register.filter("announced_time", announced_time)
+register.filter(late_price)
+register.filter(late_time)
 register.filter("closing_words", closing_words)
 register.filter("columns", as_columns)
 register.filter("hidden_results_note", hidden_results_note)
