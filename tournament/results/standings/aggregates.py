@@ -9,13 +9,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import fields
+from dataclasses import fields, replace
 from fractions import Fraction
 from operator import attrgetter
 
 from django.db.models import Count, F, Q
 
-from tournament.domain.tournaments.models import Entry, Fault, Job, Tournament
+from tournament.domain.tournaments.models import Entry, Fault, Job, ReplacedSubmission, Tournament
 from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.visibility import public_jobs, visible_jobs_of
 from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank, tally_of
@@ -55,7 +55,32 @@ def counted_results(*tournaments: Tournament) -> list[JobResult]:
     active = set(entries.order_by().values_list("pk", flat=True))
     done = Job.objects.filter(VALID, visible_jobs_of(*tournaments)).order_by()
     jobs = (JobResult(*row) for row in done.values_list(*RESULT_FIELDS))
-    return [job for job in jobs if job.first in active and job.second in active]
+    found = [job for job in jobs if job.first in active and job.second in active]
+    for earlier in filter(None, (one.restored for one in tournaments)):
+        found = [_as_restored(job, earlier) for job in found]
+    return found
+
+
+def counts_for(side: str, tournament: Tournament) -> Q:
+    """Return `COUNTS_FOR`, also for a copy from `Tournament.as_restored`."""
+    if (earlier := tournament.restored) is None:
+        return COUNTS_FOR[side]
+    own = (
+        Q(first_replaced=earlier)
+        if side == "first"
+        else Q(second_replaced=earlier, one_sided=False)
+    )
+    return own | (COUNTS_FOR[side] & ~Q(**{side: earlier.entry_id}))
+
+
+def _as_restored(job: JobResult, earlier: ReplacedSubmission) -> JobResult:
+    """Exchange the pairings of an entry's present submission with those of `earlier`."""
+    exchanged = {None: earlier.pk, earlier.pk: None}
+    if job.first == earlier.entry_id:
+        return replace(job, first_replaced=exchanged.get(job.first_replaced, job.first_replaced))
+    if job.second == earlier.entry_id:
+        return replace(job, second_replaced=exchanged.get(job.second_replaced, job.second_replaced))
+    return job
 
 
 def job_result(job: Job) -> JobResult:

@@ -57,7 +57,8 @@ class Opponent:
 def standings(tournament: Tournament) -> list[StandingsLine]:
     """Return a tournament's standings in rank order, with removed teams last."""
     entries, scoring = list(_entries(tournament)), Scoring.of(tournament)
-    if tournament.system == System.ROUND_ROBIN and all(map(_has_totals, entries)):
+    is_stored = all(map(_has_totals, entries)) and not tournament.restored
+    if tournament.system == System.ROUND_ROBIN and is_stored:
         places = aggregates.rank_entries(
             scoring, entries, {entry.pk: entry.totals.tally for entry in entries}
         )

@@ -13,7 +13,7 @@ from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import MAX_ROUNDS, Entry, Tournament
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.standings import aggregates
-from tournament.results.standings.aggregates import COUNTS_FOR
+from tournament.results.standings.aggregates import counts_for
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.points import JobResult, RankedTeam, Tally, rank, tally_of
 from tournament.results.standings.scoring import Scoring
@@ -91,8 +91,8 @@ def group_tallies(
     table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
     removed = [one.pk for one in entries if not one.is_active]
     if removed and not Scoring.of(tournament).is_by_score:
-        wins = Q(COUNTS_FOR["second"], first__in=removed, outcome="second")
-        wins |= Q(COUNTS_FOR["first"], second__in=removed, outcome="first")
+        wins = Q(counts_for("second", tournament), first__in=removed, outcome="second")
+        wins |= Q(counts_for("first", tournament), second__in=removed, outcome="first")
         won = tournament.jobs.filter(aggregates.VALID, visible_jobs_of(tournament), wins)
         rows = won.filter(round__lte=tournament.rounds).values_list("first", "second", "score")
         for first, second, score in rows:
@@ -115,8 +115,8 @@ def swiss_tallies(
     table = defaultdict(Tally, aggregates.tallies(jobs))
     walkovers = [one.pk for one in entries for number in one.byes_in(tournament) if number < before]
     if removed := [one.pk for one in entries if not one.is_active and not one.team.is_baseline]:
-        theirs = Q(COUNTS_FOR["second"], first__in=removed)
-        theirs |= Q(COUNTS_FOR["first"], second__in=removed)
+        theirs = Q(counts_for("second", tournament), first__in=removed)
+        theirs |= Q(counts_for("first", tournament), second__in=removed)
         lost = tournament.jobs.filter(theirs, round__lt=before)
         for paired_at, *pair in lost.values_list("created_at", "first", "second"):
             walkovers += pair if tournament.shows(paired_at) else []

@@ -109,6 +109,19 @@ def rows_of_student(person: Enrolment, team: Team | None) -> list[ExtraTimeRow]:
     return _rows(person.course, of_team, of_team, of_team | Q(person=person))
 
 
+def granted_row(granted: Extension | PlannedExtension) -> ExtraTimeRow:
+    if isinstance(granted, Extension):
+        return row_of(granted)
+    return _planned_row(granted, set(future_runs(granted.series.course)))
+
+
+def standing_rows(team: Team) -> list[ExtraTimeRow]:
+    """Return the accommodations of a team and its members, which only instructors may see."""
+    held = Q(team=team) | Q(person__user__in=team.memberships.values("user"))
+    found = Accommodation.objects.filter(held, course=team.course_id)
+    return list(map(_standing_row, found.select_related("person__user", "team")))
+
+
 def _rows(course: Course, one_off: Q, planned: Q, standing: Q) -> list[ExtraTimeRow]:
     """Open extra time comes first, earliest first. Ended extra time follows, latest first.
 

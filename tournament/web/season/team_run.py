@@ -15,6 +15,7 @@ from django.http import QueryDict
 from pacman_engine.match.text import ordinal
 from tournament.classroom.grades.explanations import Explanation
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.results.replaced_marks import earned_by
 from tournament.classroom.grades.results.run_results import TeamResult, has_marks, results_of
 from tournament.classroom.marks.text import score
 from tournament.classroom.series.season import Run
@@ -24,12 +25,20 @@ from tournament.domain.agents.active_version import active_versions
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.deadlines import format_moment
-from tournament.domain.tournaments.models import Entry, Extension, Job, PlannedExtension, Tournament
+from tournament.domain.tournaments.late_rate import in_columns
+from tournament.domain.tournaments.models import (
+    Entry,
+    Extension,
+    Job,
+    PlannedExtension,
+    ReplacedSubmission,
+    Tournament,
+)
 from tournament.domain.tournaments.selectors import jobs_of
 from tournament.domain.tournaments.states import EntryState
 from tournament.results.standings.aggregates import COUNTS_FOR
 from tournament.web.agents.team_results import PairingResult, pairing_results
-from tournament.web.extensions.rows import ExtraTimeRow, rows_of_source
+from tournament.web.extensions.rows import ExtraTimeRow, granted_row, standing_rows
 from tournament.web.tournaments.team_rows import TeamRow, team_rows
 
 from .table import Visitor
@@ -60,14 +69,21 @@ class TeamRun:
         if result.state != EntryState.ACTIVE:
             return f"The team was {result.state}."
         knows_lateness = self.visitor.is_staff or self.visitor.team == self.team.pk
+        replacement = self._replacement() if knows_lateness else ""
         parts = {
             "Being played": run.started.is_live,
             f"{ordinal(result.rank or 0)} of {counted(result.teams, 'team')}": result.rank,
             f"forfeited {result.forfeits} of {result.matches} matches": result.forfeits,
+            replacement: replacement,
             f"{counted(result.days_late, 'day')} late": result.days_late and knows_lateness,
             "results are hidden from students": run.started.withholds,
         }
         return " · ".join(text for text, applies in parts.items() if applies)
+
+    def _replacement(self) -> str:
+        entry = self._entry
+        earlier = entry.replaced.select_related("agent").last() if entry.one_sided else None
+        return f"v{entry.agent.version} replaced v{earlier.agent.version}" if earlier else ""
 
     @cached_property
     def marks(self) -> list[tuple[Grading, str, Explanation]]:
@@ -164,7 +180,16 @@ class TeamRun:
         """The entry with its students, for instructors."""
         if not (self.visitor.manages and self.run.started and self._result):
             return None
-        return team_rows(self.run.started, [self.team])[0]
+        (row,) = team_rows(self.run.started, [self.team])
+        known = row.replaced if self._result.rank else ()
+        return replace(row, earned={one.agent.version: self._earned(one) for one in known})
+
+    def _earned(self, earlier: ReplacedSubmission) -> str:
+        columns = [column for column, _, _ in self.marks]
+        rank, marks = earned_by(earlier, cast(Tournament, self.run.started), columns)
+        scores = {column.name: score(value, column.most) for column, value in marks.items()}
+        earned = f" and {in_columns(scores)}" if scores else ""
+        return f"v{earlier.agent.version} earned {ordinal(rank or 0)} place{earned}."
 
     @property
     def granted(self) -> Extension | PlannedExtension | None:
@@ -174,13 +199,11 @@ class TeamRun:
 
     @property
     def extra_time(self) -> list[ExtraTimeRow]:
-        """The team's extra time for this run, and that for every deadline."""
-        granted = self.granted
-        return [
-            replace(row, is_for_this_tournament=row.source == granted)
-            for row in rows_of_source(self.run.tournament or self.run.series)
-            if row.source == granted or (row.holder == self.team and row.until is None)
-        ]
+        """The team's extra time for this run, and its own and its members' for every deadline."""
+        rows = standing_rows(self.team)
+        if granted := self.granted:
+            rows.insert(0, replace(granted_row(granted), is_for_this_tournament=True))
+        return rows
 
     @cached_property
     def add_label(self) -> str:

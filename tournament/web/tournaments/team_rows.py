@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from copy import copy
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
-from tournament.domain.tournaments.models import Entry, Participant, Tournament
+from tournament.domain.tournaments.models import Entry, Participant, ReplacedSubmission, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 from tournament.pipeline.planning.late_entry import restorable
 from tournament.results.standings.knockout import Knockout
@@ -21,18 +21,20 @@ class TeamRow:
     """`entry` is None if the team has not played. `people` took part, or else are its members.
 
     In a knockout, `effects` previews removing or reinstating the team. `replaced` has the
-    versions whose results can be restored.
+    submissions whose results can be restored, and `earned` describes those results by version.
     """
 
     team: Team
     entry: Entry | None
     people: list[Enrolment]
     effects: list[str] | None = None
-    replaced: Sequence[int] = ()
+    replaced: Sequence[ReplacedSubmission] = ()
+    earned: Mapping[int, str] = field(default_factory=dict)
 
     @property
-    def restorable_versions(self) -> Sequence[int]:
-        return self.replaced if self.can_remove else ()
+    def restorable_versions(self) -> list[tuple[int, str]]:
+        versions = [one.agent.version for one in self.replaced] if self.can_remove else []
+        return [(version, self.earned.get(version, "")) for version in versions]
 
     @property
     def can_remove(self) -> bool:
@@ -67,7 +69,7 @@ def team_rows(source: Tournament, teams: list[Team]) -> list[TeamRow]:
     replaced = defaultdict(list)
     late = [one.pk for one in entries.values() if one.one_sided]
     for one in restorable(late):
-        replaced[one.entry_id].append(one.agent.version)
+        replaced[one.entry_id].append(one)
     knockout = Knockout.of(source) if source.is_knockout else None
     return [
         TeamRow(

@@ -11,6 +11,8 @@ from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.domain.agents.models import Agent
+from tournament.pipeline import controls
+from tournament.pipeline.planning import accommodations
 
 OWLS = "Night Owls"
 
@@ -40,7 +42,7 @@ def final_marks(league):
 def test_the_form_as_it_is_offered_keeps_the_result(league, bob, client_of):
     student = client_of(bob)
     page = student.get("/my-team/")
-    assert (HtmlChecker(page.text).faults, "costs 10%" in page.text) == ([], True)
+    assert (HtmlChecker(page.text).faults, "costs 10 marks" in page.text) == ([], True)
     report = student.get(upload(student)["Location"])
     assert f"Use v2 for {league.run}" in report.text
     assert "Use v2 for" not in league.staff.get(report.request["PATH_INFO"]).text
@@ -52,13 +54,29 @@ def test_the_box_chooses_the_window_and_staff_can_restore_the_entry(league, bob,
     upload(client_of(bob), late=league.run.slug)
     assert "chose v2" in notifications_of(bob)[-1]
     assert final_marks(league) == "30 late"
-    assert "Restore v1" in league.staff.get(league.cell_url(DAYS[0], rivals[0])).text
+    cell = league.staff.get(league.cell_url(DAYS[0], rivals[0])).text
+    assert all(fact in cell for fact in ("Restore v1", "v2 replaced v1", "1st", "100 of 100"))
     number = league.run.entries.get(team=rivals[0]).number
     url = f"{league.run.get_absolute_url()}entries/{number}/restore/"
     for version in ("", "x", "7", "1"):
         assert league.staff.post(url, {"version": version}).status_code == 302
     assert league.table()[OWLS][0] == "100"
     assert "v1" in notifications_of(bob)[-1]
+    assert "30 of 100" in league.staff.get(league.cell_url(DAYS[0], rivals[0])).text
+
+
+def test_only_instructors_see_whose_accommodation_replaced_an_entry(
+    league, ada, bob, eve, rivals, client_of
+):
+    person = bob.enrolments.get()
+    accommodations.grant(holder=person, hours=48, reason="Dyslexia", actor=ada)
+    league.play(DAYS[1])
+    submit(rivals[0])
+    controls.set_visibility(tournament=league.play(DAYS[1], 3 * DAY, upset=True), actor=ada)
+    facts = "Dyslexia", "For every deadline", "v2 replaced v1"
+    for user, shown in ((ada, facts), (bob, facts[2:]), (eve, ())):
+        page = client_of(user).get(league.cell_url(DAYS[1], rivals[0]))
+        assert (page.status_code, tuple(one for one in facts if one in page.text)) == (200, shown)
 
 
 def test_the_buttons_choose_and_undo_even_after_a_newer_upload(league, bob, rivals, client_of):
@@ -87,7 +105,7 @@ def test_an_upload_through_the_api_is_harmless_and_says_how_to_choose(league, bo
 
     def playing():
         window = client.get(uploading.course_path("deadlines")).json()["items"][0]
-        assert "10%" in window["extension"]["penalty"]
+        assert "10 marks" in window["extension"]["penalty"]
         return window["submission"]["version"]
 
     url, versions = f"{API}/submissions/{agent.pk}/late-windows/{slug}", [playing()]

@@ -10,7 +10,7 @@ from tournament.classroom.marks.scheme import BY_BEATING, SHARES, Against, Schem
 from tournament.classroom.marks.team_results import Stage, TeamResults, Verdict
 from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.states import EntryState
-from tournament.results.standings.aggregates import COUNTS_FOR, RESULT_FIELDS, VALID
+from tournament.results.standings.aggregates import RESULT_FIELDS, VALID, counts_for
 from tournament.results.standings.points import JobResult, Tally, tally_of
 from tournament.results.standings.selectors import NO_TALLY, StandingsLine, group_tallies
 
@@ -106,7 +106,7 @@ def records(sources: list[Tournament], *, with_teams: bool, last_round: int = 0)
     valid = Job.objects.filter(VALID, **{"round__lte": last_round} if last_round else {}).order_by()
     found: Records = defaultdict(dict)
     for own, other in (("first", "second"), ("second", "first")):
-        jobs = valid.filter(COUNTS_FOR[own], **{f"{other}__in": opponents})
+        jobs = valid.filter(counts_for(own, sources[0]), **{f"{other}__in": opponents})
         for entry, opponent, *result in jobs.values_list(own, other, *RESULT_FIELDS):
             if entry in agents:
                 against, key = found[agents[entry]], agents[opponent]

@@ -148,6 +148,7 @@ class Tournament(models.Model):
     finished_at = models.DateTimeField(null=True, editable=False)
 
     shows_all = False
+    restored: ReplacedSubmission | None = None
 
     class Meta:
         ordering = ["-created_at", "-pk"]
@@ -264,6 +265,12 @@ class Tournament(models.Model):
         whole = copy(self)
         whole.shows_all = True
         return whole
+
+    def as_restored(self, earlier: ReplacedSubmission) -> Tournament:
+        """Return a copy whose standings and marks are those after restoring this submission."""
+        preview = self.in_full()
+        preview.restored = earlier
+        return preview
 
     def in_public(self) -> Tournament:
         """Return a copy of this tournament that omits hidden results, even for staff."""

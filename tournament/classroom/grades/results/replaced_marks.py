@@ -1,0 +1,34 @@
+"""The rank and the marks that a team would have again with a replaced submission."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from decimal import Decimal
+from typing import NamedTuple
+
+from tournament.classroom.grades.models import Grading
+from tournament.domain.tournaments.lateness import days_late_with
+from tournament.domain.tournaments.models import ReplacedSubmission, Tournament
+from tournament.results.standings.selectors import standings
+
+from .team_marks import team_marks
+
+
+class Earned(NamedTuple):
+    rank: int | None
+    marks: dict[Grading, Decimal]
+
+
+def earned_by(earlier: ReplacedSubmission, run: Tournament, columns: Sequence[Grading]) -> Earned:
+    """The marks include the submission's own late penalty. Nothing is changed."""
+    preview, entry = run.as_restored(earlier), earlier.entry_id
+    extension = run.extensions.filter(team=earlier.agent.team_id).first()
+    late = {entry: days_late_with(extension, earlier.agent)} if extension else {}
+    lines = standings(preview)
+    marks = {
+        column: one.value
+        for column in columns
+        for one in team_marks(column, [preview], late, lines)
+        if one.entry.pk == entry
+    }
+    return Earned(next(line.rank for line in lines if line.entry.pk == entry), marks)
