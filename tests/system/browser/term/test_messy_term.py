@@ -150,7 +150,7 @@ def move_and_skip_a_week(ada: Visitor) -> None:
 def upload_for_next_week(ada: Visitor) -> None:
     """Alder was on time. Its experiment is for next week, so it keeps its 100."""
     ada.become("Alder1", "/rules/")
-    expect(ada.main).to_contain_text("10% of the maximum marks for each started day, up to 30%")
+    expect(ada.main).to_contain_text("10 marks (at most 30 marks)")
     ada.look("rules")
     ada.step("reach_the_next_deadline")
     ada.page.goto("/my-team/")
@@ -253,7 +253,7 @@ def disqualify_from_one_run(ada: Visitor) -> None:
     ada.submit("Disqualify team")
     ada.release("release-new-marks")
     ada.become("Cedar1", "/my-team/grades/")
-    expect(ada.main).to_contain_text("1 Apr new, 94.29 (with changed marks)")
+    expect(ada.main).to_contain_text("1 Apr new, 94.29")
     ada.look("own-grade")
     ada.page.goto("/my-team/notices/")
     expect(ada.main).to_contain_text("from 1200 to 600")

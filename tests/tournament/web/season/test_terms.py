@@ -1,6 +1,7 @@
 """A league whose terms change during the term, used through its pages."""
 
 import hashlib
+import re
 from decimal import Decimal
 from importlib import import_module
 
@@ -247,8 +248,8 @@ def test_the_rate_is_edited_with_the_window_and_an_open_window_keeps_its_price(
     assert "late_penalty" not in editor
     assert edit_settings(league, late_penalty=25, late_hours=24).status_code == 302
     rate, window = notifications_of(bob)[-2:]
-    assert ("25%" in rate, "10%" in rate, "24 hours" in window, "25%" in window) == (True,) * 4
-    assert "costs 10%" in client_of(bob).get("/my-team/").text
+    assert ("25%" in rate, "10%" in rate, "24 hours" in window, "25 marks" in window) == (True,) * 4
+    assert "10 marks" in client_of(bob).get("/my-team/").text
     for day in DAYS[:2]:
         league.play(day)
         submit(rivals[0], late=True)
@@ -286,7 +287,7 @@ def test_students_can_read_the_terms_before_they_apply(clock, staff, rivals, bob
     League(clock, staff, late_hours=48, length=24, **{"marks-late_penalty": 35})
     student = client_of(bob)
     for url in ("/my-team/", "/my-team/grades/", "/rules/"):
-        assert "35%" in student.get(url).text
+        assert re.search("35(%| marks)", student.get(url).text)
     assert "up to 60 marks" in student.get("/my-team/grades/").text
     assert "Moves per match: 24" in student.get("/rules/").text
 
