@@ -90,13 +90,13 @@ def play_jobs(limit=10_000, *, upset=False, crashes=(), line=35):
         assert assimilate(claim=Claim.of(job), result=result, seconds=1)
 
 
-def play_quickly():
+def play_quickly(jobs=Job.objects, *, upset=False):
     """Mark all waiting jobs as done without creating matches. This is fast for
     thousands of jobs.
     """
-    waiting = Job.objects.filter(state="waiting", tournament__state="running")
+    waiting = jobs.filter(state="waiting", tournament__state="running")
     done = {"state": "done", "representative": 1, "seconds": 1, "finished_at": timezone.now()}
-    won = waiting.filter(first__team__lt=F("second__team"))
+    won = waiting.filter(**{"first__team__gt" if upset else "first__team__lt": F("second__team")})
     won.update(outcome="first", first_wins=3, score=6, **done)
     waiting.update(outcome="second", second_wins=3, score=-6, **done)
 

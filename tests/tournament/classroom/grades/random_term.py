@@ -3,19 +3,32 @@
 The facts depend only on the seed, so a term can be repeated with other release times.
 
 Besides the model's arithmetic, it checks what people intend: a run's marks change only through an
-action that names the run, and every preview equals what then happens.
+action that names the run, equal results under equal parts get equal marks, every preview equals
+what then happens, and following the yellow button succeeds and changes something.
 """
 
+import re
 from datetime import datetime, time, timedelta
 from decimal import Decimal
+from functools import partial
 from random import Random
 from zoneinfo import ZoneInfo
 
+import lxml.html
 import pytest
 
 from pacman_engine.teams.upload.archive import builtin_team
 from tests.tournament.classroom.grades import term_model as rules
-from tests.tournament.classroom.grades.term_model import EXCUSED, LATEST, TEAMS, Model, Run, Terms
+from tests.tournament.classroom.grades.publishing import confirm_release
+from tests.tournament.classroom.grades.term_model import (
+    EXCUSED,
+    LATEST,
+    TEAMS,
+    Column,
+    Model,
+    Run,
+    Terms,
+)
 from tests.tournament.factories import add_agent
 from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournament
 from tests.tournament.simulated_term import play_quickly, play_to_completion
@@ -47,14 +60,16 @@ from tournament.core.files import store
 from tournament.domain.agents.models import Check, Team
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.games.selectors import game_of
-from tournament.domain.tournaments.models import HIDDEN
+from tournament.domain.tournaments.models import HIDDEN, Job, Tournament
+from tournament.domain.tournaments.seed_sources import season_key
 from tournament.pipeline import controls
 from tournament.pipeline.games import change_game
-from tournament.pipeline.planning import extensions, late_entry
+from tournament.pipeline.planning import accommodations, extensions, late_entry
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
 from tournament.pipeline.submissions import late_choices
 from tournament.pipeline.submissions.uploads_during_start import submitting
+from tournament.results.standings.selectors import standings
 from tournament.web.grades.scheme_forms import GradingForm
 
 ZONE = ZoneInfo("Europe/Berlin")
@@ -69,18 +84,28 @@ CHANGES = [("set", 55), ("adjust", 15), ("adjust", -45)]
 
 
 class Term:
-    """`releases` is the probability that staff release something after a change."""
+    """`weeks` has a letter for the column of each run, or "-" for a run that is not graded.
 
-    def __init__(self, course, monday, weeks, *, clock, staff, ada, users, seed, releases):
+    `releases` is the probability that staff release something after a change. In a term that has
+    `upsets`, the newer teams win the runs that are not graded.
+    """
+
+    def __init__(
+        self, course, monday, weeks, *, clock, staff, ada, users, seed, releases, upsets=False
+    ):
+        self.upsets, self.slips = upsets, {}
         self.course, self.clock, self.staff, self.ada = course, clock, staff, ada
         self.random, self.timing, self.releases = Random(seed), Random(seed), releases
         self.users, self.address = users, {who: f"{who}@uni.example" for who in STUDENTS}
         self.set_clock(datetime.combine(monday, time(9, 3)))
         first = datetime.combine(monday + timedelta(days=THURSDAY), time(12))
         tables = Random(f"tables {seed}")
+        columns = {
+            name: Column(name, Terms(rules.random_parts(tables, SHARES, 30), {1.5: 10}))
+            for name in sorted({*weeks} - {"-"})
+        }
         self.model = Model(
-            [Run(first + timedelta(weeks=week)) for week in range(weeks)],
-            Terms(rules.random_parts(tables, SHARES, 30), {1.5: 10}),
+            [Run(first + timedelta(weeks=n), columns.get(name)) for n, name in enumerate(weeks)],
             rules.random_parts(tables, ["rank"]),
         )
         ranked_by = tables.choice(["pairings", "matches"])
@@ -91,19 +116,27 @@ class Term:
             at=time(12),
             weekdays=[THURSDAY],
             first_day=monday,
-            last_day=monday + timedelta(weeks=weeks, days=-1),
+            last_day=monday + timedelta(weeks=len(weeks), days=-1),
             pattern={"layouts": LAYOUTS, "length": 24, "rounds": 1, "ranked_by": ranked_by}
             | window,
             shown_until=HIDDEN,
         )
-        self.league = Grading(course=course, series=self.series, name="League")
+        self.leagues = {
+            one: Grading(course=course, series=self.series, name=name)
+            for name, one in columns.items()
+        }
         self.report = manual.create(course=course, name="Report", maximum=Decimal(100), actor=ada)
         course.teams.update(retired=True)  # the baselines of the former course
         self.model.game = game_of(course).rules
         by_age = {age: self.add_team(age) for age in sorted([*TEAMS, self.model.baseline])}
         self.teams, self.baselines = [by_age.pop(team) for team in TEAMS], by_age
-        marks = self.fields_of(self.model.terms)
-        schemes.save(grading=self.league, best_runs=rules.BEST_RUNS, **marks)
+        for column, grading in self.leagues.items():
+            start, end = weeks.index(column.name), weeks.rindex(column.name) + 1
+            fields = self.fields_of(column.terms) | {
+                "first_day": monday + timedelta(weeks=start) if start else None,
+                "last_day": monday + timedelta(weeks=end, days=-1) if weeks[end:] else None,
+            }
+            schemes.save(grading=grading, best_runs=rules.BEST_RUNS, **fields)
         self.run_marks = {}
         for who in STUDENTS:
             self.enrol(who)
@@ -131,6 +164,7 @@ class Term:
         facts += [self.remove_or_return, self.mark_student, self.mark_team, self.merge]
         facts += [self.override, self.disqualify_or_reinstate, self.restore]
         facts += [self.edit_marks, self.replace_baseline, self.change_game]
+        facts += [self.accommodate, self.slip_or_correct, self.act_in_extra_time]
         while self.model.upcoming:
             for fact in self.random.sample(facts, len(facts)):
                 self.wait(self.random.choice([0, 0, 24]))
@@ -142,7 +176,8 @@ class Term:
         while self.model.next_event():
             self.wait(24)
         self.check_runs()
-        self.release_league()
+        for column in self.leagues:
+            self.release_league(column, lowers=True)
         self.release_report()
 
     def correct_final_grades(self):
@@ -150,12 +185,14 @@ class Term:
         for fact in (self.disqualify_or_reinstate, self.extend, self.override) * 2:
             fact()
             self.wait(self.random.choice([0, 48]))
-            self.release_league()
+            for column in self.leagues:
+                self.release_league(column)
         self.wait(48)
-        self.model.final_results.clear()
-        self.release_league(lower=["all"])
+        for column in self.leagues:
+            self.release_league(column, lowers=True)
 
     def play_final(self):
+        self.release_ungraded_runs()
         teams, top = self.model.with_code(), self.random.choice([2, 8])
         qualifier = self.play("Qualifier")
         out = teams.pop(self.random.randrange(len(teams)))
@@ -177,6 +214,42 @@ class Term:
         expected = self.model.disqualified_students() | {*self.model.members(out)}
         assert set(marked) == {self.person(who).pk for who in expected}
 
+    def play_final_from_the_season(self):
+        """Runs that are not graded may still be hidden."""
+        ranks = {run: self.ranks_in(run) for run in self.model.runs}
+        averages, top = self.model.season(ranks), self.random.choice([2, 3, 4])
+        self.wait(24)
+        final = create_tournament(
+            course=self.course,
+            name="Final of the season",
+            actor=None,
+            system="knockout",
+            top=top,
+            third_place=True,
+            layouts=LAYOUTS,
+            seeded_from=season_key(self.series.pk),
+            submissions_close_at=(self.now + timedelta(hours=1)).replace(tzinfo=ZONE),
+            starts_itself=True,
+            shown_until=HIDDEN,
+        )
+        Tournament.objects.filter(pk=final.pk).update(secret="the same in every term")
+        schemes.save(grading=(column := schemes.unsaved_for(final)), parts=self.model.final_parts)
+        self.wait(2)
+        play_to_completion(play_quickly)
+        seeds = [self.teams.index(one.team) for one in final.entries.order_by("number")]
+        assert [averages[team] for team in seeds] == sorted(averages.values())[:top]
+        if self.model.accommodations.keys() & seeds:
+            self.follow_yellow_button()
+            assert not column.grades.exists()
+            self.wait(max(self.model.accommodations.values()))
+            play_to_completion(play_quickly)
+        self.follow_yellow_button()
+        assert self.by_student(column.grades.all()) == self.model.final_grades(seeds)
+
+    def ranks_in(self, run):
+        lines = standings(self.tournament_of(run).in_full())
+        return {self.teams.index(one.entry.team): one.rank for one in lines if one.rank}
+
     def play(self, name, **fields):
         tournament = started_tournament([], name=name, course=self.course, **fields)
         play_to_completion(play_quickly)
@@ -185,7 +258,8 @@ class Term:
 
     def set_clock(self, now):
         self.now = now
-        self.clock.move_to(now.replace(tzinfo=ZONE).timestamp(), tick=False)
+        readings = (now.replace(tzinfo=ZONE, fold=fold).timestamp() for fold in (0, 1))
+        self.clock.move_to(max(readings), tick=False)  # they differ when the clocks change
 
     def wait(self, hours=0):
         """Let time pass. Deadlines fall between two changes, never at one."""
@@ -193,9 +267,17 @@ class Term:
         while (event := self.model.next_event()) and event < end:
             self.set_clock(event + timedelta(minutes=2, seconds=30))
             for _ in range(2):  # a late team's pairings are created in the first pass
-                play_to_completion(play_quickly)
+                play_to_completion(self.play_league_jobs)
             self.model.pass_time(self.now)
         self.set_clock(end)
+
+    def play_league_jobs(self):
+        days = [
+            run.due.date() for run in (*self.model.runs, *self.model.upcoming) if not run.column
+        ]
+        if self.upsets:
+            play_quickly(Job.objects.filter(tournament__night__in=days), upset=True)
+        play_quickly()
 
     # Facts about people
 
@@ -266,11 +348,31 @@ class Term:
             (offer,) = (one for one in penalties_of(agent) if one.tournament.slug == given["slug"])
             late_choices.choose(agent=agent, **given)
             run.chosen[team] = code
-            percent = self.model.penalty(run, team, code)
-            assert (f"costs {percent}%" in offer.message) == bool(percent)
+            self.check_price(offer, run, team, code)
         elif intent and run.chosen.get(team, LATEST) != LATEST:
             late_choices.withdraw(team=self.teams[team], **given)
             del run.chosen[team]
+
+    def act_in_extra_time(self):
+        """A team with an entry uploads. The code replaces that entry, unless the team keeps it."""
+        cases = [(run, team) for run in self.model.runs for team in run.until]
+        cases = [(run, team) for run, team in cases if team in {*run.code} - run.disqualified]
+        if not cases:
+            return
+        (run, team), code = self.random.choice(cases), self.random.choice("ijklmn")
+        agent, keeps = self.upload(team, code), self.random.random() < 0.5
+        if team in run.until and code != run.code[team]:
+            slug = self.tournament_of(run).slug
+            (offer,) = (one for one in penalties_of(agent) if one.tournament.slug == slug)
+            assert offer.needs_choice == (team in run.keeping)
+            self.check_price(offer, run, team, code)
+            if keeps:
+                late_choices.withdraw(team=self.teams[team], slug=slug, user=self.ada)
+                run.keeping.add(team)
+
+    def check_price(self, offer, run, team, code):
+        marks = run.column and self.model.penalty(run, team, code) * run.column.terms.most / 100
+        assert f"costs {marks:g} mark" in offer.message if marks else "costs" not in offer.message
 
     def restore(self):
         settled = [run for run in self.model.runs if not (run.has_window or run.until)]
@@ -303,7 +405,7 @@ class Term:
             return
         run = self.model.runs[-1]
         cup = self.tournament_of(run)
-        if team in run.chosen:
+        if team in run.chosen or team in self.model.accommodations:
             return
         self.model.named.add(run)
         if extension := cup.extensions.filter(team=self.teams[team]).first():
@@ -319,7 +421,7 @@ class Term:
 
     def give_hours(self):
         team = self.random.choice(TEAMS)
-        if not self.model.upcoming or team in self.model.banned:
+        if not self.model.upcoming or team in {*self.model.banned, *self.model.accommodations}:
             return
         run = self.random.choice(self.model.upcoming[:2])
         run.hours[team] = self.random.choice([24, 48, 96])
@@ -332,6 +434,16 @@ class Term:
             reason="Ill",
             actor=self.ada,
         )
+
+    def accommodate(self):
+        """One team's lead gets more time at every deadline."""
+        model, hours = self.model, self.random.choice([24, 72])
+        free = [team for team in TEAMS if not any(team in run.hours for run in model.upcoming)]
+        if free and not model.accommodations:
+            team = self.random.choice(free)
+            holder = self.person(LEADS[team])
+            accommodations.grant(holder=holder, hours=hours, reason="Agreed", actor=self.ada)
+            model.accommodations[team] = hours
 
     def move_deadlines(self):
         if not self.model.upcoming or self.now.weekday() in (THURSDAY, FRIDAY):
@@ -372,41 +484,64 @@ class Term:
         }
 
     def edit_marks(self):
-        choice, terms = self.random.choice, self.model.terms
+        choice = self.random.choice
+        if not (columns := [one for one in self.model.open_columns() if one not in self.slips]):
+            return
+        column = choice(columns)
         changes = {
             "parts": rules.random_parts(self.random, SHARES, 30),
             "penalty": choice([5, 10, 20]),
             "cap": choice([None, 15]),
             "most": choice([100, 200]),
         }
-        self.save_terms(terms._replace(**dict(self.random.sample(list(changes.items()), 2))))
+        terms = column.terms._replace(**dict(self.random.sample(list(changes.items()), 2)))
+        self.save_terms(column, terms, choice([None, None, None, *self.model.graded(column)[:2]]))
+
+    def slip_or_correct(self):
+        """Staff type 3 marks for taking part instead of 30, and notice it after a run."""
+        for column, (intended, index) in list(self.slips.items()):
+            if runs := self.model.graded(column)[index:]:
+                del self.slips[column]
+                self.save_terms(column, column.terms._replace(parts=intended), runs[0])
+                return
+        for column in self.model.open_columns()[:1]:
+            if column not in self.slips and self.random.random() < 0.6:
+                first, *others = column.terms.parts
+                self.slips[column] = column.terms.parts, len(self.model.graded(column))
+                self.save_terms(
+                    column, column.terms._replace(parts=[first | {"marks": 3}, *others])
+                )
 
     def replace_baseline(self):
         """The new baseline gets the top marks, although earlier runs could not play it."""
-        if not self.model.upcoming:
+        if not self.model.upcoming or self.random.random() < 0.5:
             return
         old, new = self.model.baseline, max(self.model.baseline, len(TEAMS) - 0.5) + 1
         Team.objects.filter(pk=self.baselines[old].pk).update(retired=True)
         self.model.baseline, self.baselines[new] = new, self.add_team(new)
-        marks = dict.fromkeys(self.model.terms.baselines, 4) | {new: 10}
-        self.save_terms(self.model.terms._replace(baselines=marks))
+        for column in self.model.open_columns():
+            marks = dict.fromkeys(column.terms.baselines, 4) | {new: 10}
+            self.save_terms(column, column.terms._replace(baselines=marks))
 
-    def save_terms(self, terms):
-        regrade, fields = self.random.random() < 0.25, self.fields_of(terms)
-        if not self.model.upcoming:
-            return
-        before = self.with_hidden_runs()
-        effect = effect_of(Grading.objects.get(pk=self.league.pk), fields) if regrade else None
-        schemes.save(grading=self.league, regrade=regrade, **fields)
-        self.model.edit(terms, regrade=regrade)
-        if effect:
-            shown = {name: row.after for row in effect.rows for name in row.students}
-            assert before | shown == self.with_hidden_runs()
+    def save_terms(self, column, terms, since=None):
+        """`since` is the first run to regrade."""
+        grading, fields, day = (
+            self.leagues[column],
+            self.fields_of(terms),
+            since and since.due.date(),
+        )
+        before = self.with_hidden_runs(grading)
+        effect = effect_of(Grading.objects.get(pk=grading.pk), fields, day)
+        schemes.save(grading=grading, regrade_from=day, **fields)
+        self.model.edit(column, terms, since)
+        shown = {name: row.after for row in effect.rows for name in row.students}
+        assert before | shown == self.with_hidden_runs(grading)
 
-    def with_hidden_runs(self):
-        later = release.after_release(self.league, self.series.nights.all())
+    def with_hidden_runs(self, grading):
+        later = release.after_release(grading, self.series.nights.all())
         later.loaded_sources = None
-        return {str(one.person): one.value for one in calculate_grades(later)}
+        grades = calculate_grades(later)
+        return {str(one.person): one.value for one in grades if not one.person.has_left}
 
     def change_game(self):
         self.model.game = "classic" if self.model.game == "modern" else "modern"
@@ -445,29 +580,38 @@ class Term:
 
     def override(self):
         who, change = self.random.choice(sorted(self.model.enrolled)), self.random.choice(CHANGES)
+        column, grading = self.random.choice(list(self.leagues.items()))
         if self.random.random() < 0.5:
-            self.save_for_team(self.league, self.model.league, change, self.model.last_played_for)
+            students_of = partial(self.model.last_played_for, column)
+            self.save_for_team(grading, column.overrides, change, students_of)
         else:
-            self.save(self.league, self.person(who), change)
-            self.model.league.of_student[who] = change
+            self.save(grading, self.person(who), change)
+            column.overrides.of_student[who] = change
 
     # Releases, and the comparison with the model
 
     def check_runs(self):
         """Check that the runs that nobody has named have kept their percentages."""
         cups = {run: self.tournament_of(run) for run in self.model.runs}
-        results, most = results_of(list(cups.values()), self.league), self.league.most
+        results = {one: results_of(list(cups.values()), own) for one, own in self.leagues.items()}
         for run, cup in cups.items():
-            marks = {team: results[cup.pk][self.teams[team].pk].marks for team in run.code}
-            shares = {team: float(100 * value / most) for team, value in marks.items()}
-            if run in self.run_marks and run not in self.model.named:
-                assert shares == pytest.approx(self.run_marks[run], abs=0.0101)
-            self.run_marks[run] = shares
-            assert marks == {team: self.model.marks(run, team) for team in run.code}
             entered = dict(cup.entries.values_list("team", "agent__sha256"))
             assert {team: entered[self.teams[team].pk][0] for team in run.code} == run.code
             assert cup.rules == run.game
+            for column, own in results.items():
+                marks = {team: own[cup.pk][self.teams[team].pk].marks for team in run.code}
+                if column is run.column:
+                    self.check_marks(run, marks)
+                else:
+                    assert set(marks.values()) == {None}
         self.model.named.clear()
+
+    def check_marks(self, run, marks):
+        shares = {team: float(100 * value / run.column.terms.most) for team, value in marks.items()}
+        if run in self.run_marks and run not in self.model.named:
+            assert shares == pytest.approx(self.run_marks[run], abs=0.0101)
+        self.run_marks[run] = shares
+        assert marks == {team: self.model.marks(run, team) for team in run.code}
 
     def check_reasons(self, column, rows):
         """The reasons that the release showed account for each change, and students get them."""
@@ -487,39 +631,84 @@ class Term:
                 assert [one["text"] for one in grade.changes["steps"]] == [s.text for s in steps]
 
     def release_at_random(self):
-        assert self.by_student(calculate_grades(self.league)) == self.model.values()
+        for column, grading in self.leagues.items():
+            assert self.by_student(calculate_grades(grading)) == self.model.values(column)
         if self.timing.random() >= self.releases:
             return
-        if self.model.runs and self.timing.random() < 0.6:
-            self.release_league(is_partial=self.timing.random() < 0.3)
-        elif self.model.report.grades({}):
+        if self.timing.random() < 0.4:
+            self.follow_yellow_button()
+        elif self.model.runs and self.timing.random() < 0.6:
+            if column := self.timing.choice(self.model.runs).column:
+                self.release_league(column, is_partial=self.timing.random() < 0.3)
+        elif self.model.report.grades():
             self.release_report()
 
-    def release_league(self, *, is_partial=False, **options):
-        """A partial release leaves the latest run hidden, unless it is the only one."""
-        runs = (self.model.runs[:-1] if is_partial else []) or self.model.runs
+    def follow_yellow_button(self):
+        """Release what the dashboard asks for, with each page's defaults, until it asks no more."""
+        self.staff.force_login(self.ada)
+        for grading in self.course.gradings.all():
+            calculated.refresh(grading)
+        while re.search("/(release|publish)/", url := self.yellow_button()):
+            before = self.public_state()
+            confirm_release(self.staff, url)
+            assert self.public_state() != before, url
+            for run in (one for one in self.model.runs if one.is_hidden):
+                run.is_hidden = self.tournament_of(run).withholds
+                assert run.is_hidden or not run.gets_late_code
+            for column, grading in self.leagues.items():
+                # The page leaves out the teams that have extra time, which the model does not know.
+                if self.public_state()[1][grading.pk] != before[1][grading.pk]:
+                    self.release_league(column, runs=[])
+                calculated.refresh(grading)
+        assert all(run.gets_late_code for run in self.model.runs if run.is_hidden)
+        for column, grading in self.leagues.items():
+            runs = self.model.graded(column)
+            if runs and not any(run.gets_late_code for run in runs):
+                assert not selectors.preview_of(Grading.objects.get(pk=grading.pk)).differs
+
+    def yellow_button(self):
+        page = lxml.html.fromstring(self.staff.get(f"/courses/{self.course.slug}/instructor/").text)
+        return "".join(page.xpath("//main//a[contains(@class, 'button-main')]/@href"))
+
+    def public_state(self):
+        fields = ("person", "value", "reason", "is_provisional")
+        grades = {one.pk: {*one.grades.values_list(*fields)} for one in self.course.gradings.all()}
+        return {one.pk for one in self.course.tournaments.all() if one.withholds}, grades
+
+    def release_ungraded_runs(self):
+        runs = [run for run in self.model.runs if run.is_hidden and not run.column]
+        release.release(runs=list(map(self.tournament_of, runs)), actor=self.ada)
+        for run in runs:
+            run.is_hidden = False
+
+    def release_league(self, column, *, runs=None, is_partial=False, lowers=False):
+        """A partial release leaves the column's latest run hidden, unless it is the only one."""
+        model, grading, graded = self.model, self.leagues[column], self.model.graded(column)
+        runs = ((graded[:-1] if is_partial else []) or graded) if runs is None else runs
         hidden = [self.tournament_of(run) for run in runs if run.is_hidden]
         for run in runs:
             run.is_hidden = False
-        expected, current = (
-            self.model.release_league(),
-            self.model.league.grades(self.model.values()),
-        )
-        kept = {who for who, value in expected.items() if value != current[who]}
-        self.release(self.league, expected, hidden, kept, **options)
-        with_results = self.league.grades.exclude(entry=None)
-        provisional = {who for who in self.model.values() if not self.model.final_results[who]}
-        assert set(self.by_student(with_results.filter(is_provisional=True))) == provisional
+        if lowers:
+            model.allow_lowering(column)
+        former = [one.user.notices for one in self.course.enrolments.filter(has_left=True)]
+        notices = [one.count() for one in former]
+        expected, kept = model.release_league(column)
+        self.release(grading, expected, hidden, kept, lower=["all"] * lowers)
+        assert [one.count() for one in former] == notices
+        with_results = {who for who, (result, _) in column.released.items() if result is not None}
+        provisional = {who for who in with_results if not column.final_results[who]}
+        assert set(self.by_student(grading.grades.filter(is_provisional=True))) == provisional
 
     def release_report(self):
-        self.release(self.report, self.model.report.grades({}))
+        self.release(self.report, self.model.report.grades())
 
     def release(self, column, expected, runs=(), kept=(), **options):
         later = release.after_release(Grading.objects.get(pk=column.pk), runs)
         preview = selectors.preview_of(later, calculate_grades(later))
         release.release(runs=runs, actor=self.ada, grading=column, seen=preview.digest, **options)
-        if column == self.league:
-            self.check_reasons(column, preview.rows)
+        if column.series_id:
+            lowered = [row.without_keeping() for row in preview.rows]
+            self.check_reasons(column, lowered if options.get("lower") else preview.rows)
         assert self.by_student(column.grades.all()) == expected
         calculated.refresh(column)
         assert not Grading.objects.get(pk=column.pk).has_unpublished_changes
@@ -536,8 +725,11 @@ class Term:
         return {names[one.person.address]: shown(one) for one in grades}
 
     def released(self):
-        columns = self.course.gradings.all()
-        return {one.name: self.by_student(selectors.published(one)) for one in columns}
+        """A student who has left keeps an earlier release's grade, and is therefore left out."""
+        return {
+            one.name: self.by_student(one.grades.filter(person__has_left=False))
+            for one in self.course.gradings.all()
+        }
 
 
 def shown(grade):

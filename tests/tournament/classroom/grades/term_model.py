@@ -76,10 +76,15 @@ class Terms(NamedTuple):
     cap: int | None = None
     most: int = 100
 
+    @property
+    def marks(self):
+        return self.parts, self.baselines
+
 
 @dataclass(eq=False)
 class Run:
     due: datetime
+    column: "Column | None"  # None if the run is not graded
     is_hidden: bool = True
     terms: Terms | None = None
     baseline: float = 0
@@ -95,6 +100,11 @@ class Run:
     team_of: dict = field(default_factory=dict)  # by student
     late_teams: set = field(default_factory=set)
     disqualified: set = field(default_factory=set)
+    keeping: set = field(default_factory=set)  # the teams that keep their entry in extra time
+
+    @property
+    def gets_late_code(self):
+        return self.has_window or bool(self.until.keys() - self.disqualified)
 
     def has_entry(self, team, uploads):
         own = self.extended.get(team)
@@ -126,21 +136,34 @@ class Overrides:
         self.of_team[team] = change
         return True
 
-    def apply(self, who, value):
+    def apply(self, who, value, most=None):
         if (own := self.of_student.get(who)) == ("excuse", 0):
             return EXCUSED
-        value = changed(value, self.of_team.get(self.team_of.get(who)), self.most)
-        return changed(value, own, self.most)
+        value = changed(value, self.of_team.get(self.team_of.get(who)), most or self.most)
+        return changed(value, own, most or self.most)
 
-    def grades(self, results):
-        values = dict.fromkeys([*self.of_student, *self.team_of], 0) | results
-        return {who: self.apply(who, value) for who, value in values.items()}
+    @property
+    def students(self):
+        return {*self.of_student, *self.team_of}
+
+    def grades(self):
+        return {who: self.apply(who, 0) for who in self.students}
+
+
+@dataclass(eq=False)
+class Column:
+    """A column of the league. `terms` are those of its next run."""
+
+    name: str
+    terms: Terms
+    overrides: Overrides = field(default_factory=Overrides)
+    released: dict = field(default_factory=dict)  # each student's result or None, and maximum
+    final_results: dict = field(default_factory=dict)  # released, as `results` returns them
 
 
 @dataclass
 class Model:
     upcoming: list
-    terms: Terms
     final_parts: list
     baseline: float = 1.5
     game: str = "modern"
@@ -150,15 +173,20 @@ class Model:
     uploads: dict = field(default_factory=lambda: {team: [] for team in TEAMS})  # (time, code)
     runs: list = field(default_factory=list)
     banned: set = field(default_factory=set)
-    league: Overrides = field(default_factory=Overrides)
+    accommodations: dict = field(default_factory=dict)  # hours, by team
     report: Overrides = field(default_factory=Overrides)
-    final_results: dict = field(default_factory=dict)  # released, as `results` returns them
+
+    def graded(self, column):
+        return [run for run in self.runs if run.column is column]
+
+    def open_columns(self):
+        return list(dict.fromkeys(run.column for run in self.upcoming if run.column))
 
     def members(self, team):
         return [who for who, own in self.team_of.items() if own == team]
 
-    def last_played_for(self, team):
-        latest = {who: own for run in self.runs for who, own in run.team_of.items()}
+    def last_played_for(self, column, team):
+        latest = {who: own for run in self.graded(column) for who, own in run.team_of.items()}
         return [who for who, own in latest.items() if own == team] or self.members(team)
 
     def with_code(self):
@@ -178,11 +206,17 @@ class Model:
             if run.has_window and run.due + WINDOW < now:
                 self.end_window(run)
 
-    def edit(self, terms, *, regrade=False):
-        self.terms, self.league.most = terms, terms.most
-        for run in self.runs if regrade else ():
-            run.terms = terms
-            self.named.add(run)
+    def edit(self, column, terms, since=None):
+        """The runs from `since` on get the terms. Runs with the same parts get a new maximum."""
+        old, column.terms, column.overrides.most = column.terms, terms, terms.most
+        has_new_marks = (old.marks, old.most) != (terms.marks, terms.most)
+        for run in self.graded(column):
+            if since and run.due >= since.due:
+                run.terms = terms
+                self.named.add(run)
+            elif has_new_marks and run.terms.marks == terms.marks and run.terms.most != terms.most:
+                run.terms = run.terms._replace(most=terms.most)
+                self.named.add(run)
 
     def open_window(self, team, now):
         """Return the run to which a team can submit late, if there is one."""
@@ -200,13 +234,20 @@ class Model:
         entrants = set(self.with_code()) - self.banned
         run.code = {team: self.uploads[team][-1][1] for team in entrants}
         run.team_of = {who: team for who, team in self.team_of.items() if team in run.code}
+        run.hours |= {team: n for team, n in self.accommodations.items() if team not in self.banned}
         run.until = {team: run.due + timedelta(hours=hours) for team, hours in run.hours.items()}
         run.extended = dict(run.until)
-        run.terms, run.baseline, run.game = self.terms, self.baseline, self.game
+        run.terms, run.baseline, run.game = (
+            run.column and run.column.terms,
+            self.baseline,
+            self.game,
+        )
         self.runs.append(run)
 
     def end_extension(self, run, team):
         del run.until[team]
+        if team in run.keeping:
+            return
         if self.uploads[team] and not (team in run.code and self.uploads[team][-1][0] <= run.due):
             self.enter_late(run, team, self.uploads[team][-1][1])
 
@@ -230,6 +271,8 @@ class Model:
 
     def penalty(self, run, team, code=None):
         """Return the percentage that lateness costs."""
+        if run.terms is None:
+            return 0
         return min(run.terms.penalty * self.days_late(run, team, code), run.terms.cap or 9999)
 
     def marks(self, run, team):
@@ -242,11 +285,11 @@ class Model:
             won = sum(team < other for other in others)
             earned += part_marks(part, None, Fraction(100 * won, len(others)) if others else None)
         own = max(0, earned - Fraction(self.penalty(run, team) * terms.most, 100))
-        return to_hundredths(Fraction(own) * self.terms.most / terms.most)
+        return to_hundredths(Fraction(own) * run.column.terms.most / terms.most)
 
-    def results(self):
+    def results(self, column):
         """Return each student's league grade before overrides, with the sanctions in it."""
-        public = [run for run in self.runs if not run.is_hidden] or self.runs
+        public = [run for run in self.graded(column) if not run.is_hidden] or self.graded(column)
         found = {}
         for who in {who for run in public for who in run.team_of}:
             own = [(run, run.team_of[who]) for run in public if who in run.team_of]
@@ -258,31 +301,59 @@ class Model:
             found[who] = to_hundredths(Fraction(sum(best), min(BEST_RUNS, len(public)))), sanctions
         return found
 
-    def values(self):
-        return {who: value for who, (value, _) in self.results().items()}
+    def values(self, column):
+        return {who: value for who, (value, _) in self.results(column).items()}
 
-    @property
-    def is_provisional(self):
-        return self.next_event() is not None or any(run.is_hidden for run in self.runs)
+    def is_provisional(self, column):
+        is_open = any(run.is_hidden or run.gets_late_code for run in self.graded(column))
+        return is_open or column in self.open_columns()
 
-    def release_league(self):
-        """Return the grades that students see afterwards. Only a final result can be kept."""
-        values, grade = {}, self.league.apply
-        for who, (value, sanctions) in self.results().items():
-            old = self.final_results.get(who)
+    def release_league(self, column):
+        """Return the grades that students see afterwards, and the students whose grade is kept.
+
+        Only a final result can be kept. A student who has left has the result that they last saw.
+        """
+        results, grade, kept = self.results(column), column.overrides.apply, set()
+        has_left = column.released.keys() - self.enrolled
+        for who in {*results, *column.overrides.students} - has_left:
+            value, sanctions = results.get(who, (None, None))
+            old = column.final_results.get(who)
             is_lower = old and (grade(who, value), value) < (grade(who, old[0]), old[0])
             if is_lower and not sanctions - old[1]:
+                kept |= {who} if grade(who, value) != grade(who, old[0]) else set()
                 value = old[0]
-            else:
-                self.final_results[who] = None if self.is_provisional else (value, sanctions)
-            values[who] = value
-        return self.league.grades(values)
+            elif value is not None:
+                is_final = not self.is_provisional(column)
+                column.final_results[who] = (value, sanctions) if is_final else None
+            column.released[who] = value, column.terms.most
+        found = {
+            who: grade(who, value or 0, most) for who, (value, most) in column.released.items()
+        }
+        return found, kept
 
-    def final_grades(self, finalists):
+    def allow_lowering(self, column):
+        for who in self.enrolled:
+            column.final_results.pop(who, None)
+
+    def season(self, ranks):
+        """Return the average rank of each team that can play a final. `ranks` is by run."""
+        graded = [ranks[run] for run in self.runs if run.column]
+        teams = {team for own in graded for team in own}
+        return {
+            team: Fraction(sum(own.get(team, len(teams)) for own in graded), len(graded))
+            for team in teams - self.banned
+        }
+
+    def final_grades(self, seeds):
+        """The bracket has up to four teams, and a pairing for third place."""
+        halves = [half for half in (seeds[:1] + seeds[3:], seeds[1:3]) if half]
+        finalists = sorted(map(min, halves))
+        order = finalists + sorted({*seeds} - {*finalists})
+
         def marks(team):
-            return sum(part_marks(one, finalists.index(team) + 1, None) for one in self.final_parts)
+            return sum(part_marks(one, order.index(team) + 1, None) for one in self.final_parts)
 
-        playing = {who: marks(team) for who, team in self.team_of.items() if team in finalists}
+        playing = {who: marks(team) for who, team in self.team_of.items() if team in seeds}
         return dict.fromkeys(self.enrolled, 0) | playing
 
     def disqualified_students(self):

@@ -29,17 +29,18 @@ def start_term(clock, ada, client_of, make_user, runtime_image):
 
 
 def test_every_grade_of_a_short_random_term_follows_the_rules(start_term):
-    start_term("Autumn", AUTUMN, 2, seed=0, releases=OFTEN).play_league()
+    start_term("Autumn", AUTUMN, "AA", seed=0, releases=OFTEN).play_league()
 
 
-@pytest.mark.parametrize("seed", range(1, 5))
-def test_the_same_facts_give_the_same_grades_whenever_they_are_released(start_term, seed):
+@pytest.mark.parametrize(("seed", "weeks"), [(1, "AAAA"), (2, "--AA"), (3, "AABB"), (4, "-AB-")])
+def test_neither_release_times_nor_ungraded_runs_change_a_grade(start_term, seed, weeks):
     outcomes = []
-    for releases in (OFTEN, ONLY_AT_THE_END):
+    for releases, upsets in ((OFTEN, False), (ONLY_AT_THE_END, True)):
         savepoint = transaction.savepoint()
         cache.clear_all()
-        term = start_term("Autumn", AUTUMN, 4, seed=seed, releases=releases)
+        term = start_term("Autumn", AUTUMN, weeks, seed=seed, releases=releases, upsets=upsets)
         term.play_league()
+        term.play_final_from_the_season()
         term.play_final()
         outcomes.append(term.released())
         transaction.savepoint_rollback(savepoint)
@@ -48,11 +49,11 @@ def test_the_same_facts_give_the_same_grades_whenever_they_are_released(start_te
 
 @pytest.mark.parametrize("seed", [5, 6])
 def test_final_grades_are_corrected_and_then_left_alone_by_the_next_course(start_term, seed):
-    term = start_term("Autumn", AUTUMN, 3, seed=seed, releases=OFTEN)
+    term = start_term("Autumn", AUTUMN, "AAA", seed=seed, releases=OFTEN)
     term.play_league()
     term.correct_final_grades()
     before = term.released()
-    following = start_term("Spring", SPRING, 2, term.course, seed=-seed - 100, releases=OFTEN)
+    following = start_term("Spring", SPRING, "AA", term.course, seed=-seed - 100, releases=OFTEN)
     following.play_league()
     following.play_final()
     for column in term.course.gradings.all():

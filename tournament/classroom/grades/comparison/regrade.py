@@ -61,7 +61,10 @@ def changes_maximum_of_runs(stored: Grading, fields: Mapping[str, object]) -> bo
 def effect_of(
     stored: Grading, fields: Mapping[str, object], regrade_from: date | None = date.min
 ) -> Effect:
-    """Compare the present grades with those after `schemes.save`, by default for all runs."""
+    """Compare the current students' grades with those after `schemes.save`.
+
+    By default, all runs are regraded.
+    """
     old, new = copy(stored), schemes.edited(stored, fields, regrade_from=regrade_from)
     runs = source_tournaments(new)
     old.released_runs = new.released_runs = frozenset(
@@ -70,7 +73,7 @@ def effect_of(
     grades = calculate_grades(new)
     before, after = unsaved(calculate_grades(old)), unsaved(grades)
     groups = defaultdict(list)
-    for grade in grades:
+    for grade in (one for one in grades if not one.person.has_left):
         was, now = before.get(grade.person_id), after[grade.person_id]
         if was and (steps := tuple(steps_between(was, now))):
             team = grade.entry.team.name if grade.entry else ""
