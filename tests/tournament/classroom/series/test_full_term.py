@@ -71,7 +71,7 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
     assert [one.agent.version for one in teams[0].entries.order_by("pk")] == [1] * 10 + [2] * 52
     eves_teams = [one.team for one in eve.participations.order_by("pk")]
     assert eves_teams == [teams[1]] * 30 + [teams[59]] * 32
-    assert len(notifications_of(bob)) == len(notifications_of(eve)) == 62
+    assert (len(notifications_of(bob)), len(notifications_of(eve))) == (62, 63)  # eve was moved
 
     # Bob gets an extension for the last run. From this point on, the real master runs real agents.
     clock.move_to(utc("2027-03-28 12:00"), tick=True)

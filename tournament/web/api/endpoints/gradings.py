@@ -194,7 +194,7 @@ def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
         **_describe([grading])[0],
         "obstacle": selectors.publication_blocker(grading),
         "issues": list(map(str, selectors.team_issues(grading))),
-        "warnings": selectors.grade_warnings(grading.course_id, preview.marks)
+        "warnings": selectors.grade_warnings(grading.course_id, preview.marks, grading)
         + grading.terms.doubts,
         "unpublished_changes": None if preview.is_pending else len(preview.changes),
         "digest": None if preview.is_pending else preview.digest,
@@ -226,15 +226,14 @@ def publish_grades(
     chosen = Preview([row for one in selected for row in one.rows])
     if not body.confirm:
         _check_consequences(grading, chosen.rows)
+    warnings = selectors.grade_warnings(grading.course_id, chosen.marks, grading)
     outcome = services.publish(
         grading=grading,
         seen=preview.digest if body.digest is None else body.digest,
         actor=request.user,
         only=[one.key for one in selected] if groups or body.teams is not None else None,
     )
-    return outcome._asdict() | {
-        "warnings": selectors.grade_warnings(grading.course_id, chosen.marks)
-    }
+    return outcome._asdict() | {"warnings": warnings}
 
 
 def _create(
