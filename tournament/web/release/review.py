@@ -75,6 +75,7 @@ def review_context(
         "all_runs_url": f"?what={what}&{_ALL_RUNS}",
         "button": f"Release {_LABELS[what].lower().removesuffix(' only')}",
         "action": reverse("grades:publish", args=[grading.pk]) if grading else "",
+        "query": f"?what={what}{kept}",
         "schemes": _scheme_links(source, grading) if source and grading else [],
         "grading": None,
         "obstacle": "",
@@ -82,7 +83,6 @@ def review_context(
         "still_submitting": listed(sorted(set(extended))),
         "late_window": _late_window_note(late, runs, graded),
     }
-    context["action"] += f"?what={what}{kept}"
     return context | _grades(grading, query, posted) if grading else context
 
 
