@@ -18,7 +18,7 @@ PERSONAL = GRANTED | Q(accommodated_until__isnull=False)
 """Filter for the rows that include a team's own extra time, and not just the late window.
 
 A team has a row for the window only after it has used it. To find out whether a window is
-open, use `late_window.open_windows`.
+open, use `late_code.py`.
 """
 
 
