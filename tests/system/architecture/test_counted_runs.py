@@ -13,7 +13,9 @@ NAME_THE_DAYS = {
     GRADED_RUNS,
     "classroom/grades/models.py",
     "classroom/grades/scheme_texts/description.py",
+    "classroom/grades/schemes.py",
     "classroom/term_plan/columns.py",
+    "web/grades/scheme_views.py",
 }
 NAME_A_SCHEDULES_DAYS = {
     "classroom/series/models.py",

@@ -20,7 +20,8 @@ class RunFacts(NamedTuple):
     earlier release has neither.
 
     `replaced` is the version whose results late code has replaced, or 0. `removed` has the state of
-    each removed entry of the run, separated by spaces. It is None in a grade of an earlier release.
+    each removed entry of the run, separated by spaces. `pairings` is the number that count for the
+    team. Both are None in a grade of an earlier release.
     """
 
     earned: Decimal = ZERO
@@ -35,6 +36,7 @@ class RunFacts(NamedTuple):
     marks: str = ""
     replaced: int = 0
     removed: str | None = None
+    pairings: int | None = None
 
     def value(self, most: Decimal) -> Decimal:
         """Return the run's marks out of the column's maximum. It keeps its percentage."""

@@ -139,6 +139,21 @@ def unsaved_for(source: Tournament | Series) -> Grading:
     return Grading(course=source.course, name=source.name[:60], **{field: source})
 
 
+def unsaved_after(source: Tournament | Series) -> Grading:
+    """Return `unsaved_for`, or else a further column, which continues the source's latest one.
+
+    Without that column's late penalty, the late window would become free unnoticed.
+    """
+    blank, existing = unsaved_for(source), list(source.gradings.all())
+    if not existing:
+        return blank
+    new, _ = copy_of(latest := existing[-1], source.course)
+    new.name = f"{source.name[:56]} {len(existing) + 1}"
+    new.tournament, new.series = blank.tournament, blank.series
+    new.first_day = latest.scope.day_after
+    return new
+
+
 def copyable(user: User) -> QuerySet[Grading]:
     """Return the schemes of all courses that `user` teaches, including archived courses."""
     taught = Enrolment.objects.filter(user=user, role__in=TEACHING, has_left=False)

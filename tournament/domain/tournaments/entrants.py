@@ -76,6 +76,7 @@ class Entrant:
     `other` is a submission that the team might expect to play instead, and `reason` explains why it
     does not. `has_entered` is set if `agent` is the team's entry in a started tournament.
     `must_qualify` is set until a knockout that takes only the best teams has started.
+    `takes_uploads` is set while new code would replace the entry without being chosen.
     """
 
     team: Team
@@ -84,6 +85,7 @@ class Entrant:
     reason: NotPlayingReason | None = None
     has_entered: bool = False
     must_qualify: bool = False
+    takes_uploads: bool = False
 
     @property
     def expected(self) -> Agent | AgentVersion | None:
@@ -111,7 +113,9 @@ class Entrant:
     def status_text(self) -> str:
         """A text such as "v3 will play (v4 was submitted after the deadline)"."""
         plays = f"v{self.agent.version} will play" if self.agent else "your team will not take part"
-        if self.agent and self.has_entered:
+        if self.agent and self.has_entered and self.takes_uploads:
+            plays = f"v{self.agent.version} plays unless you submit new code"
+        elif self.agent and self.has_entered:
             plays = f"your team keeps its entry, v{self.agent.version}"
         elif self.agent and self.must_qualify:
             plays = f"v{self.agent.version} plays if your team qualifies"

@@ -9,7 +9,7 @@ Columns belong to a higher layer, so `Season` finds them through Django's regist
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, timedelta
 from typing import NamedTuple
 
 from django.apps import apps
@@ -38,6 +38,12 @@ class Scope(NamedTuple):
     series: int | None = None
     first_day: date | None = None
     last_day: date | None = None
+
+    @property
+    def day_after(self) -> date | None:
+        """The first graded day of a column that follows this one, unless this one has no end."""
+        last = self.last_day or date.max
+        return None if last == date.max else last + timedelta(days=1)
 
 
 def grades(scope: Scope, run: RunKey) -> bool:

@@ -167,12 +167,18 @@ def _extra_time_options(tournament: Tournament, own: Extension, until: datetime)
     else:
         choice = None
     would_replace = kept.has_entered and playing.expected and playing.version != kept.version
-    if would_replace and needs_approval(tournament, own):
+    if (is_blocked := needs_approval(tournament, own)) and would_replace:
         declined = playing.team.agents.get(version=playing.version)
         if not is_same_code(kept, declined):
             playing = replace(kept, other=declined, reason=NotPlayingReason.PUBLIC_BRACKET)
     has_entered = kept.has_entered and playing.agent and playing.agent.version == kept.version
-    return Options(kept, replace(playing, has_entered=bool(has_entered)), choice)
+    takes_uploads = deadlines.is_open(until) and not (is_blocked or _bars_new_code(choice))
+    playing = replace(playing, has_entered=bool(has_entered), takes_uploads=takes_uploads)
+    return Options(kept, playing, choice)
+
+
+def _bars_new_code(choice: LateChoice | None) -> bool:
+    return choice is not None and choice.last_declined is None
 
 
 def _entry_of(tournament: Tournament, team: Team) -> Entrant:
@@ -247,8 +253,7 @@ class Offer(NamedTuple):
     def takes_uploads(self) -> bool:
         """True if the team's next upload or activation enters without being chosen."""
         if self.is_extra_time:
-            is_fixed = self.choice is not None and self.choice.last_declined is None
-            return not (is_fixed or self.needs_approval)
+            return not (self.needs_approval or _bars_new_code(self.choice))
         return self.choice.agent is None if self.choice else self.kept.expected is None
 
 

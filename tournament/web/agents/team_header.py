@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import NamedTuple
+
+from django.utils import timezone
 
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.tournaments.late_window import offer_to
 from tournament.domain.tournaments.team_deadlines import TeamDeadline, open_deadlines
 from tournament.pipeline.submissions.uploads import has_unfinished_check
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard, line_of
@@ -56,9 +60,16 @@ class TeamHeader:
         level = self.active.level if self.active else None
         return str(level) if level else "is active"
 
-    @property
+    @cached_property
     def next_deadline(self) -> TeamDeadline | None:
-        return next(iter(self.deadlines), None)
+        return next((one for one in self.deadlines if not self._is_optional(one)), None)
+
+    def _is_optional(self, deadline: TeamDeadline) -> bool:
+        """Return True for a late window in which the team keeps its entry."""
+        if not (deadline.is_late_window and deadline.is_overtime):
+            return False
+        offer = deadline.offer or offer_to(self.team.pk, deadline.tournament, timezone.now())
+        return offer is not None and not offer.is_extra_time and offer.playing.has_entered
 
     @property
     def line(self) -> LeaderboardLine | None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from copy import copy
+from functools import partial
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse
@@ -10,6 +12,7 @@ from django.views.decorators.http import require_POST, require_safe
 
 from tournament.classroom.disputes import services
 from tournament.classroom.disputes.selectors import disputes_of
+from tournament.classroom.grades.comparison.action_effects import effect_on_marks
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource, allowed, require
 from tournament.domain.tournaments.models import Match
@@ -17,6 +20,7 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 from tournament.web.common.tournament_lookups import get_match
+from tournament.web.tournaments.action_preview import EffectCards
 from tournament.web.tournaments.views.job import verdict_of
 
 from .forms import DisputeForm, RulingForm
@@ -79,7 +83,10 @@ def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
         data = validated_data(RulingForm(request.POST, match=match))
         if not publishes:
             preview = services.preview(match, data["ruling"])
+            change = partial(services.apply_ruling, match=copy(match), actor=request.user, **data)
+            effect = effect_on_marks(match.job.tournament, change)
             context = {
+                "preview": effect and EffectCards(effect),
                 "match": match,
                 "words": match.ruling_words(data["ruling"]),
                 "before": verdict_of(match.job),

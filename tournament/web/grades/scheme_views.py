@@ -80,7 +80,8 @@ def _grade(request: SignedInRequest, source: Tournament | Series) -> HttpRespons
         return redirect(existing)
     if not is_wanted and isinstance(source, Tournament) and source.series:
         return redirect(source.series.season_url)  # a run is graded as part of its series
-    return _add(request, schemes.unsaved_for(source))
+    start = schemes.unsaved_for if request.method == "POST" else schemes.unsaved_after
+    return _add(request, start(source))
 
 
 def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
@@ -94,6 +95,7 @@ def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
     if blank.name:
         grading.name = blank.name
     grading.tournament, grading.series = blank.tournament, blank.series
+    grading.first_day = blank.first_day
     grading.is_shown_to_students = True
     return _edit(request, grading, original=original, missing=missing)
 

@@ -103,7 +103,8 @@ class SeasonTable:
         results, extended = results_of(self._visible(shown), self.grading), self._extended()
         upcoming = next((run for run in self.runs if run.is_upcoming), None)
         marks = (one.marks for own in results.values() for one in own.values() if one.marks)
-        has_decimals, notes = any(one % 1 for one in marks), self._grading_notes(shown)
+        has_decimals = self.totals.has_decimals or any(one % 1 for one in marks)
+        notes = self._grading_notes(shown)
         return [
             Column(
                 run,
@@ -141,7 +142,7 @@ class SeasonTable:
             OwnMarks(
                 grade.grading.name if len(self.own_grades) > 1 else "Your marks",
                 _own_marks(grade, self._run_keys),
-                "Excused" if grade.is_excused else str(grade.value),
+                "Excused" if grade.is_excused else _own_text(grade, grade.value),
                 grade.is_provisional,
             )
             for grade in self.own_grades
@@ -266,6 +267,8 @@ class SeasonTable:
                 cell = Cell(NONE if run in line.counted else "")
             url = "" if line.person else prefix and prefix + path
             cells.append((cell, url, _css_class(run, line.counted, line.marks)))
+        if self.columns and (grade := line.total.grade) is not None:
+            line = line._replace(total=line.total._replace(text=self.columns[0].marks_text(grade)))
         return Row(team, cells, line, is_own and line.person is None)
 
 
@@ -278,14 +281,17 @@ def _css_class(run: int, counted: Collection[int], played: Collection[int]) -> s
     return "counts-in" if run in counted else "is-dropped" if run in played else ""
 
 
+def _own_text(grade: Grade, marks: Decimal) -> str:
+    values = (grade.value, *map(Decimal, (grade.run_marks or {}).values()))
+    return marks_text(marks, has_decimals=any(one % 1 for one in values))
+
+
 def _own_marks(grade: Grade, runs: list[int]) -> list[tuple[str, str]]:
     """Grades of earlier releases lack the marks by run, or the runs that count."""
     basis = Basis.loads(grade.basis) if grade.basis else Basis({}, 1)
     played = basis.played(grade.most)
     counted, known = basis.counted(played), {}
-    if grade.run_marks is not None:
-        marks = {int(run): Decimal(value) for run, value in grade.run_marks.items()}
-        has_decimals = any(one % 1 for one in marks.values())
-        for run in grade.runs or ():
-            known[run] = marks_text(marks[run], has_decimals=has_decimals) if run in marks else NONE
+    if (marks := grade.run_marks) is not None:
+        for run in set(runs).intersection(grade.runs or ()):
+            known[run] = _own_text(grade, Decimal(marks[str(run)])) if str(run) in marks else NONE
     return [(known.get(run, ""), _css_class(run, counted, played)) for run in runs]

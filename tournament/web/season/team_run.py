@@ -25,6 +25,7 @@ from tournament.domain.agents.active_version import active_versions
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.graded_runs import Season
 from tournament.domain.tournaments.late_rate import in_columns
 from tournament.domain.tournaments.models import (
     Entry,
@@ -76,6 +77,7 @@ class TeamRun:
             f"forfeited {result.forfeits} of {result.matches} matches": result.forfeits,
             replacement: replacement,
             f"{counted(result.days_late, 'day')} late": result.days_late and knows_lateness,
+            "not graded": not (self.marks or Season.load(run.series.pk).counts(run.key)),
             "results are hidden from students": run.started.withholds,
         }
         return " · ".join(text for text, applies in parts.items() if applies)

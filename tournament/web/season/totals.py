@@ -36,6 +36,7 @@ class Total(NamedTuple):
     text: str = NONE
     change: str = ""
     note: str = ""
+    grade: Decimal | None = None
 
 
 class Line(NamedTuple):
@@ -51,7 +52,7 @@ class Line(NamedTuple):
 class RankTotals:
     """`order` is lower for a better team."""
 
-    heading, note = "Average", "rank"
+    heading, note, has_decimals = "Average", "rank", False
 
     def __init__(self, counted: Sequence[Tournament]) -> None:
         self.order = {team: float(rank) for team, rank in average_ranks(counted).items()}
@@ -88,6 +89,8 @@ class GradeTotals:
             for team, people in self._members.items()
         }
         self.rule = COUNTED_RULE if self.order else ""
+        people = chain(*self._members.values())
+        self.has_decimals = any(self._latest(one).value % 1 for one in people)
 
     def lines(self, teams: Collection[int]) -> dict[int, list[Line]]:
         """Return each team's line, followed by those of the members who have another grade.
@@ -145,7 +148,7 @@ class GradeTotals:
         if new is not old and new.most == old.most and not old.is_excused:
             change = "up" if new.value > old.value else "down"
         note = "override" if new.is_overridden else "kept" if old.is_kept else ""
-        return Total(f"{new.value:.2f}", change, note)
+        return Total(f"{new.value:.2f}", change, note, new.value)
 
 
 def _entries_of(basis: Basis) -> set[int]:

@@ -35,6 +35,11 @@ def test_a_series_column_grades_its_runs_between_two_days(first, last, expected)
     assert not any(grades(scope, run) for run in (RunKey(CUP, OTHER, day(2)), RunKey(CUP)))
 
 
+def test_a_following_column_starts_on_the_day_after_the_last_graded_day():
+    ends = (day(2), None, date.max)
+    assert [Scope(None, LEAGUE, None, end).day_after for end in ends] == [day(3), None, None]
+
+
 def test_a_tournaments_column_grades_only_that_tournament_on_any_day():
     scope = Scope(CUP, None, day(5), day(6))
     runs = RunKey(CUP), RunKey(CUP, LEAGUE, day(1)), RunKey(CUP + 1, LEAGUE, day(5)), RunKey()

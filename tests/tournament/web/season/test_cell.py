@@ -105,7 +105,8 @@ def test_removing_a_team_from_one_run_returns_to_its_cell(league, eves_team):
     run, url = league.play(DAYS[0]), league.cell_url(DAYS[0], eves_team)
     page = lxml.html.fromstring(league.staff.get(url).text)
     [action] = page.xpath("//*[@id='entry']//form/@action")
-    assert league.staff.post(action, {"state": "disqualified", "runs": "one"}).url == url
+    asked = league.staff.post(action, {"state": "disqualified", "runs": "one"})
+    assert league.staff.post(action, form_with(asked, "effect")).url == url
     assert not run.entries.get(team=eves_team).is_active
     assert league.table()["Early Birds"][0] == "0 disqualified"
 

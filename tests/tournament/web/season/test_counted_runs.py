@@ -50,7 +50,7 @@ def test_every_students_grade_is_the_average_of_a_rows_highlighted_marks(
         for team in rivals:
             for grade in league.grading.grades.filter(person__user__in=team.members.all()):
                 name = str(grade.person)
-                assert shown.get(name, shown[team.name])[1] == str(grade.value)
+                assert Decimal(shown.get(name, shown[team.name])[1]) == grade.value
                 assert name not in shown or shown[name][1] != shown[team.name][1]
 
 
@@ -58,7 +58,8 @@ def test_a_student_sees_which_of_their_released_marks_count(league, client_of, e
     for day, upset in zip(DAYS, (True, False, False, True), strict=True):
         league.play(day, upset=upset)
         league.release()
-    assert counted(client_of(eve), league)["Your marks"] == (["100", "20", "100"], "73.33 grade")
+    own = counted(client_of(eve), league)["Your marks"]
+    assert own == (["100.00", "20.00", "100.00"], "73.33 grade")
     assert counted(client_of(eve), league)["Night Owls"][0] == []
 
 
@@ -66,7 +67,7 @@ def test_a_hidden_run_does_not_count_yet(league):
     league.play(DAYS[0])
     league.release()
     league.play(DAYS[1], upset=True)
-    assert counted(league.staff, league)["Early Birds"] == (["20"], "20.00")
+    assert counted(league.staff, league)["Early Birds"] == (["20"], "20")
     assert "Released." not in league.staff.get(league.url).text
 
 
@@ -78,7 +79,7 @@ def test_a_student_with_an_override_is_named_for_staff_only(
     override(league.staff, league.grading, ann, 55)
     league.release()
     shown = counted(league.staff, league)
-    assert (shown["Night Owls"][1], shown["ann"][1]) == ("100.00", "55.00 override")
+    assert (shown["Night Owls"][1], shown["ann"][1]) == ("100", "55 override")
     assert "ann" not in counted(anonymous, league)
 
 

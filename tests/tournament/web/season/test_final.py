@@ -69,7 +69,10 @@ def test_staying_away_never_helps(league, teams, course, seed):
         others = rng.sample([team for team in teams if team != absent], rng.randint(2, 3))
         play(league, [*others, absent])
         play(other, others if week else [*others, absent])
-    assert average_ranks(other.nights.all())[absent.pk] >= average_ranks(league.nights.all())[absent.pk]
+    assert (
+        average_ranks(other.nights.all())[absent.pk]
+        >= average_ranks(league.nights.all())[absent.pk]
+    )
 
 
 def test_the_season_must_be_public_and_finished(league, teams):

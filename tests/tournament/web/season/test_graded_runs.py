@@ -9,12 +9,14 @@ from tests.tournament.classroom.grades.publishing import confirm_release, overri
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tests.tournament.simulated_term import DAY, HOUR, play_to_completion, update_ratings
-from tests.tournament.web.season.league import DAYS, submit
+from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.season.test_next_step import NOTHING, steps
+from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom import release as releases
 from tournament.classroom.courses import members
 from tournament.classroom.grades import calculated, released, schemes
 from tournament.classroom.grades.comparison.preview import Preview
+from tournament.classroom.grades.comparison.regrade import effect_of
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.series import removals
 from tournament.classroom.teams import assignment
@@ -26,6 +28,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.planning import accommodations
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.seeding import seed_teams
+from tournament.pipeline.submissions import late_choices
 
 
 def confirm(league, url):
@@ -56,6 +59,7 @@ def test_an_ungraded_week_is_released_without_grades(league):
     assert (hidden_days(league), values(league.grading), steps(league)) == ([], {}, NOTHING)
     assert "Not graded" in league.table()["Team"][0]
     assert "Not graded" not in league.table()["Team"][1]
+    assert "not graded" in league.staff.get(league.cell_url(DAYS[0], Team.objects.first())).text
 
 
 def test_a_form_that_asks_for_grades_that_do_not_exist_still_releases_the_results(league, ada):
@@ -267,4 +271,40 @@ def test_the_season_marks_dropped_runs_and_teams_without_a_grade_of_their_own(
     assert [one.text_content().strip() for one in page.find_class("is-dropped")] == ["20", "20"]
     table = league.table()
     assert "no members" in table["Early Birds"][-1]
-    assert (bool(table["Fresh start"][-1]), table["eve"][-1]) == (True, "100.00")
+    assert (bool(table["Fresh start"][-1]), table["eve"][-1]) == (True, "100")
+
+
+def test_another_column_continues_the_leagues_with_its_late_penalty(clock, rivals, staff):
+    league = League(clock, staff, late_hours=48, **{"marks-late_penalty": 10, "marks-best_runs": 2})
+    schemes.save(grading=league.grading, last_day=DAYS[1])
+    url = f"{league.base}grades/?add"
+    assert staff.post(url, form_with(staff.get(url), "best_runs")).status_code == 302
+    first, second = league.series.gradings.all()
+    assert (second.terms, second.name != first.name) == (first.terms, True)
+    assert [second.covers(day) for day in DAYS] == [False, False, True, True]
+
+
+def test_a_regrade_says_that_it_skips_a_student_who_has_left(league, course, ada, vic, bobs_team):
+    assignment.move(course=course, user=vic, to=bobs_team)
+    league.play(DAYS[0])
+    league.release()
+    fields = {"parts": [{"measure": "participation", "marks": 50}]}
+    assert effect_of(league.grading, fields).warnings == []
+    members.remove(person=vic.enrolments.get(), by=ada)
+    effect = effect_of(league.grading, fields)
+    assert ([row.students for row in effect.rows], len(effect.warnings)) == ([["bob"], ["eve"]], 1)
+
+
+def test_my_team_says_that_an_entry_is_kept_only_if_an_upload_leaves_it(
+    clock, rivals, staff, client_of, bob, eve
+):
+    league = League(clock, staff, late_hours=48)
+    league.give(DAYS[0], rivals[0], hours=24)
+    run = league.play(DAYS[0])
+    for page in ("/my-team/", "/my-team/submissions/"):
+        assert "late since" not in client_of(eve).get(page).text
+    assert "keeps its entry" in client_of(eve).get("/my-team/").text
+    assert "keeps its entry" not in client_of(bob).get("/my-team/").text
+    assert "keep their submissions" not in staff.get(f"/teams/{rivals[0].slug}/upload/").text
+    late_choices.withdraw(team=rivals[0], slug=run.slug, user=bob)
+    assert "keeps its entry" in client_of(bob).get("/my-team/").text

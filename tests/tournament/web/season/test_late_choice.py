@@ -58,8 +58,10 @@ def test_the_box_chooses_the_window_and_staff_can_restore_the_entry(league, bob,
     assert all(fact in cell for fact in ("Restore v1", "v2 replaced v1", "1st", "100 of 100"))
     number = league.run.entries.get(team=rivals[0]).number
     url = f"{league.run.get_absolute_url()}entries/{number}/restore/"
-    for version in ("", "x", "7", "1"):
+    for version in ("", "x", "7"):
         assert league.staff.post(url, {"version": version}).status_code == 302
+    asked = league.staff.post(url, {"version": "1"})
+    assert league.staff.post(url, form_with(asked, "effect")).status_code == 302
     assert league.table()[OWLS][0] == "100"
     assert "v1" in notifications_of(bob)[-1]
     assert "30 of 100" in league.staff.get(league.cell_url(DAYS[0], rivals[0])).text

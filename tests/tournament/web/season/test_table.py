@@ -33,10 +33,10 @@ def test_staff_see_marks_crashes_and_the_grade_so_far(league, bobs_team):
     league.play(DAYS[1], crashes=[bobs_team])
     table = league.table()
     assert table["Team"] == ["29 Oct", "5 Nov Hidden", "12 Nov Next", "19 Nov", "Grade so far"]
-    assert table[OWLS] == ["100", "20 crashed", "·", "·", "100.00"]
+    assert table[OWLS] == ["100", "20 crashed", "·", "·", "100"]
     league.release("results")
     table = league.table()
-    assert (table[OWLS][-1], table[BIRDS][-1]) == ("60.00", "60.00")
+    assert (table[OWLS][-1], table[BIRDS][-1]) == ("60", "60")
     assert "Goes down" in league.staff.get(league.url).text
     assert league.table(query="?column=ranks")[OWLS] == ["1st", "2nd crashed", "·", "·", "1.5"]
 
@@ -52,9 +52,9 @@ def test_a_student_sees_ranks_and_only_their_own_released_marks(league, client_o
     league.release("grades")
     league.play(DAYS[1], upset=True)
     league.release("results")
-    assert league.table(student)["Your marks"] == ["20", "", "", "", "20.00 grade so far"]
+    assert league.table(student)["Your marks"] == ["20", "", "", "", "20 grade so far"]
     league.release("grades")
-    assert league.table(student)["Your marks"] == ["20", "100", "", "", "60.00 grade so far"]
+    assert league.table(student)["Your marks"] == ["20", "100", "", "", "60 grade so far"]
 
 
 def test_a_students_marks_change_only_with_a_release(league, client_of, eve, ada):
@@ -64,7 +64,7 @@ def test_a_students_marks_change_only_with_a_release(league, client_of, eve, ada
     assert league.table()[BIRDS][0] == "7"
     assert league.table(client_of(eve))["Your marks"][0] == "20"
     Grade.objects.update(run_marks=None)  # as an earlier release stored it
-    assert league.table(client_of(eve))["Your marks"] == ["", "", "", "", "20.00 grade so far"]
+    assert league.table(client_of(eve))["Your marks"] == ["", "", "", "", "20 grade so far"]
     controls.set_visibility(tournament=run, actor=ada, shown_until=run.started_at - DAY)
     assert "Your marks" not in league.table(client_of(eve))
 
@@ -75,7 +75,7 @@ def test_a_student_who_changes_team_keeps_their_own_marks(league, client_of, eve
     league.release()
     assert league.table(client_of(eve))["Your marks"][0] == "20"
     table = league.table()
-    assert (table[OWLS][::4], table["eve"][::4]) == (["100", "100.00"], ["20", "20.00"])
+    assert (table[OWLS][::4], table["eve"][::4]) == (["100", "100"], ["20", "20"])
 
 
 def test_lateness_and_extra_time_are_private_to_the_team(league, client_of, bob, eve, eves_team):
@@ -116,7 +116,7 @@ def test_only_staff_see_which_teams_were_selected(league, rivals, client_of, bob
 def test_an_override_is_part_of_the_grade(league, eve):
     league.play(DAYS[0])
     override(league.staff, league.grading, eve, 33)
-    assert league.table()[BIRDS] == ["20", "·", "·", "·", "33.00 override"]
+    assert league.table()[BIRDS] == ["20", "·", "·", "·", "33 override"]
 
 
 def test_outdated_grades_are_not_shown(league):

@@ -92,7 +92,7 @@ def test_a_student_never_gets_marks_that_changed_after_the_release(
     entry = Entry.objects.get(team=eves_team, tournament__night=DAYS[0])
     controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
     upgrade(release)
-    assert counted(client_of(eve), league)["Your marks"] == (marks, "60.00 grade so far")
+    assert counted(client_of(eve), league)["Your marks"] == (marks, "60 grade so far")
 
 
 @pytest.mark.parametrize(("before", "after"), [(2, 3), (3, 1), (1, 2)])

@@ -86,6 +86,9 @@ def effect_of(
     warnings = missing_baselines.warnings(new)
     if rows and rows[0].gain < 0 and stored.grades.filter(is_provisional=False).exists():
         warnings.append(FINAL_GRADES_KEPT)
+    left = [one.person_id for one in grades if one.person.has_left and one.person_id in before]
+    if any(before[person].value != after[person].value for person in left):
+        warnings.append("Students who have left the course keep their released grades.")
     regraded = [run for run in runs if old.terms_of(run.pk) != new.terms_of(run.pk)]
     if live := [run.name for run in regraded if run.is_live and new.series_id]:
         warnings.append(f"Also regraded, but still being played: {listed(live)}.")

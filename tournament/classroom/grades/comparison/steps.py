@@ -127,17 +127,28 @@ def _causes(was: RunFacts, now: RunFacts) -> str:
         return UNKNOWN.lower()
     if was.state != EntryState.ACTIVE:
         return "team reinstated"
-    found = ["regraded with other marks"] if was.marks != now.marks else []
+    found = [_changed_marks(was, now)] if was.marks != now.marks else []
     removals = _removals(was, now)
     if was.version != now.version:
         found += [f"v{now.version} replaced v{was.version}", *removals]
     elif removals:
         found += removals
     elif was.results != now.results:
-        found.append("results changed")
+        found.append(_changed_results(was, now))
     elif was.rank != now.rank:
         found.append(f"{ordinal(now.rank)} instead of {ordinal(was.rank)}")
     return ", and ".join(found) or "other results changed"
+
+
+def _changed_marks(was: RunFacts, now: RunFacts) -> str:
+    return "same marks, new maximum" if was.earned == now.earned else "regraded with other marks"
+
+
+def _changed_results(was: RunFacts, now: RunFacts) -> str:
+    if was.pairings is None or now.pairings is None or was.pairings == now.pairings:
+        return "results changed"
+    number = counted(abs(now.pairings - was.pairings), "pairing")
+    return f"{number} {'annulled' if now.pairings < was.pairings else 'added or restored'}"
 
 
 def _removals(was: RunFacts, now: RunFacts) -> list[str]:

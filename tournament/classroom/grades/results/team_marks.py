@@ -135,6 +135,7 @@ def _facts(line: StandingsLine, terms: Terms, earned: Decimal, deducted: Decimal
         rank=line.rank or 0,
         results=repr_digest(line.tally.numbers)[:8],
         marks=terms.marks_digest,
+        pairings=line.tally.jobs,
     )
 
 

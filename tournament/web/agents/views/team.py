@@ -173,7 +173,7 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
     is_inactive = latest != playing
     deadlines = deadlines_for(team, latest)
     statements = Statements(team, [one.offer for one in deadlines if one.offer])
-    upcoming = [one for one in deadlines if one.is_open and not _is_optional(one)]
+    upcoming = [one for one in deadlines if one.is_open]
     offers = statements.for_activation(passed_over) if passed_over else []
     newest_card = NewestCard(latest, playing, passed_over, offers) if latest else None
     return {
@@ -191,12 +191,6 @@ def status_context(team: Team, lines: list[LeaderboardLine]) -> dict[str, Any]:
         "deadlines_card": _deadlines_card(deadlines, latest, statements) if deadlines else None,
         "statements": statements,
     }
-
-
-def _is_optional(deadline: TeamDeadline) -> bool:
-    """Return True for a late window in which the team keeps its entry."""
-    offer = deadline.offer
-    return offer is not None and not offer.is_extra_time and offer.playing.has_entered
 
 
 def _deadlines_card(

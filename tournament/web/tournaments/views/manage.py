@@ -1,7 +1,7 @@
 """Instructors' views for controlling a tournament and correcting its results.
 
-Every action is a POST request that ends with a flash message and a redirect. Removing or
-reinstating a team first asks for confirmation if it changes other teams' marks.
+Every action is a POST request that ends with a flash message and a redirect. One that would
+change teams' marks first asks for confirmation.
 """
 
 from __future__ import annotations
@@ -12,11 +12,10 @@ from typing import Any
 
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import redirect, render
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from tournament.classroom.grades.comparison.removal import effect_on_others
 from tournament.classroom.grades.disqualifications import surviving_overrides
 from tournament.classroom.grades.scheme_texts.missing_baselines import removal_warning
 from tournament.classroom.series import removals
@@ -33,10 +32,15 @@ from tournament.pipeline.reassignment import CannotReassign, reassign
 from tournament.web.common.access import requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
+from tournament.web.tournaments.action_preview import Question, confirmation_page
 from tournament.web.tournaments.forms import RemoveEntryForm
-from tournament.web.tournaments.removal_preview import RemovalPreview
 
 ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
+_VERBS = {
+    EntryState.ACTIVE: "Reinstate",
+    EntryState.WITHDRAWN: "Withdraw",
+    EntryState.DISQUALIFIED: "Disqualify",
+}
 
 
 @require_POST
@@ -96,8 +100,8 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     where = "all runs" if in_all_runs else "the tournament"
     reason = form.cleaned_data["reason"]
     change = partial(remove, entry=entry, state=state, reason=reason, actor=_actor(request))
-    if preview := _preview(request, entry, state, change, all_runs=in_all_runs):
-        return preview
+    if page := _confirm_state(request, entry, state, change, all_runs=in_all_runs):
+        return page
 
     def act() -> None:
         change()
@@ -119,12 +123,14 @@ def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     entry = _entry(tournament, number)
     undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
     change = partial(undo, entry=entry, actor=_actor(request))
-    preview = _preview(request, entry, EntryState.ACTIVE, change, all_runs=entry.is_out_of_series)
+    page = _confirm_state(
+        request, entry, EntryState.ACTIVE, change, all_runs=entry.is_out_of_series
+    )
     done = f"{entry.team.name} was reinstated."
-    return preview or _run_action(request, _entry_page(entry), change, done)
+    return page or _run_action(request, _entry_page(entry), change, done)
 
 
-def _preview(
+def _confirm_state(
     request: HttpRequest,
     entry: Entry,
     state: EntryState,
@@ -132,18 +138,11 @@ def _preview(
     *,
     all_runs: bool,
 ) -> HttpResponse | None:
-    """Return the page to confirm, unless the change affects no other team or is confirmed."""
-    try:
-        effect = effect_on_others(entry, change, all_runs=all_runs)
-    except ACTION_ERRORS as error:
-        messages.error(request, str(error))
-        return redirect(_entry_page(entry))
-    if effect is None or effect.digest == request.POST.get("effect"):
-        return None
-    posted = {name: request.POST.get(name, "") for name in RemoveEntryForm.base_fields}
-    preview = RemovalPreview(entry, state, all_runs, effect, posted)
-    context = {"preview": preview, "back": _entry_page(entry)}
-    return render(request, "tournaments/removal_preview.html", context)
+    run, verb, is_removal = entry.tournament, _VERBS[state], state != EntryState.ACTIVE
+    where = f"all runs of {run.series}" if all_runs else run.name
+    title = f"{verb} {entry.team.name} {'from' if is_removal else 'in'} {where}?"
+    question = Question(title, f"{verb} team", _entry_page(entry), is_removal)
+    return confirmation_page(request, question, run, change, own=entry.team, all_runs=all_runs)
 
 
 @require_POST
@@ -151,9 +150,15 @@ def _preview(
 def restore_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     entry, text = _entry(get_tournament(request, slug), number), request.POST.get("version", "")
     version = int(text) if text.isdecimal() and len(text) < 10 else 0
+    change = partial(late_entry.restore, entry=entry, version=version, actor=_actor(request))
+    run, label = entry.tournament, f"Restore v{version}"
+    question = Question(f"{label} of {entry.team.name}?", label, _entry_page(entry))
+    own = entry.team if run.series_id else None  # a run's cell has shown the team's own marks
+    if page := confirmation_page(request, question, run, change, own=own):
+        return page
     with flash_result(request, f"{entry.team.name} has v{version} and its results again."):
-        late_entry.restore(entry=entry, version=version, actor=_actor(request))
-    return redirect(_entry_page(entry))
+        change()
+    return redirect(question.back)
 
 
 @require_POST
@@ -177,24 +182,20 @@ def annul_job(request: HttpRequest, pk: int) -> HttpResponse:
     if job.state == JobState.DONE and not reason:
         messages.error(request, "Enter a reason for annulling the pairing. Both teams will see it.")
         return redirect(job)
-    return _run_action(
-        request,
-        job,
-        lambda: controls.annul_job(job=job, actor=_actor(request), reason=reason),
-        "Pairing annulled.",
-    )
+    change = partial(controls.annul_job, job=job, actor=_actor(request), reason=reason)
+    question = Question("Annul the pairing?", "Annul pairing", job.get_absolute_url(), True)
+    page = confirmation_page(request, question, job.tournament, change)
+    return page or _run_action(request, job, change, "Pairing annulled.")
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def restore_job(request: HttpRequest, pk: int) -> HttpResponse:
     job = _job(pk)
-    return _run_action(
-        request,
-        job,
-        lambda: controls.restore_job(job=job, actor=_actor(request)),
-        "Pairing restored.",
-    )
+    change = partial(controls.restore_job, job=job, actor=_actor(request))
+    question = Question("Count the pairing again?", "Restore pairing", job.get_absolute_url())
+    page = confirmation_page(request, question, job.tournament, change)
+    return page or _run_action(request, job, change, "Pairing restored.")
 
 
 def _run_action(

@@ -1,13 +1,14 @@
-"""Removing or reinstating a team first shows what that does to the other teams' marks."""
+"""An action that changes results first shows what that does to the teams' marks."""
 
 from decimal import Decimal
 
 import pytest
+from django.urls import reverse
 
 from tests.tournament.factories import make_teams
 from tests.tournament.simulated_term import DAY, notifications_of
 from tests.tournament.web.api.clients import API, api_client
-from tests.tournament.web.season.league import DAYS, League
+from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import schemes, selectors, services
 from tournament.domain.tournaments.models import AuditEvent, Entry
@@ -37,6 +38,11 @@ def league(clock, client_of, ada, last):
 def url_of(team, action="out"):
     entry = team.entries.earliest("pk")
     return f"/tournaments/{entry.tournament.slug}/entries/{entry.number}/{action}/"
+
+
+def pairing_with_the_birds(team):
+    jobs = jobs_of(team.entries.get())
+    return next(job for job in jobs if BIRDS in (job.first.team.name, job.second.team.name))
 
 
 def changes(page):
@@ -103,6 +109,40 @@ def test_a_reinstatement_that_adds_pairings_says_so(league, last):
     asked = league.staff.post(url_of(last, "in"))
     assert asked.context["preview"].effect.reopened == [last.entries.get().tournament.name]
     assert last.entries.get().tournament.state == "finished"
+
+
+def test_annulling_and_restoring_a_pairing_are_previewed(league, last):
+    job = pairing_with_the_birds(last)
+    for action, before, after in (("drop", 60, 30), ("count", 30, 60)):
+        url = f"/jobs/{job.pk}/{action}/"
+        asked = league.staff.post(url, {"reason": "Wrong layout"})
+        assert (changes(asked)[BIRDS], league.table()[BIRDS][0]) == ([(before, after)], str(before))
+        assert league.staff.post(url, form_with(asked, "effect")).status_code == 302
+        assert league.table()[BIRDS][0] == str(after)
+
+
+def test_the_preview_of_a_ruling_has_the_marks(league, last):
+    """The Birds won 3 to 0, so only the second ruling changes the pairing's winner."""
+    previews = []
+    for match in pairing_with_the_birds(last).matches.filter(number__lte=2):
+        url = reverse("contests:ruling", args=[match.pk])
+        ruling = "red" if match.red.team == last else "blue"
+        previews.append(league.staff.post(url, {"ruling": ruling, "reason": "Wrong layout"}))
+        assert league.table()[BIRDS][0] == "60"
+        league.staff.post(url, form_with(previews[-1], "ruling") | {"publish": ""})
+    assert previews[0].context["preview"] is None
+    assert (changes(previews[1])[BIRDS], league.table()[BIRDS][0]) == ([(60, 20)], "20")
+
+
+def test_restoring_an_entry_previews_the_other_teams_marks(league, rivals):
+    league.give(DAYS[0], rivals[0], hours=24)
+    submit(rivals[0])
+    league.play(DAYS[0], 2 * DAY, upset=True)
+    url, before = url_of(rivals[0], "restore"), Decimal(league.table()[BIRDS][0])
+    asked = league.staff.post(url, {"version": 1})
+    league.staff.post(url, form_with(asked, "effect"))
+    assert changes(asked)[BIRDS] == [(before, Decimal(league.table()[BIRDS][0]))]
+    assert rivals[0].entries.earliest("pk").agent.version == 1
 
 
 def test_an_impossible_change_is_refused_without_a_preview(league, last):

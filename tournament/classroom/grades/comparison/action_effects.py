@@ -1,4 +1,4 @@
-"""The effect of removing or reinstating a team on the other teams' marks, before it is done.
+"""The effect on teams' marks of an action that changes results, such as a disqualification.
 
 The effect is found by making the change and rolling it back, so it equals what then happens.
 """
@@ -22,7 +22,7 @@ from tournament.core.database.locks import lock_rows
 from tournament.core.digests import repr_digest
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.lateness import days_late
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 from . import unreleased
@@ -39,7 +39,7 @@ class RunChange(NamedTuple):
 
 
 class ColumnEffect(NamedTuple):
-    """`teams` has the other teams' names and changes, starting with the largest fall.
+    """`teams` has the teams' names and changes, starting with the largest fall.
 
     `kept` names the teams whose released final grade would not go down with their marks.
     """
@@ -61,13 +61,14 @@ class Effect(NamedTuple):
         return repr_digest(self)
 
 
-def effect_on_others(entry: Entry, act: Callable[[], object], *, all_runs: bool) -> Effect | None:
-    """Return what `act` would do to the other teams, or None if it leaves their marks alone.
+def effect_on_marks(
+    run: Tournament, act: Callable[[], object], *, own: Team | None = None, all_runs: bool = False
+) -> Effect | None:
+    """Return what `act` would do to the teams other than `own`, or None if their marks stay.
 
     Only finished tournaments are compared, because the others give no settled marks yet. Hidden
     results count. An error of `act` is raised, and nothing is saved in any case.
     """
-    run = entry.tournament
     touched = Tournament.objects.filter(Q(series=run.series_id) if all_runs else Q(pk=run.pk))
     finished = set(touched.filter(state=TournamentState.FINISHED).values_list("pk", flat=True))
     columns = Grading.objects.filter(course=run.course_id, manual_maximum=None)
@@ -79,7 +80,7 @@ def effect_on_others(entry: Entry, act: Callable[[], object], *, all_runs: bool)
         lock_rows(touched)
         act()
         fresh = columns.filter(pk__in=[one.pk for one in before]).select_related("tournament")
-        found = [_compare(one, graded[one], before[one], entry.team) for one in fresh]
+        found = [_compare(one, graded[one], before[one], own) for one in fresh]
         live = touched.filter(pk__in=set().union(*graded.values()))
         reopened = [one.name for one in live.order_by("night") if one.is_live]
         transaction.set_rollback(True)
@@ -109,7 +110,9 @@ def _marks(column: Grading, runs: Collection[int]) -> _Marks:
     }
 
 
-def _compare(column: Grading, runs: Collection[int], before: _Marks, own: Team) -> ColumnEffect:
+def _compare(
+    column: Grading, runs: Collection[int], before: _Marks, own: Team | None
+) -> ColumnEffect:
     changes = defaultdict(list)
     for (team, day), after in _marks(column, runs).items():
         if team != own and (was := before.get((team, day), after)) != after:
@@ -120,8 +123,8 @@ def _compare(column: Grading, runs: Collection[int], before: _Marks, own: Team) 
     return ColumnEffect(column.name, column.most, teams, kept)
 
 
-def _kept(column: Grading, teams: set[Team]) -> list[str]:
+def _kept(column: Grading, teams: set[Team | None]) -> list[str]:
     if not column.grades.filter(is_provisional=False).exists():
         return []
     rows = unreleased.rows(column, calculate_grades(column))
-    return sorted({str(row.team) for row in rows if row.is_kept and row.team in teams})
+    return sorted({str(row.team) for row in rows if row.is_kept and row.team and row.team in teams})
