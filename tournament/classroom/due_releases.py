@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping
+from functools import cached_property
 from typing import NamedTuple
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.selectors import publication_blocker
-from tournament.classroom.release import Offer, with_late_code
+from tournament.classroom.release import Offer
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.graded_runs import graded_by_outer_column
+from tournament.domain.tournaments.graded_runs import RunKey, grades
+from tournament.domain.tournaments.late_code import LateCode, late_code_in, prechecked
 from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import withholding
@@ -32,42 +34,57 @@ class Due(NamedTuple):
         return publication_blocker(self.column) if self.column and not self.can_wait else ""
 
 
-def unsettled(course: Course) -> list[Tournament]:
+def unsettled(course: Course) -> dict[Tournament, LateCode]:
     """Return the tournaments that are still to be played, are hidden, or can get late code."""
-    found = with_late_code(course.tournaments.exclude(state=TournamentState.CANCELLED))
-    is_unsettled = ~Q(state=TournamentState.FINISHED) | withholding() | Q(gets_late_code=True)
-    return list(found.filter(is_unsettled).select_related("series").order_by("pk"))
+    found = prechecked(course.tournaments.exclude(state=TournamentState.CANCELLED))
+    found = found.filter(
+        ~Q(state=TournamentState.FINISHED) | withholding() | Q(may_get_late_code=True)
+    )
+    return {
+        run: late
+        for run, late in late_code_in(found.select_related("series").order_by("pk")).items()
+        if run.state != TournamentState.FINISHED or run.withholds or late.can_enter
+    }
 
 
-def columns_of(course: Course) -> list[Grading]:
-    """Return the course's columns, as `due` needs them."""
-    return list(with_grades(course.gradings.all()))
+class ColumnStates:
+    """Columns of one course. Its finished tournaments are loaded only if an answer needs them."""
+
+    def __init__(self, columns: QuerySet[Grading]) -> None:
+        has_entries = Exists(Override.objects.filter(grading=OuterRef("pk")))
+        self.columns: list[Grading] = list(columns.annotate(has_entries=has_entries))
+
+    def has_grades(self, column: Grading) -> bool:
+        """Return False while a first release would have nothing to store."""
+        has_entries: bool = vars(column)["has_entries"]
+        if column.is_manual:
+            return has_entries
+        needs_no_students = not column.series_id or column.absent_get_zero or has_entries
+        return bool(column.published_at) or any(
+            (has_students or needs_no_students) and grades(column.scope, run)
+            for run, has_students in self._finished.items()
+        )
+
+    @cached_property
+    def _finished(self) -> dict[RunKey, bool]:
+        """Whether any student took part in each finished tournament."""
+        runs = Tournament.objects.filter(
+            course=self.columns[0].course_id, state=TournamentState.FINISHED
+        )
+        has_students = Exists(Participant.objects.filter(entry__tournament=OuterRef("pk")))
+        rows = runs.order_by().values_list("pk", "series", "night", has_students)
+        return {RunKey(pk, series, day): found for pk, series, day, found in rows}
 
 
-def with_grades(columns: QuerySet[Grading]) -> QuerySet[Grading]:
-    """Add `has_grades`, which is false while a first release would have nothing to store."""
-    played = Tournament.objects.filter(graded_by_outer_column(), state=TournamentState.FINISHED)
-    has_students = Exists(Participant.objects.filter(entry__tournament=OuterRef("pk")))
-    has_entries = Exists(Override.objects.filter(grading=OuterRef("pk")))
-    needs_no_students = Q(series=None) | Q(absent_get_zero=True) | has_entries
-    has_results = Exists(played.filter(has_students)) | (needs_no_students & Exists(played))
-    is_manual = Q(manual_maximum__isnull=False)
-    is_released = Q(published_at__isnull=False, manual_maximum=None)  # saves reading the runs
-    return columns.annotate(has_grades=Q(is_released | has_results | (is_manual & has_entries)))
-
-
-def due(tournaments: Sequence[Tournament], columns: Sequence[Grading]) -> list[Due]:
+def due(tournaments: Mapping[Tournament, LateCode], states: ColumnStates) -> list[Due]:
     """`tournaments` are the `unsettled` ones."""
-    hidden: dict[object, list[Tournament]] = {}
+    hidden: dict[object, dict[Tournament, LateCode]] = {}
     for run in filter(_awaits_release, tournaments):
-        hidden.setdefault(run.series or run, []).append(run)
-    found = []
-    for runs in hidden.values():
-        offer = Offer.of(runs)
-        found.append(Due(offer.runs, can_wait=offer.is_early))
-    for column in columns:
+        hidden.setdefault(run.series or run, {})[run] = tournaments[run]
+    found = [Due(one.runs, can_wait=one.is_early) for one in map(Offer.of, hidden.values())]
+    for column in states.columns:
         runs = [one for one in tournaments if one.started_at and column.is_for(one)]
-        is_new = not (column.published_at or runs) and vars(column)["has_grades"]
+        is_new = not (column.published_at or runs) and states.has_grades(column)
         if is_new or (column.has_unpublished_changes and not any(map(_awaits_release, runs))):
             found.append(Due([], column, can_wait=bool(runs)))
     return found

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from copy import copy
 from typing import NamedTuple
 
@@ -16,7 +16,7 @@ from tournament.classroom.series.models import Series
 from tournament.core.database.locks import lock_rows
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.tournaments.late_code import late_code_can_enter
+from tournament.domain.tournaments.late_code import LateCode, late_code_in, prechecked
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import withholding
@@ -41,10 +41,6 @@ def hidden_runs(source: Source) -> QuerySet[Tournament]:
     return Tournament.objects.filter(withholding(), pk=source.pk).exclude(started_at=None)
 
 
-def with_late_code(runs: QuerySet[Tournament]) -> QuerySet[Tournament]:
-    return runs.annotate(gets_late_code=late_code_can_enter())
-
-
 class Offer(NamedTuple):
     """The hidden `runs` that a release offers, and the `later` ones that it leaves hidden.
 
@@ -58,15 +54,14 @@ class Offer(NamedTuple):
     is_early: bool
 
     @classmethod
-    def of(cls, hidden: Sequence[Tournament]) -> Offer:
-        """The runs must come from `with_late_code`."""
-        later = [run for run in hidden if vars(run)["gets_late_code"]]
-        ready = [run for run in hidden if run not in later]
+    def of(cls, hidden: Mapping[Tournament, LateCode]) -> Offer:
+        later = [run for run, late in hidden.items() if late.can_enter]
+        ready = [run for run, late in hidden.items() if not late.can_enter]
         return cls(ready, later, False) if ready else cls(later, [], bool(later))
 
 
 def offer_for(source: Source | None) -> Offer:
-    return Offer.of(list(with_late_code(hidden_runs(source))) if source else [])
+    return Offer.of(late_code_in(prechecked(hidden_runs(source))) if source else {})
 
 
 def after_release(grading: Grading, runs: Iterable[Tournament]) -> Grading:

@@ -93,7 +93,8 @@ def test_code_that_acts_on_a_whole_tournament_asks_the_rule_about_late_code():
 
 def test_no_query_of_tournaments_has_its_own_condition_for_waiting_extra_time():
     own = re.compile(r"extensions__outcome|Exists\(\s*Extension\b.*outcome|open_filter\(\) *\|")
-    assert [name for name, text in sources("**/*.py").items() if own.search(text)] == []
+    found = {name for name, text in sources("**/*.py").items() if own.search(text)}
+    assert found <= {"domain/tournaments/late_code.py"}
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from tournament.classroom.series.models import Series
 from tournament.core.plurals import counted
 from tournament.domain.courses.models import CourseRole, Enrolment
 from tournament.domain.tournaments.graded_runs import graded_by
-from tournament.domain.tournaments.late_code import late_code_can_enter, late_code_in
+from tournament.domain.tournaments.late_code import late_code_in, prechecked
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
@@ -62,7 +62,7 @@ def source_tournaments(grading: Grading) -> list[Tournament]:
             return [last]
         earlier = runs.filter(series=last.series_id, night__lt=last.night)
         return [last, *earlier[: grading.nights - 1]]
-    return list(runs.filter(graded_by(grading.scope))) if grading.series_id else []
+    return list(prechecked(runs).filter(graded_by(grading.scope))) if grading.series_id else []
 
 
 def runs_revealed_by(
@@ -86,7 +86,7 @@ def is_provisional(grading: Grading) -> bool:
         return late_code_in([run])[run].can_enter_from_window
     if grading.series_id is None:
         return False
-    runs = list(Tournament.objects.filter(graded_by(grading.scope)))
+    runs = list(prechecked(Tournament.objects.filter(graded_by(grading.scope))))
     graded = [run for run in runs if run.state != TournamentState.CANCELLED]
     if not all(run.state == TournamentState.FINISHED and is_public(grading, run) for run in graded):
         return True
@@ -94,7 +94,7 @@ def is_provisional(grading: Grading) -> bool:
     planned = set(series.days_from(series.next_at)) - {run.night for run in runs}
     if any(map(grading.covers, planned)):
         return True
-    return Tournament.objects.filter(late_code_can_enter(), graded_by(grading.scope)).exists()
+    return any(late.can_enter for late in late_code_in(runs).values())
 
 
 def calculate_grades(grading: Grading) -> list[Grade]:

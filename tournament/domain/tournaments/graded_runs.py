@@ -13,8 +13,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from django.apps import apps
-from django.db.models import OuterRef, Q
-from django.db.models.functions import Coalesce
+from django.db.models import Q
 
 from tournament.domain.tournaments.models import Tournament
 
@@ -59,13 +58,6 @@ def graded_by(scope: Scope) -> Q:
         return Q(pk=scope.tournament or 0)
     days = scope.first_day or date.min, scope.last_day or date.max
     return Q(series=scope.series, night__range=days)
-
-
-def graded_by_outer_column() -> Q:
-    """Return `graded_by` for a subquery of tournaments within a query of columns."""
-    first, last = (Coalesce(OuterRef(name), "night") for name in ("first_day", "last_day"))
-    in_series = Q(series=OuterRef("series"), night__gte=first, night__lte=last)
-    return Q(pk=OuterRef("tournament")) | in_series
 
 
 class Season(NamedTuple):

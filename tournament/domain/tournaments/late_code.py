@@ -16,7 +16,7 @@ from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
 
 from tournament.domain.tournaments.deadlines import active_extensions, earliest_open
 from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
 
@@ -69,16 +69,19 @@ def late_code(run: Tournament, extra: Iterable[ExtraTime], minute: datetime) -> 
 
 
 def late_code_in(runs: Iterable[Tournament]) -> dict[Tournament, LateCode]:
-    """Return the answer for each of these tournaments, with one query."""
-    runs, extra = list(runs), defaultdict(list)
-    rows = active_extensions().filter(tournament__in=runs)
-    for row in rows.annotate(name=F("team__name"), entry=Subquery(_entry().values("state")[:1])):
-        kind = row.is_personal, row.window_until is not None
-        extra[row.tournament_id].append(
-            ExtraTime(row.team_id, row.name, row.until, *kind, row.entry)
-        )
-    minute = earliest_open()
+    """Return the answer for each tournament, with one query at most. See `prechecked`."""
+    runs, minute = list(runs), earliest_open()
+    extra = _extra_time([run for run in runs if vars(run).get("may_get_late_code", True)])
     return {run: late_code(run, extra[run.pk], minute) for run in runs}
+
+
+def prechecked(runs: QuerySet[Tournament]) -> QuerySet[Tournament]:
+    """Add `may_get_late_code`, which saves `late_code_in` its query for most tournaments.
+
+    It is true in more cases than `late_code_can_enter`, but Django builds it several times faster.
+    """
+    has_extra_time = Exists(Extension.objects.filter(tournament=OuterRef("pk"), outcome=""))
+    return runs.annotate(may_get_late_code=Q(late_until__gte=earliest_open()) | Q(has_extra_time))
 
 
 def late_code_can_enter() -> Q:
@@ -89,6 +92,19 @@ def late_code_can_enter() -> Q:
     waiting = own.filter(is_active | (~is_fixed & ~Exists(_entry())))
     is_open = Q(late_until__isnull=False, late_until__gte=earliest_open())
     return (is_open | Exists(waiting)) & ~Q(state=TournamentState.CANCELLED)
+
+
+def _extra_time(runs: list[Tournament]) -> defaultdict[int, list[ExtraTime]]:
+    extra: defaultdict[int, list[ExtraTime]] = defaultdict(list)
+    if not runs:
+        return extra
+    rows = active_extensions().filter(tournament__in=runs)
+    for row in rows.annotate(name=F("team__name"), entry=Subquery(_entry().values("state")[:1])):
+        kind = row.is_personal, row.window_until is not None
+        extra[row.tournament_id].append(
+            ExtraTime(row.team_id, row.name, row.until, *kind, row.entry)
+        )
+    return extra
 
 
 def _entry() -> QuerySet[Entry]:

@@ -37,10 +37,12 @@ def first_step(items: Iterable[TodoItem]) -> TodoItem | None:
 class Agenda:
     def __init__(self, request: HttpRequest) -> None:
         self._request, self._course = request, course_of(request)
-        self.unsettled = due_releases.unsettled(self._course)
-        self.columns = due_releases.columns_of(self._course)
+        unsettled = due_releases.unsettled(self._course)
+        self.unsettled = list(unsettled)
+        self._states = due_releases.ColumnStates(self._course.gradings.all())
+        self.columns = self._states.columns
         is_archived = self._course.archived_at
-        self._due = [] if is_archived else due_releases.due(self.unsettled, self.columns)
+        self._due = [] if is_archived else due_releases.due(unsettled, self._states)
 
     def todo_items(self, queues: list[Backlog]) -> list[TodoItem]:
         """`queues` is the result of `backlog.unfinished`."""
@@ -80,7 +82,7 @@ class Agenda:
         return [
             TodoItem("", reverse("grades:column", args=[one.pk]), link=f"Import {one} grades")
             for one in self.columns
-            if self._is_over and one.is_manual and not vars(one)["has_grades"]
+            if self._is_over and one.is_manual and not self._states.has_grades(one)
         ]
 
     @property

@@ -13,6 +13,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.schemes import started_runs, version_of
 from tournament.classroom.series.models import Series
 from tournament.domain.accounts.names import clean_title
+from tournament.domain.tournaments.graded_runs import graded_by
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.web.common import earlier_posts
@@ -98,8 +99,9 @@ class GradingForm(MarksForm):
 
     def _add_first_run_field(self) -> None:
         grading = self.grading
-        runs = started_runs(grading) if grading.pk and grading.series_id else ()
-        self._started_days = days = [run.night for run in runs if run.night and grading.is_for(run)]
+        runs = started_runs(grading).filter(graded_by(grading.scope)).values_list("night")
+        has_runs = grading.pk and grading.series_id
+        self._started_days = days = [day for (day,) in runs if day] if has_runs else []
         if not (days and grading.series):
             return
         choices = [("", "the next run" if grading.series.next_at else "no run (none is left)")]

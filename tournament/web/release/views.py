@@ -42,12 +42,13 @@ def of_scheme(request: SignedInRequest, pk: int) -> HttpResponse:
 
 def _first_due(source: release.Source, runs: list[Tournament]) -> Grading | None:
     """Prefer a column that grades one of the `runs`, and then one with something to release."""
-    schemes = source.gradings.select_related("tournament", "series")
+    states = due_releases.ColumnStates(source.gradings.select_related("tournament", "series"))
+    has_choice = len(states.columns) > 1
     return min(
-        due_releases.with_grades(schemes),
+        states.columns,
         key=lambda one: (
             not any(map(one.is_for, runs)),
-            not vars(one)["has_grades"],
+            has_choice and not states.has_grades(one),
             bool(one.published_at) and not one.has_unpublished_changes,
         ),
         default=None,

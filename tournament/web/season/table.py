@@ -60,6 +60,11 @@ class Row(NamedTuple):
     line: Line
     is_own: bool
 
+    @property
+    def cell_values(self) -> list[tuple[object, ...]]:
+        """The cells as flat tuples, because a template is slow to look up attributes."""
+        return [(cell.text, cell.label, cell.notes, url, css) for cell, url, css in self.cells]
+
 
 class OwnMarks(NamedTuple):
     label: str

@@ -142,7 +142,8 @@ def _series_header(request: HttpRequest, series: Series, tab: str) -> dict[str, 
 
 def _release_button(source: Source, schemes: list[Grading]) -> dict[str, Any]:
     own = release.schemes_of(source, schemes)
-    hidden = [run.night for run in release.offer_for(source).runs]
+    is_needed = isinstance(source, Series) or not own
+    hidden = [run.night for run in release.offer_for(source).runs] if is_needed else []
     if not (own or hidden):
         return {}
     what = ""

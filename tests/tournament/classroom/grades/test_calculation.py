@@ -11,7 +11,7 @@ from tests.tournament.classroom.marks.facts import facts
 from tournament.classroom.grades import calculation
 from tournament.classroom.grades.basis import MISSED, Basis
 from tournament.classroom.grades.calculation import calculate_grades, is_provisional
-from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.results.entry_results import results_by_entry
 from tournament.classroom.grades.results.team_marks import (
     baseline_names,
@@ -346,3 +346,35 @@ def test_the_basis_and_the_explanation_both_count_the_later_of_two_equal_runs(le
     assert basis.counted(basis.played(grade.most)) == {later.pk}
     # The explanation starts with the runs that count.
     assert grade.reason.index("2 Oct") < grade.reason.index("1 Oct")
+
+
+def test_a_teams_facts_name_its_replaced_version_and_the_removed_teams(league, teams):
+    others = factories.make_teams(2)
+    cup = run(league, 1, [*teams, *others])
+    for team, state in zip(others, ("withdrawn", "disqualified"), strict=True):
+        cup.entries.filter(team=team).update(state=state)
+    entry, newer = cup.entries.get(team=teams[1]), factories.add_agent(teams[1])
+    entry.replaced.create(agent=entry.agent)
+    cup.entries.filter(pk=entry.pk).update(agent=newer, one_sided=True)
+    grades = by_student(series=league)
+    found = {name: Basis.loads(grades[name].basis).runs[cup.pk] for name in sorted(grades)}
+    assert [(one.replaced, one.removed, one.pairings) for one in found.values()] == [
+        (0, "disqualified withdrawn", 1),
+        (1, "disqualified withdrawn", 1),
+    ]
+
+
+def test_a_grade_of_an_earlier_release_reveals_the_runs_that_had_started(league):
+    now = timezone.now()
+    runs = [run(league, n) for n in (1, 2, 3)]
+    for cup, hours in zip(runs, (-1, 0, 1), strict=True):
+        league.nights.filter(pk=cup.pk).update(started_at=now + hours * HOUR)
+    first, second, third = (cup.pk for cup in runs)
+
+    def revealed(column_at=None, **fields):
+        grading = Grading(series=league, published_at=column_at)
+        return calculation.runs_revealed_by(Grade(**fields), grading)
+
+    assert revealed(runs=[third]) == [third]
+    assert revealed(now) == revealed(now + HOUR, published_at=now) == [second, first]
+    assert revealed() == [third, second, first]

@@ -4,16 +4,13 @@ from datetime import date, time
 from itertools import product
 
 import pytest
-from django.db.models import Exists
 
 from tests.tournament.factories import make_tournament
-from tournament.classroom.grades.models import Grading
 from tournament.domain.tournaments.graded_runs import (
     RunKey,
     Scope,
     Season,
     graded_by,
-    graded_by_outer_column,
     grades,
 )
 from tournament.domain.tournaments.models import Tournament
@@ -78,9 +75,6 @@ def test_the_filters_agree_with_the_rule(course):
     for column in columns:
         expected = {run for run in runs if column.is_for(run)}
         assert set(Tournament.objects.filter(graded_by(column.scope))) == expected
-    for run in runs:
-        is_graded = Exists(Tournament.objects.filter(graded_by_outer_column(), pk=run.pk))
-        assert list(Grading.objects.filter(is_graded)) == [c for c in columns if c.is_for(run)]
     season = Season.load(league.pk)
     assert (season.series, set(season.scopes)) == (league.pk, {one.scope for one in columns[:8]})
     assert Season.load(other.pk).scopes == []

@@ -13,6 +13,7 @@ from tournament.domain.tournaments.late_code import (
     late_code,
     late_code_can_enter,
     late_code_in,
+    prechecked,
 )
 from tournament.domain.tournaments.models import Tournament
 
@@ -77,6 +78,14 @@ def test_the_filter_agrees_with_the_rule(course, clock):
     assert 0 < len(expected) < len(runs) / 2
     assert set(Tournament.objects.filter(late_code_can_enter())) == expected
     assert set(Tournament.objects.filter(~late_code_can_enter())) == {*runs} - expected
+    assert late_code_in(prechecked(Tournament.objects.all())) == late_code_in(runs)
+
+
+def test_prechecked_tournaments_without_extra_time_need_no_query(course, django_assert_num_queries):
+    cup = make_tournament("Cup", state="finished")
+    cup.extensions.create(team=make_teams(1)[0], until=earliest_open(), outcome="entered")
+    with django_assert_num_queries(1):
+        assert late_code_in(prechecked(Tournament.objects.all())) == {cup: LateCode()}
 
 
 def test_the_answer_names_the_teams_and_their_kind_of_time(course, clock):
