@@ -128,7 +128,7 @@ def test_a_kept_grade_has_both_values_and_can_be_lowered_in_its_line(final, staf
     page = open_page(staff, final)
     kept = lines_of(page)[rivals[0].name]
     assert (kept.new, kept.trend, kept.lower.label) == ("100.00", "kept", "Lower to 40.00")
-    assert "1 Oct 100 → 40 (results changed)" in reason(kept)
+    assert "1 Oct 100 → 40 (1 pairing annulled)" in reason(kept)
     press(page, lower=kept.lower.value)
     assert values(final) == {"bob": 40, "vic": 40, "eve": 40}
 
