@@ -1,3 +1,5 @@
 import pytest
 
-pytest.register_assert_rewrite("tests.tournament.classroom.grades.random_term")
+pytest.register_assert_rewrite(
+    f"{__name__}.random_term", f"{__name__}.term_facts", f"{__name__}.term_releases"
+)

@@ -6,7 +6,8 @@ import pytest
 from django.db import transaction
 
 from tests.tournament.classroom.grades.publishing import todo_items
-from tests.tournament.classroom.grades.random_term import ACCOUNTS, ZONE, Term
+from tests.tournament.classroom.grades.random_term import Term
+from tests.tournament.classroom.grades.term_facts import ACCOUNTS, ZONE
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.classroom.grades import calculated
 from tournament.core import cache
