@@ -26,7 +26,7 @@ NAME_A_SCHEDULES_DAYS = {
 }
 LATE_TIME = re.compile(
     r"""\blate_until\b|\bwindow_until__|\bopen_(filter|windows|extensions)\b|\bactive_extensions\b"""
-    r"""|\bExtension\b|\bextensions(__|\.(all|filter|exclude)\b)"""
+    r"""|\bwindow_is_open\b|\bExtension\b|\bextensions(__|\.(all|filter|exclude)\b)"""
 )
 READERS = (
     "classroom/due_releases.py",

@@ -86,12 +86,15 @@ def is_provisional(grading: Grading) -> bool:
         return late_code_in([run])[run].can_enter_from_window
     if grading.series_id is None:
         return False
-    runs = list(prechecked(Tournament.objects.filter(graded_by(grading.scope))))
-    graded = [run for run in runs if run.state != TournamentState.CANCELLED]
-    if not all(run.state == TournamentState.FINISHED and is_public(grading, run) for run in graded):
+    runs = source_tournaments(grading)
+    if not all(run.state == TournamentState.FINISHED and is_public(grading, run) for run in runs):
+        return True
+    others = Tournament.objects.filter(graded_by(grading.scope))
+    states = dict(others.exclude(pk__in=[run.pk for run in runs]).values_list("night", "state"))
+    if any(state != TournamentState.CANCELLED for state in states.values()):
         return True
     series = Series.objects.select_related("course").get(pk=grading.series_id)
-    planned = set(series.days_from(series.next_at)) - {run.night for run in runs}
+    planned = set(series.days_from(series.next_at)) - {*states, *(run.night for run in runs)}
     if any(map(grading.covers, planned)):
         return True
     return any(late.can_enter for late in late_code_in(runs).values())

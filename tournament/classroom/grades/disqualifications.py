@@ -55,11 +55,13 @@ ByStudent = Mapping[int, Sequence[Disqualification]]
 
 
 def of_course(course: int) -> ByStudent:
-    # Subqueries, because with joins SQLite reads every participant of the course.
+    # Separate queries, because with joins SQLite reads every participant of the course.
     entries = Entry.objects.filter(state=EntryState.DISQUALIFIED, tournament__course=course)
     counted = entries.exclude(tournament__state=TournamentState.CANCELLED).order_by()
+    if not (keys := list(counted.values_list("pk", flat=True))):
+        return {}
     enrolment = Enrolment.objects.filter(course=course, user=OuterRef("user")).order_by()
-    found = Participant.objects.filter(entry__in=counted.values("pk")).annotate(
+    found = Participant.objects.filter(entry__in=keys).annotate(
         person=Subquery(enrolment.values("pk"))
     )
     fields = [f"entry__tournament__{name}" for name in ("pk", "name", "series", "night")]

@@ -69,19 +69,24 @@ def late_code(run: Tournament, extra: Iterable[ExtraTime], minute: datetime) -> 
 
 
 def late_code_in(runs: Iterable[Tournament]) -> dict[Tournament, LateCode]:
-    """Return the answer for each tournament, with one query at most. See `prechecked`."""
+    """Return the answer for each tournament, with two queries at most. See `prechecked`."""
     runs, minute = list(runs), earliest_open()
-    extra = _extra_time([run for run in runs if vars(run).get("may_get_late_code", True)])
+    extra = _extra_time(_with_extensions(runs))
     return {run: late_code(run, extra[run.pk], minute) for run in runs}
 
 
 def prechecked(runs: QuerySet[Tournament]) -> QuerySet[Tournament]:
-    """Add `may_get_late_code`, which saves `late_code_in` its query for most tournaments.
+    """Add `may_get_late_code`, which saves `late_code_in` its queries for most tournaments.
 
     It is true in more cases than `late_code_can_enter`, but Django builds it several times faster.
     """
-    has_extra_time = Exists(Extension.objects.filter(tournament=OuterRef("pk"), outcome=""))
-    return runs.annotate(may_get_late_code=Q(late_until__gte=earliest_open()) | Q(has_extra_time))
+    has_extra_time = Exists(_unprocessed().filter(tournament=OuterRef("pk")))
+    return runs.annotate(may_get_late_code=window_is_open() | Q(has_extra_time))
+
+
+def window_is_open() -> Q:
+    """Return the filter for `LateCode.window_until`, apart from the tournament's state."""
+    return Q(late_until__isnull=False, late_until__gte=earliest_open())
 
 
 def late_code_can_enter() -> Q:
@@ -90,11 +95,24 @@ def late_code_can_enter() -> Q:
     is_active = Exists(_entry().filter(state=EntryState.ACTIVE))
     own = active_extensions().filter(tournament=OuterRef("pk"))
     waiting = own.filter(is_active | (~is_fixed & ~Exists(_entry())))
-    is_open = Q(late_until__isnull=False, late_until__gte=earliest_open())
-    return (is_open | Exists(waiting)) & ~Q(state=TournamentState.CANCELLED)
+    return (window_is_open() | Exists(waiting)) & ~Q(state=TournamentState.CANCELLED)
 
 
-def _extra_time(runs: list[Tournament]) -> defaultdict[int, list[ExtraTime]]:
+def _unprocessed() -> QuerySet[Extension]:
+    return Extension.objects.filter(outcome="")
+
+
+def _with_extensions(runs: list[Tournament]) -> list[int]:
+    """Return the IDs of the tournaments for which `_extra_time` may find something."""
+    checked = {run.pk: vars(run).get("may_get_late_code") for run in runs}
+    found = [pk for pk, may in checked.items() if may]
+    if unchecked := [pk for pk, may in checked.items() if may is None]:
+        rows = _unprocessed().filter(tournament__in=unchecked).order_by()
+        found += set(rows.values_list("tournament", flat=True))
+    return found
+
+
+def _extra_time(runs: list[int]) -> defaultdict[int, list[ExtraTime]]:
     extra: defaultdict[int, list[ExtraTime]] = defaultdict(list)
     if not runs:
         return extra

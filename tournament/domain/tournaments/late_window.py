@@ -40,6 +40,7 @@ from tournament.domain.tournaments.entrants import (
     removals_from_series,
 )
 from tournament.domain.tournaments.extra_time import is_in_force
+from tournament.domain.tournaments.late_code import window_is_open
 from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.models import Extension, LateChoice, Participant, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
@@ -56,7 +57,7 @@ def end_after(deadline: datetime | None, hours: int | None, zone: tzinfo) -> dat
 
 def open_filter() -> Q:
     """Return a filter for the tournaments whose late window has not ended."""
-    return Q(late_until__gte=deadlines.earliest_open()) & ~Q(state=TournamentState.CANCELLED)
+    return window_is_open() & ~Q(state=TournamentState.CANCELLED)
 
 
 def open_windows() -> QuerySet[Tournament]:

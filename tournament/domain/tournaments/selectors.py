@@ -181,9 +181,13 @@ def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, s
         "last_action": Subquery(events.values("action")[:1]),
         "last_sentence": Subquery(events.values("sentence")[:1]),
     }
-    paused = Q(state=TournamentState.PAUSED, last_action=Action.AUTO_PAUSED)
-    given_up = Q(state=TournamentState.DRAFT, last_action=Action.START_FAILED)
-    return [(t, t.last_sentence) for t in found.annotate(**last).filter(paused | given_up)]
+    # Django would build the subquery again for each condition of a filter.
+    stops = {
+        (TournamentState.PAUSED, Action.AUTO_PAUSED),
+        (TournamentState.DRAFT, Action.START_FAILED),
+    }
+    rows = found.annotate(**last)
+    return [(t, t.last_sentence) for t in rows if (t.state, t.last_action) in stops]
 
 
 def course_todos(course: AnyCourse, series: int | None = None) -> list[TodoItem]:

@@ -13,6 +13,7 @@ from tournament.classroom.grades import (
     selectors,
     team_members,
 )
+from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.override_services import Target
 from tournament.core.errors import EditConflict, Refusal
@@ -81,6 +82,7 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
             messages.error(request, str(error))
             status = 422
         data = None if "remove" in request.POST else request.POST.copy()
+    grading.loaded_sources = source_tournaments(grading)
     override = override_services.override_of(grading, target)
     version = override_services.version_of(override)
     if data and conflict:  # the user has now seen the other change, and may replace it

@@ -70,7 +70,9 @@ class GradingForm(MarksForm):
 
     def _add_source_field(self) -> None:
         grading, course = self.grading, self.grading.course
-        usable = ~Q(state=TournamentState.CANCELLED) | Q(pk=grading.tournament_id)
+        usable = Q(pk=grading.tournament_id)
+        if not grading.published_at:
+            usable |= ~Q(state=TournamentState.CANCELLED)
         groups: dict[str, list[Tournament | Series]] = {
             "Repeating tournaments": list(course.series.all()),
             "Single tournaments and runs": list(course.tournaments.filter(usable)),
