@@ -105,6 +105,14 @@ def test_a_grade_is_provisional_while_late_code_can_enter(
     assert list(map(is_provisional, columns)) == [single, in_series, False]
 
 
+@pytest.mark.parametrize("state", ["draft", "starting"])
+def test_a_series_is_provisional_while_a_graded_run_has_not_started(league, state):
+    run(league, 24)
+    assert not is_provisional(Grading(series=league, last_day=day(25)))
+    run(league, 25, state=state)
+    assert is_provisional(Grading(series=league, last_day=day(25)))
+
+
 def test_a_series_is_provisional_until_its_graded_runs_are_public(league, course):
     run(course.series.create(name="Other", at=time(12)), 24, state="running")
     run(league, 24)

@@ -88,6 +88,15 @@ def test_prechecked_tournaments_without_extra_time_need_no_query(course, django_
         assert late_code_in(prechecked(Tournament.objects.all())) == {cup: LateCode()}
 
 
+def test_prechecked_and_other_tournaments_can_be_asked_together(course):
+    (team,) = make_teams(1)
+    cup, other = (make_tournament(name, state="finished") for name in ("Cup", "Other"))
+    for one in (cup, other):
+        one.extensions.create(team=team, until=earliest_open())
+    found = late_code_in([prechecked(Tournament.objects.all()).get(pk=cup.pk), other])
+    assert [late.can_enter for late in found.values()] == [True, True]
+
+
 def test_the_answer_names_the_teams_and_their_kind_of_time(course, clock):
     (owls, larks), now = make_teams(2), earliest_open()
     cup, other = (make_tournament(name, state="finished") for name in ("Cup", "Other"))
