@@ -5,16 +5,16 @@ from __future__ import annotations
 import math
 import time
 from concurrent.futures import Future
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from pymw_bridge.errors import TaskError
 
 if TYPE_CHECKING:
     from pymw_bridge.call import Call
 
-__all__ = ["TRANSITIONS", "Owner", "Task", "TaskState", "Times"]
+__all__ = ["TRANSITIONS", "Owner", "Task", "TaskState", "Times", "Worker", "Workers"]
 
 
 class TaskState(Enum):
@@ -104,6 +104,21 @@ class Times:
         return 0.0 if self.started is None else max(0.0, self.finished - self.started)
 
 
+class Worker(NamedTuple):
+    """A worker process on another machine. `name` changes when the process restarts."""
+
+    name: str
+    host: str
+
+
+@dataclass
+class Workers:
+    """The Celery worker that is running a task or has finished it, and those that failed at it."""
+
+    current: Worker | None = None
+    failed: list[Worker] = field(default_factory=list)
+
+
 class Owner(Protocol):
     """The methods that a task calls on its master. Each may be called from any thread."""
 
@@ -157,6 +172,7 @@ class Task(Future[Any]):
         self.stdout = ""
         self.stderr = ""
         self.moved = ""
+        self.workers = Workers()
         self.times = Times(submitted=time.time())
         # 1 for the master's first task to end, 2 for the second, and so on.
         self.completion_order: float = math.inf

@@ -17,6 +17,7 @@ from celery import Celery
 from pymw_bridge.boinc.task_documents import pack_output
 from pymw_bridge.celery.broker import WAKEUP_TASK, Broker
 from pymw_bridge.celery.file_cache import FileCache, Gone
+from pymw_bridge.celery.image_preparation import ImagePreparation
 from pymw_bridge.celery.jobs import Job, error_result, result_of, too_large_message
 from pymw_bridge.celery.messages import (
     CHUNK_SIZE,
@@ -40,6 +41,7 @@ COMPUTE = "pymw_bridge.boinc.tasks.server_task:compute"
 HEARTBEAT_INTERVAL = 2.0
 """Seconds between the heartbeats that a worker sends while it runs a task."""
 _FIRST_REQUEST_TIMEOUT = 10.0  # Short, because the master that sent a wake-up may have exited.
+_MAX_REST = 60.0
 _IGNORE_SECONDS = 10.0  # How long to discard wake-ups from an unresponsive master.
 
 
@@ -72,6 +74,8 @@ class Executor:
         self._compute = compute
         self._transport = Transport(broker, f"pymw-worker-{secrets.token_hex(8)}", self._on_message)
         self._rpc = RpcClient(self._transport)
+        self._images = ImagePreparation(cache, pymw)
+        self._is_leaving = threading.Event()
         self._tasks: dict[str, Task] = {}
         self._unresponsive: dict[str, float] = {}
 
@@ -91,6 +95,8 @@ class Executor:
         Each task's thread then returns the task to its master and exits.
         """
         self._rpc.leave()
+        self._is_leaving.set()
+        self._images.leave()
         for task in list(self._tasks.values()):
             task.cancel()
 
@@ -108,9 +114,16 @@ class Executor:
         attempt = secrets.token_hex(16)
         try:
             content = self._rpc.send_request(
-                master, "work", attempt, timeout=_FIRST_REQUEST_TIMEOUT, host=self.host
+                master,
+                "work",
+                attempt,
+                timeout=_FIRST_REQUEST_TIMEOUT,
+                host=self.host,
+                can_rest=True,
             )
-            if content:
+            if isinstance(rest := content.get("rest"), int | float):
+                self._is_leaving.wait(min(_MAX_REST, max(0.0, rest)))
+            elif content:
                 self._run_attempt(master, attempt, content)
         except MasterUnavailable:
             if not self._rpc.has_ended(master):
@@ -131,7 +144,11 @@ class Executor:
         began, name = time.monotonic(), "a task"
         try:
             job = Job.read(content, partial(self._fetch, master, attempt))
-            name = job.document.function
+            name, image = job.document.function, job.document.image
+            if image and self._images.is_needed(image):
+                self._rpc.send_request(master, "back", attempt)
+                self._images.prepare(image, partial(self._fetch, master, ""))
+                return
             task = self._start_task(master, attempt, job)
         except (CodecError, Gone, OSError) as error:
             message = f"{error} (on {self.host})"
@@ -141,8 +158,10 @@ class Executor:
                 return
             result = result_of(task)
         self._send_result(master, attempt, pack_output(result))
-        outcome = "computed" if result.ok else "failed"
-        _log.info("%s %s in %.1f s", name, outcome, time.monotonic() - began)
+        if result.error:
+            _log.warning("%s failed: %s", name, str(result.error["message"])[:200])
+        else:
+            _log.info("%s computed in %.1f s", name, time.monotonic() - began)
 
     def _send_result(self, master: str, attempt: str, output: bytes) -> None:
         if len(output) > MAX_RESULT_SIZE:

@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from pymw_bridge.atomic_file import write_atomically
+from pymw_bridge.child.workdir import ensure_directory
 from pymw_bridge.interpreter.images import Image, ImageStore
 
 __all__ = ["FileCache", "Gone"]
@@ -44,10 +45,10 @@ class FileCache:
         """Return the local path of the data file with this hash, downloading it if necessary."""
         path = self._folder / sha256
         with self._locked(sha256, alive):
+            ensure_directory(self._folder)
             if path.is_file():
                 os.utime(path)
                 return path
-            self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_atomically(path, _fetch_verified(sha256, fetch))
         self._evict_unused()
         return path
@@ -56,6 +57,9 @@ class FileCache:
         """Return the runtime image with this hash, downloading it if necessary."""
         with self._locked(sha256, alive):
             return self._images.get(sha256) or self._images.keep(_fetch_verified(sha256, fetch))
+
+    def stored_image(self, sha256: str) -> Image | None:
+        return self._images.get(sha256)
 
     def _evict_unused(self) -> None:
         """Delete data files that have not been used for `_MAX_IDLE_SECONDS`."""

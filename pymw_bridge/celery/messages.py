@@ -8,7 +8,8 @@ The requests are:
 
 - `work` asks for a task and contains `host`, the machine's name. The reply has `document` (the
   function call to run), `files` (the SHA-256 of each data file) and `timeout` (in seconds). The
-  reply is empty if no task is waiting.
+  reply is empty if no task is waiting. If the request has `can_rest`, the reply may instead have
+  `rest`, the seconds for which a worker whose tasks have failed should ask for no other.
 - `piece` asks for a chunk of a file, by `sha256` and `offset`. The reply has the chunk as `data`,
   or is empty if the file is gone.
 - `beat` is a heartbeat with the task's `progress`. The reply has `wanted`, which is false if the
@@ -16,7 +17,8 @@ The requests are:
 - `part` sends a chunk of a large result as `data`, with its `offset`. The reply is the same as for
   `beat`.
 - `end` sends the `result` (see `pack_output`), or its last chunk. The reply is empty.
-- `back` returns the task because the worker is shutting down. Request and reply are empty.
+- `back` returns the task because the worker is shutting down, or must first download or compile
+  the task's runtime image. Request and reply are empty.
 
 Brokers limit the size of a message. A `document` that is larger than `CHUNK_SIZE` is therefore
 replaced by its `sha256`, and the worker fetches it like a file.

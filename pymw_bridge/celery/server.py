@@ -29,10 +29,11 @@ from pymw_bridge.celery.messages import (
     decode_bytes,
     encode_bytes,
 )
+from pymw_bridge.celery.worker_health import WorkerHealth
 from pymw_bridge.child.error_info import error_code
 from pymw_bridge.errors import CodecError, TaskError, TaskTimeout, WorkerDied, WorkunitFailed
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.task import Task
+from pymw_bridge.task import Task, Worker
 
 __all__ = ["TaskServer"]
 
@@ -43,6 +44,7 @@ LEASE = 30.0
 _MAX_MESSAGE_GAP = 5.0  # Maximum seconds between two messages on a working broker connection.
 _RECENT_SECONDS = 60.0
 _MAX_LOST_WORKERS = 3
+_MAX_FAILED_WORKERS = 3
 _ERROR_TYPES: dict[str | None, type[TaskError]] = {
     "TaskTimeout": TaskTimeout,
     "WorkerDied": WorkerDied,
@@ -57,6 +59,7 @@ class _Attempt:
     worker: str
     host: str
     last_seen: float
+    progressed_at: float
     job: dict[str, Any]
     document: bytes  # The task document, if it is too large to embed in `job`.
     result: bytearray = field(default_factory=bytearray)  # The chunks received so far.
@@ -80,10 +83,16 @@ class TaskServer:
     """Assigns tasks to workers on request and completes the tasks with their results. Thread-safe.
 
     `image_of(task)` returns the runtime image that a worker needs for the task, or None. If
-    `image_of` raises an exception, the task fails immediately.
+    `image_of` raises an exception, the task fails immediately. For `health`, see `CeleryInterface`.
     """
 
-    def __init__(self, packer: Packer, image_of: Callable[[Task], Image | None]) -> None:
+    def __init__(
+        self,
+        packer: Packer,
+        image_of: Callable[[Task], Image | None],
+        health: WorkerHealth | None = None,
+    ) -> None:
+        self._health = health
         self._packer = packer
         self._image_of = image_of
         self.work_available = threading.Event()
@@ -163,6 +172,28 @@ class TaskServer:
         pending = self._pending.get(task)
         return pending is not None and not pending.attempt
 
+    def has_working_hosts(self) -> bool:
+        """Return True if a task is running on a worker that has no failure to its name."""
+        with self._lock:
+            return not all(self._is_failing(one.worker) for one in self._attempts.values())
+
+    def has_only_failing_workers(self) -> bool:
+        workers = self.workers()
+        return bool(workers) and all(map(self._is_failing, workers))
+
+    def _is_failing(self, worker: str) -> bool:
+        return self._health is not None and self._health.is_failing(worker)
+
+    def give_up_without_progress(self, task: Task, seconds: float) -> str:
+        """Count it against a worker if its task has stood still for `seconds`, and say so."""
+        with self._lock:
+            pending = self._pending.get(task)
+            attempt = self._attempts.get(pending.attempt) if pending else None
+        if not (self._health and attempt) or time.monotonic() - attempt.progressed_at < seconds:
+            return ""
+        self._health.reject(task, f"A task made no progress for {seconds:g} seconds.")
+        return f"it has made no progress on {attempt.host} for {seconds:g} seconds"
+
     def pop_cancelled(self) -> list[tuple[str, str]]:
         """Return `(worker's queue, attempt ID)` per running task cancelled since the last call."""
         with self._lock:
@@ -198,7 +229,8 @@ class TaskServer:
                 f"{_MAX_LOST_WORKERS} workers were lost while running this task, the last one on"
                 f" {attempt.host}"
             )
-            attempt.task.task_finished(attempt.task.failure(text, WorkerDied))
+            kind = WorkunitFailed if self._health else WorkerDied
+            attempt.task.task_finished(attempt.task.failure(text, kind))
         return [attempt.worker for _, attempt in lost]
 
     def _requeue_lost(self, name: str, attempt: _Attempt) -> bool:
@@ -212,7 +244,7 @@ class TaskServer:
         del self._attempts[name]
         self._last_seen.pop(attempt.worker, None)
         pending = self._pending[attempt.task]
-        pending.attempt = ""
+        pending.attempt, attempt.task.workers.current = "", None
         pending.lost.append(attempt.host)
         if len(pending.lost) < _MAX_LOST_WORKERS:
             self._enqueue(attempt.task)
@@ -239,8 +271,11 @@ class TaskServer:
         return handler(message, attempt)
 
     def _on_work(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
-        self.last_request_time = time.monotonic()
         self.request_count += attempt is None
+        if not self._is_failing(message.sender):
+            self.last_request_time = time.monotonic()
+        elif self._health and not attempt and (rest := self._health.rest_left(message.sender)):
+            return {"rest": rest} if message.content.get("can_rest") else {}
         while attempt is None:
             first = self._pop_next()
             if first is None:
@@ -283,12 +318,13 @@ class TaskServer:
         self, task: Task, message: Message, job: dict[str, Any], document: bytes
     ) -> _Attempt | None:
         host = str(message.content.get("host", "?"))[:100]
-        attempt = _Attempt(task, message.sender, host, time.monotonic(), job, document)
+        now = time.monotonic()
+        attempt = _Attempt(task, message.sender, host, now, now, job, document)
         with self._lock:
             pending = self._pending.get(task)
             if pending is None:
                 return None  # The task was cancelled in the meantime.
-            pending.attempt = message.attempt
+            pending.attempt, task.workers.current = message.attempt, Worker(message.sender, host)
             self._attempts[message.attempt] = attempt
         task.task_started()
         return attempt
@@ -313,16 +349,21 @@ class TaskServer:
     def _on_beat(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
         progress = message.content.get("progress")
         if attempt is not None and isinstance(progress, int | float):
+            if progress != attempt.task.progress:
+                attempt.progressed_at = time.monotonic()
             attempt.task.set_progress(progress)
         return {"wanted": attempt is not None}
 
     def _on_back(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
-        with self._lock:
-            if attempt is not None and message.attempt in self._attempts:
-                del self._attempts[message.attempt]
-                self._pending[attempt.task].attempt = ""
-                self._enqueue(attempt.task)
+        self._requeue(message.attempt)
         return {}
+
+    def _requeue(self, name: str) -> None:
+        with self._lock:
+            if attempt := self._attempts.pop(name, None):
+                self._pending[attempt.task].attempt, attempt.task.workers.current = "", None
+                self._enqueue(attempt.task)
+        self.work_available.set()
 
     def _on_part(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
         if (
@@ -335,8 +376,19 @@ class TaskServer:
         return {"wanted": attempt is not None}
 
     def _on_end(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
-        if attempt is not None:
-            self._finish(attempt.task, _ending(message, bytes(attempt.result), attempt.host))
+        if attempt is None:
+            return {}
+        task, ending = attempt.task, _ending(message, bytes(attempt.result), attempt.host)
+        if self._health and ending.kind:
+            error = TaskError(ending.message, exc_type=ending.exc_type, code=ending.code)
+            self._health.record_error(task, error)
+            others = not all(map(self._is_failing, self.workers()))
+            if others and len(task.workers.failed) < _MAX_FAILED_WORKERS:
+                self._requeue(message.attempt)
+                return {}
+            text = f"it failed on {attempt.host} with {error.exc_type}: {error.message}"
+            ending = replace(ending, kind=WorkunitFailed, message=text)
+        self._finish(task, ending)
         return {}
 
     def _finish(self, task: Task, ending: TaskOutcome) -> None:

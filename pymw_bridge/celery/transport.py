@@ -29,6 +29,7 @@ _RECEIVE_TIMEOUT = 15.0
 _RECONNECT_DELAYS = (0.5, 1.0, 2.0, 5.0)  # Seconds between attempts to reconnect to the broker.
 _INBOX_EXPIRY = 3600.0  # Seconds after which RabbitMQ deletes an inbox that has no consumer.
 _SHUTDOWN_TIMEOUT = 15.0
+_NOT_CONNECTED = "not connected yet"
 
 
 class Transport:
@@ -42,7 +43,7 @@ class Transport:
 
     def __init__(self, broker: Broker, inbox: str, receive: Callable[[Message], None]) -> None:
         self.inbox = inbox
-        self.error = "not connected yet"
+        self.error = _NOT_CONNECTED
         self.up_since = 0.0
         self._broker = broker
         self._receive = receive
@@ -171,7 +172,7 @@ class Transport:
 
     def _on_disconnected(self, error: Exception) -> None:
         reason = str(error) or type(error).__name__
-        if reason != self.error:
+        if self.error in ("", _NOT_CONNECTED):  # The wording changes during one outage.
             _log.warning("cannot reach the broker %s: %s; retrying", self._broker, reason)
         self.error, self.up_since = reason, 0.0
         with self._send_lock:

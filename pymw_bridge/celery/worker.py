@@ -13,6 +13,7 @@ from pathlib import Path
 from celery.platforms import SecurityWarning
 from celery.signals import worker_ready, worker_shutting_down
 
+from pymw_bridge.celery import reconnection_log
 from pymw_bridge.celery.broker import Broker
 from pymw_bridge.celery.executor import COMPUTE, Executor
 from pymw_bridge.celery.file_cache import FileCache
@@ -62,6 +63,7 @@ def run_worker(
         os.environ.pop(name, None)
     # The warning is about pickle, and this worker accepts only JSON.
     warnings.filterwarnings("ignore", category=SecurityWarning)
+    reconnection_log.shorten()
     worker_ready.connect(ready)
     worker_shutting_down.connect(leave)
     executor.open()

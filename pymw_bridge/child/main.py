@@ -34,7 +34,7 @@ from pymw_bridge.child.wire import (
     read_body,
     spill,
 )
-from pymw_bridge.child.workdir import FilesDirectory
+from pymw_bridge.child.workdir import FilesDirectory, ensure_directory
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -161,6 +161,8 @@ class _Worker:
         self._capture.begin()
         begin = perf_counter()
         try:
+            if files:
+                ensure_directory(os.path.dirname(directory))
             with FilesDirectory(files, directory):
                 result = perform(code, read_body(body), report)
         except Exception as error:  # For example, a missing data file or a full disk.
@@ -170,10 +172,13 @@ class _Worker:
         seconds = perf_counter() - begin
         report.close()
         out, err = self._capture.end()
-        if result[0] == "ok":
-            result = self._check_and_spill(result[1], number)
-        reply = (number, result, out, err, seconds)
-        os.write(self._outbox, pack(reply, f"{self._spill_prefix}{number}.reply"))
+        try:
+            if result[0] == "ok":
+                result = self._check_and_spill(result[1], number)
+            reply = pack((number, result, out, err, seconds), f"{self._spill_prefix}{number}.reply")
+        except OSError as error:  # The master must learn of a full disk, not of a dead worker.
+            reply = dumps((number, describe(error), "", "", seconds))
+        os.write(self._outbox, reply)
 
     def _check_and_spill(self, value: bytes, number: int) -> tuple[Any, ...]:
         if len(value) > self._max_result:

@@ -10,6 +10,8 @@ from __future__ import annotations
 import os
 from _pickle import dumps, loads  # Importing `pickle` would double a worker's start-up time.
 
+from pymw_bridge.child.workdir import ensure_directory
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, TypeAlias
@@ -62,9 +64,14 @@ def spill(body: bytes, path: str) -> bytes | str:
     """Return `body` if it fits into a datagram, or else write it to `path` and return that."""
     if len(body) <= SPILL_ABOVE:
         return body
-    with open(path, "xb") as file:
-        file.write(body)
+    _write(body, path)
     return path
+
+
+def _write(data: bytes, path: str) -> None:
+    ensure_directory(os.path.dirname(path))
+    with open(path, "xb") as file:
+        file.write(data)
 
 
 def read_body(body: bytes | str) -> bytes:
@@ -82,8 +89,7 @@ def pack(message: tuple[Any, ...], path: str) -> bytes:
     data = dumps(message)
     if len(data) <= _SPILL_MESSAGE_ABOVE:
         return data
-    with open(path, "xb") as file:
-        file.write(data)
+    _write(data, path)
     return dumps((_SPILLED, path))
 
 

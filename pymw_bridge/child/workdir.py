@@ -1,12 +1,29 @@
-"""The temporary working directory for a task that has data files."""
+"""The workers' temporary directory, and the working directory of a task with data files."""
 
 from __future__ import annotations
 
+import errno
 import os
+import stat
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     Files = tuple[tuple[str, str], ...]
+
+
+def ensure_directory(path: str | os.PathLike[str]) -> None:
+    """Create a private temporary directory unless it exists. Call this before every use.
+
+    Systems remove old entries from `/tmp`. Another user could then take the name, and the files in
+    the directory are unpickled, so a directory that is not this user's raises PermissionError.
+    """
+    try:
+        found = os.lstat(path)
+    except FileNotFoundError:
+        os.makedirs(path, 0o700, exist_ok=True)
+        found = os.lstat(path)
+    if not stat.S_ISDIR(found.st_mode) or found.st_uid != os.geteuid():
+        raise PermissionError(errno.EACCES, "Not a directory of this user", os.fspath(path))
 
 
 class FilesDirectory:

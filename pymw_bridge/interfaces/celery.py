@@ -13,6 +13,7 @@ from pymw_bridge.celery.messages import Message
 from pymw_bridge.celery.server import TaskServer
 from pymw_bridge.celery.transport import Transport
 from pymw_bridge.celery.wakeups import WakeupSender
+from pymw_bridge.celery.worker_health import WorkerHealth
 from pymw_bridge.interfaces.remote_base import RemoteInterface
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.task import Task
@@ -22,6 +23,7 @@ __all__ = ["CeleryInterface"]
 _RETRY_DELAY = 1.0  # Seconds to wait after a background step fails.
 # Seconds without a request from any worker before the master checks which workers are connected.
 _NO_WORKER_TIMEOUT = 15.0
+_ALL_FAILING = "every connected worker is failing"
 
 
 class CeleryInterface(RemoteInterface):
@@ -36,6 +38,8 @@ class CeleryInterface(RemoteInterface):
       the task must not go to these workers.
     - `function_image`: a function that returns the runtime image for all other tasks. By default,
       the image comes from the current user's cache.
+    - `health`: if given, a task that fails goes to another worker, and the first worker rests. A
+      task that is left without a worker to try fails with `WorkunitFailed`.
     - `workers`: ignored.
 
     Functions that are not in `entries` are sent as source code. Data files are sent too, so the
@@ -54,10 +58,11 @@ class CeleryInterface(RemoteInterface):
         entries: Collection[str] = (),
         image_of: Callable[[Task], Image | None] = lambda task: None,
         function_image: Callable[[], Image] | None = None,
+        health: WorkerHealth | None = None,
     ) -> None:
         self._broker = get_broker(broker, program)
         packer = Packer(entries, function_image)
-        self._tasks = TaskServer(packer, image_of)
+        self._tasks = TaskServer(packer, image_of, health)
         self._transport = Transport(
             self._broker, f"pymw-master-{secrets.token_hex(8)}", self._handle_message
         )
@@ -75,20 +80,28 @@ class CeleryInterface(RemoteInterface):
     def stalled(self, task: Task, patience: float) -> str:
         """Return the reason why a task is stuck, or "" if it is not stuck.
 
-        A task is stuck if it is waiting and no worker has been active for `patience` seconds.
+        A waiting task is stuck if no worker has been active for `patience` seconds, or if every
+        worker is failing. With `health`, so is a running one that makes no progress for that long.
         """
-        if not self._tasks.is_waiting(task) or time.monotonic() - self._idle_since() < patience:
+        if not self._tasks.is_waiting(task):
+            up_since = self._transport.up_since  # No progress arrives while the broker is away.
+            has_heard = up_since and time.monotonic() - up_since >= patience
+            return self._tasks.give_up_without_progress(task, patience) if has_heard else ""
+        idle = time.monotonic() - self._idle_since()
+        if idle > _NO_WORKER_TIMEOUT and self._tasks.has_only_failing_workers():
+            return _ALL_FAILING
+        if idle < patience:
             return ""
-        error: str = self.get_status()["trouble"]
-        return error or f"no worker has requested a task for {patience:g} seconds"
+        return self.trouble or f"no worker has requested a task for {patience:g} seconds"
+
+    @property
+    def trouble(self) -> str:
+        error = self._transport.error
+        return f"cannot reach the broker {self._broker}: {error}" if error else super().trouble
 
     def get_status(self) -> dict[str, Any]:
         """Return the broker, the tasks per worker machine, and any error that is blocking tasks."""
-        status = {"broker": str(self._broker), "hosts": self._tasks.hosts, **super().get_status()}
-        error = self._transport.error
-        if error:
-            status["trouble"] = f"cannot reach the broker {self._broker}: {error}"
-        return status
+        return {"broker": str(self._broker), "hosts": self._tasks.hosts, **super().get_status()}
 
     def _handle_message(self, message: Message) -> None:
         answer = self._tasks.answer(message)
@@ -119,9 +132,11 @@ class CeleryInterface(RemoteInterface):
 
     def _check_for_workers(self) -> None:
         """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long."""
-        if not self._tasks.waiting or self._tasks.hosts:
+        if not self._tasks.waiting or self._tasks.has_working_hosts():
             self._no_workers_since = time.monotonic()
         elif time.monotonic() - self._idle_since() > _NO_WORKER_TIMEOUT:
+            if self._tasks.has_only_failing_workers():
+                raise _NoWorkers(_ALL_FAILING)
             others = self._wakes.other_workers()
             advice = f"no worker for the queue {self._broker.queue} is connected to the broker"
             if others:

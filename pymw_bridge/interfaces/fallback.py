@@ -64,6 +64,15 @@ class FallbackInterface:
         self._closed = threading.Event()
         self._watcher: threading.Thread | None = None
 
+    @property
+    def second(self) -> ProxyMaster:
+        """The master of the second interface, for a task that must not run on the first."""
+        return self._second
+
+    @property
+    def trouble(self) -> str:
+        return str(getattr(self._inner[0], "trouble", ""))
+
     def attach(self, wake: Callable[[], None]) -> None:
         """Start a thread that watches the primary interface (`first`) for stuck tasks."""
         if callable(getattr(self._inner[0], "stalled", None)):

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any
 
 from pymw_bridge.master import Master
-from pymw_bridge.task import Task, TaskState
+from pymw_bridge.task import Task, TaskState, Workers
 
 __all__ = ["ProxyMaster", "ProxyTask", "ProxyTasks"]
 
@@ -98,7 +98,7 @@ class ProxyTasks:
         # This proxy belongs to an earlier task with the same key that is being cancelled.
         if proxy.outer is not None and proxy.cancel():
             proxy = _submit(task, master)
-        proxy.outer = task
+        proxy.outer, task.workers = task, _merged(task.workers, proxy.workers)
         with self._lock:
             self._proxies[task] = proxy
             cancelled = task.state is TaskState.CANCELLED
@@ -126,6 +126,12 @@ class ProxyTasks:
             return
         task.set_output(proxy.stdout, proxy.stderr)
         task.task_finished(error, None if error else proxy.result())
+
+
+def _merged(earlier: Workers, present: Workers) -> Workers:
+    """Return `present` itself, because the proxy's interface goes on updating it."""
+    present.failed[:0] = earlier.failed
+    return present
 
 
 def _submit(task: Task, master: ProxyMaster) -> ProxyTask:

@@ -127,12 +127,14 @@ class RemoteInterface:
         """Abandon the task. The remote worker is notified shortly afterwards, in the background."""
         return self._tasks.drop(task)
 
-    def get_status(self) -> dict[str, Any]:
+    @property
+    def trouble(self) -> str:
+        """The error that is blocking tasks, or "". Reading it needs no I/O."""
         backoff = self._oldest_failure()
-        return {
-            "tasks_in_flight": len(self._tasks),
-            "trouble": backoff.reason if backoff is not None else "",
-        }
+        return backoff.reason if backoff is not None else ""
+
+    def get_status(self) -> dict[str, Any]:
+        return {"tasks_in_flight": len(self._tasks), "trouble": self.trouble}
 
     def poll_now(self) -> None:
         """Make the background thread check for changes now, skipping any backoff. Thread-safe."""
@@ -161,9 +163,13 @@ class RemoteInterface:
         return False
 
     def _describe_error(self, error: Exception) -> str:
-        """Log an error from the background thread and return a readable description of it."""
-        _log.error("a background step failed; continuing with the other steps", exc_info=error)
-        return f"{type(error).__name__}: {error}"
+        """Describe an error of the background thread, and log its traceback if it is new."""
+        if isinstance(error, OSError) and error.strerror:  # Its file name differs every time.
+            return f"{type(error).__name__}: {error.strerror}"
+        reason = f"{type(error).__name__}: {error}"
+        if all(backoff.reason != reason for backoff in self._steps.values()):
+            _log.error("a background step failed; continuing with the other steps", exc_info=error)
+        return reason
 
     def _finish(self) -> None:
         """Do any final work in the background thread, just before the thread exits."""

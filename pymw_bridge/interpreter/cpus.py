@@ -5,31 +5,17 @@ from __future__ import annotations
 import math
 import os
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 
-_MEMBERSHIP = Path("/proc/self/cgroup")
-_CGROUPS = Path("/sys/fs/cgroup")
+from pymw_bridge.interpreter import control_groups
 
 
 def usable_cpus() -> int:
     """Return the number of cores, within the CPU affinity and any control group's CPU quota."""
     if sys.platform != "linux":
         return os.cpu_count() or 1
-    return min([len(os.sched_getaffinity(0)), *filter(None, map(_quota, _groups()))])
-
-
-def _groups() -> Iterator[Path]:
-    """Yield the folders of this process's control groups and of their parents."""
-    try:
-        lines = _MEMBERSHIP.read_text("utf-8", "replace").splitlines()
-    except OSError:
-        return
-    for line in lines:
-        controllers, _, name = line.partition(":")[2].partition(":")
-        if not controllers or "cpu" in controllers.split(","):  # Version 2 names no controllers.
-            group = Path(name.lstrip("/"))
-            yield from (_CGROUPS / controllers / one for one in (group, *group.parents))
+    quotas = map(_quota, control_groups.folders("cpu"))
+    return min([len(os.sched_getaffinity(0)), *filter(None, quotas)])
 
 
 def _quota(group: Path) -> int | None:

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from pymw_bridge.child.wire import MAX_DATAGRAM, PROGRESS, READY, dumps, spill
+from pymw_bridge.child.workdir import ensure_directory
 from pymw_bridge.errors import InterfaceException
 from pymw_bridge.local import temp_directories
 from pymw_bridge.local.launch import Launcher, PlainLauncher
@@ -205,7 +206,7 @@ class Pool:
     def _spawn(self) -> ChildProcess:
         if self._thread is None:
             temp_directories.remove_stale_directories()
-            self.settings.directory.mkdir(mode=0o700, exist_ok=True)
+        ensure_directory(self.settings.directory)
         child = ChildProcess(self.settings, self._launcher)
         self._children.append(child)
         self._unregistered.append(child)

@@ -126,7 +126,11 @@ class ChildProcess:
             if not size:
                 self.disconnected = True
                 return
-            message: tuple[Any, ...] = unpack(memoryview(buffer)[:size])
+            try:
+                message: tuple[Any, ...] = unpack(memoryview(buffer)[:size])
+            except OSError:  # The file with the reply is gone, so the worker counts as lost.
+                self.disconnected = True
+                return
             if message[0] == READY:
                 self.ready = True
             yield message
@@ -228,8 +232,11 @@ class _Memory:
 
 
 def _shared_memory(output_limit: int) -> _Memory:
-    with tempfile.TemporaryFile() as file:
-        descriptor = os.dup(file.fileno())
+    if hasattr(os, "memfd_create"):  # A write to a mapped file on a full disk kills the process.
+        descriptor = os.memfd_create("pymw-output")
+    else:
+        with tempfile.TemporaryFile() as file:
+            descriptor = os.dup(file.fileno())
     size = 2 * (HEADER_SIZE + output_limit)
     os.ftruncate(descriptor, size)
     return _Memory(descriptor, mmap(descriptor, size))

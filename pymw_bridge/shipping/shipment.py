@@ -12,6 +12,7 @@ import copyreg
 import hashlib
 import importlib
 import io
+import os
 import pickle
 import re
 import sys
@@ -200,7 +201,8 @@ class Shipper:
         key = (payload, for_children)
         with self._lock:
             packed = self._packed.get(key)
-            if packed is None or not packed.is_current():
+            is_removed = packed and for_children and not os.path.exists(packed.path)
+            if packed is None or is_removed or not packed.is_current():
                 if len(self._packed) >= _MAX_CACHED_BUNDLES:
                     self._packed.clear()
                 packed = self._packed[key] = self._pack(payload, for_children)

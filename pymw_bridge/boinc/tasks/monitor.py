@@ -22,6 +22,7 @@ _WORKUNITS_PER_STEP = 500
 _HEAD_SIZE = 50
 _HEAD_CHECK_INTERVAL = 10.0
 _MAX_MISSED = 2
+_MAX_CLOCK_SKEW = 60.0  # seconds by which a web server's clock may be ahead
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,12 +30,14 @@ class _Snapshot:
     """The state of a workunit at the time `at`, used to detect stalled tasks.
 
     `missed` counts the missed deadlines. `waiting` is an unsent result of the workunit, or None if
-    there is no unsent result or another result is in progress.
+    there is no unsent result or another result is in progress. `is_from_future` means that the
+    clock has been set back, so that the workunit's deadlines are too far away.
     """
 
     at: float
     missed: int
     waiting: Result | None
+    is_from_future: bool = False
 
 
 class Monitor:
@@ -57,10 +60,14 @@ class Monitor:
         self._heads: dict[int, float] = {}
         self._next_heads = 0.0
         self._started = 0.0  # time of the first check; before that, the project may have been down
+        self._checked = 0.0
+        self._woken: set[int] = set()
 
     def check(self, now: float) -> None:
         """Update the progress of the next group of tasks, and record which are stalled."""
-        self._started = self._started or now
+        if now < self._checked - _MAX_CLOCK_SKEW:
+            self._started, self._next_heads, self._heads = 0.0, 0.0, {}
+        self._started, self._checked = self._started or now, now
         numbers = self._tasks.workunits()
         if not numbers:
             self._seen, self._heads = {}, {}
@@ -70,12 +77,14 @@ class Monitor:
         self._next += _WORKUNITS_PER_STEP
         # Update the contact times first, so that a concurrent `stalled` call does not compare new
         # snapshots with old contact times.
-        self._contact[Reach.VOLUNTEERS] = self._store.last_contact()
-        self._contact[Reach.TRUSTED] = self._store.last_contact(trusted=True)
+        for reach in self._contact:
+            contact = self._store.last_contact(trusted=reach is Reach.TRUSTED)
+            self._contact[reach] = contact if contact < now + _MAX_CLOCK_SKEW else 0.0
         results = self._store.results_of(group)
         known = self._tasks.known(group)
         for number, task in known.items():
             self._check_workunit(number, task, results.get(number, []), now)
+        self._wake([n for n in known if _is_from_future(results.get(n, []), now)], now)
         self._renew({n: task for n, task in known.items() if _is_over(results.get(n, []))})
         if self._patience is not None:
             self._escalate_stalled(known, self._patience, now)
@@ -84,6 +93,13 @@ class Monitor:
             self._check_queue_head(now)
             open_ids = set(numbers)
             self._seen = {n: seen for n, seen in self._seen.items() if n in open_ids}
+            self._woken &= open_ids
+
+    def _wake(self, workunits: Sequence[int], now: float) -> None:
+        """Make workunits due, whose next transition may be from before the clock went back."""
+        if new := [number for number in workunits if number not in self._woken]:
+            self._store.atomically(lambda: self._store.wake(new, now=now))
+            self._woken.update(new)
 
     def _renew(self, over: Mapping[int, Task]) -> None:
         """Requeue the tasks whose workunit another program has replaced or collected.
@@ -127,6 +143,8 @@ class Monitor:
         seen = self._seen.get(self._tasks.workunit_of(task))
         if seen is None:
             return ""
+        if seen.is_from_future:
+            return "the server's clock has been set back"
         if seen.missed >= _MAX_MISSED:
             return f"hosts missed the deadline {seen.missed} times"
         waiting = seen.waiting
@@ -153,6 +171,7 @@ class Monitor:
             at=now,
             missed=sum(result.outcome == Outcome.NO_REPLY for result in results),
             waiting=unsent[0] if unsent and not in_progress else None,
+            is_from_future=_is_from_future(results, now),
         )
 
     def _check_queue_head(self, now: float) -> None:
@@ -168,6 +187,11 @@ class Monitor:
             for trusted in (False, True)
             for assignment in self._store.unsent(trusted=trusted, limit=_HEAD_SIZE)
         }
+
+
+def _is_from_future(results: Sequence[Result], now: float) -> bool:
+    times = (max(result.created, result.sent, result.received) for result in results)
+    return max(times, default=0.0) > now + _MAX_CLOCK_SKEW
 
 
 def _is_over(results: Sequence[Result]) -> bool:

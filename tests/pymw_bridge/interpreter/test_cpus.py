@@ -2,7 +2,7 @@
 
 import pytest
 
-from pymw_bridge.interpreter import cpus
+from pymw_bridge.interpreter import control_groups, cpus
 
 V1_PERIOD = {"cpu,cpuacct/cpu.cfs_period_us": "100000\n"}
 
@@ -24,7 +24,25 @@ def test_the_lowest_limit_counts(membership, files, expected, tmp_path, monkeypa
     for name, text in {**files, "membership": membership}.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    monkeypatch.setattr(cpus, "_MEMBERSHIP", tmp_path / "membership")
-    monkeypatch.setattr(cpus, "_CGROUPS", tmp_path)
+    monkeypatch.setattr(control_groups, "_MEMBERSHIP", tmp_path / "membership")
+    monkeypatch.setattr(control_groups, "_CGROUPS", tmp_path)
     monkeypatch.setattr(cpus.os, "sched_getaffinity", lambda pid: set(range(16)))
     assert cpus.usable_cpus() == expected
+
+
+@pytest.mark.parametrize(
+    ("membership", "files", "expected"),
+    [
+        ("0::/", {"memory.max": "max\n"}, None),
+        ("0::/a/b", {"a/memory.max": "3000\n", "a/b/memory.max": "5000\n"}, 3000),
+        ("0::/a", {"a/memory.max": "max\n", "a/memory.high": "2000\n"}, 2000),
+        ("4:memory:/docker/1", {"memory/memory.limit_in_bytes": "4000\n"}, 4000),
+    ],
+)
+def test_the_lowest_memory_limit_counts(membership, files, expected, tmp_path, monkeypatch):
+    for name, text in {**files, "membership": membership}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    monkeypatch.setattr(control_groups, "_MEMBERSHIP", tmp_path / "membership")
+    monkeypatch.setattr(control_groups, "_CGROUPS", tmp_path)
+    assert control_groups.memory_limit() == expected

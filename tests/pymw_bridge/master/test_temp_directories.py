@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 
+import pytest
+
 from pymw_bridge.local import temp_directories
+from tests.pymw_bridge.master import jobs
+from tests.timeouts import LONG_TIMEOUT
 
 
 def test_a_dead_masters_directory_is_removed_when_it_is_old(tmp_path, monkeypatch):
@@ -27,3 +32,39 @@ def test_the_worker_directory_name_contains_the_pid_of_the_master(make_master):
     master = make_master("multicore")
     directory = master._adapter.interface._directory
     assert directory.name.startswith(f"pymw-workers-{os.getpid()}-")
+
+
+@pytest.fixture
+def tmp(tmp_path, monkeypatch):
+    (tmp_path / "tmp").mkdir()
+    monkeypatch.setattr(temp_directories.tempfile, "tempdir", str(tmp_path / "tmp"))
+    return tmp_path / "tmp"
+
+
+@pytest.mark.parametrize("interface", ["multicore", "generic"])
+def test_a_master_goes_on_after_its_temporary_folder_was_removed(
+    interface, tmp, tmp_path, make_master
+):
+    master, large = make_master(interface), bytes(1 << 20)
+    (tmp_path / "data").write_text("text")
+    submissions = [
+        lambda: master.submit_task(jobs.list_directory, data_files=[tmp_path / "data"]),
+        lambda: master.submit(jobs.identity, large),
+        lambda: master.submit(jobs.big, 1 << 20),
+    ]
+    for submit in submissions:
+        before = submit().result(LONG_TIMEOUT)
+        shutil.rmtree(tmp)
+        assert submit().result(LONG_TIMEOUT) == before
+
+
+def test_a_name_that_somebody_else_has_taken_meanwhile_is_not_used(tmp, tmp_path, make_master):
+    master = make_master("multicore")
+    master.submit(jobs.null).result(LONG_TIMEOUT)
+    (directory,) = tmp.glob("pymw-workers-*")
+    directory.rmdir()
+    (tmp_path / "theirs").mkdir()
+    directory.symlink_to(tmp_path / "theirs")
+    error = master.submit(jobs.big, 1 << 20).exception(LONG_TIMEOUT)
+    assert error.code == "EACCES"
+    assert not list((tmp_path / "theirs").iterdir())

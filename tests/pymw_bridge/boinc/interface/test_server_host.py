@@ -277,3 +277,13 @@ def test_the_server_stops_computing_with_its_master(open_project, make_master, r
     master.leave()
     (left,) = [r for r in results_of(open_project, "k") if r.for_trusted]
     assert left.server_state is ServerState.UNSENT
+
+
+def test_a_workunit_does_not_wait_for_a_clock_that_was_set_back(make_project, make_master):
+    clock = Clock()
+    project = make_project(clock=clock, entries=ENTRIES, believe_all=False, quorum=2)
+    master = make_master(project, clock=clock, patience=600.0)
+    task = master.submit_task(jobs.identity, (7,), key="k")
+    wait_until(lambda: project.store.counts()["unsent"] == 2)
+    clock.tick(-86_400)
+    assert task.result(timeout=LONG_TIMEOUT) == 7

@@ -1,0 +1,122 @@
+"""A master's record of the workers whose tasks fail, and of how long each of them rests.
+
+One failure does not show whether the worker or the task is at fault. Every failure makes the worker
+rest, because a broken one fails quickly and would otherwise take most tasks. The worker is reported
+only if the error can have no other cause, or once the same task has succeeded elsewhere.
+"""
+
+from __future__ import annotations
+
+import logging
+import threading
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Protocol
+
+from pymw_bridge.errors import TaskError
+from pymw_bridge.task import Workers
+
+__all__ = ["WorkerHealth"]
+
+_log = logging.getLogger(__name__)
+
+MIN_REST, MAX_REST = 5.0, 60.0
+"""Seconds of rest after a worker's first failure, and the limit up to which they double."""
+_MEMORY_SECONDS = 600.0
+"""Seconds after which a failure is forgotten, because its worker may no longer exist."""
+_MAX_REASON_LENGTH = 300
+
+
+class _Task(Protocol):
+    workers: Workers
+
+
+@dataclass(slots=True)
+class _Failures:
+    host: str
+    reason: str = ""
+    is_proven: bool = False
+    rest: float = 0.0
+    rests_until: float = 0.0
+
+
+class WorkerHealth:
+    """Thread-safe, so the masters of one process can share it.
+
+    `machine_cause` describes an error that only the machine can have caused, and returns "" for any
+    other. The program must call `accept` or `reject` for each result.
+    """
+
+    def __init__(self, machine_cause: Callable[[TaskError], str] = lambda error: "") -> None:
+        self._machine_cause = machine_cause
+        self._lock = threading.RLock()
+        self._failures: dict[str, _Failures] = {}
+
+    def record_error(self, task: _Task, error: TaskError) -> None:
+        cause = self._machine_cause(error)
+        self._record(task, cause or f"{error.exc_type}: {error.message}", is_proven=bool(cause))
+
+    def reject(self, task: _Task, reason: str) -> None:
+        """Count a wrong result, or the lack of one, against the task's present worker."""
+        self._record(task, reason, is_proven=False)
+
+    def accept(self, *tasks: _Task) -> None:
+        """Note that some work has succeeded. `tasks` are all attempts at it, on any master."""
+        with self._lock:
+            for task in tasks:
+                for worker in task.workers.failed:
+                    if found := self._failures.get(worker.name):
+                        self._prove(found)
+            if worker_now := tasks[-1].workers.current:
+                self._clear(worker_now.name, worker_now.host)
+
+    def is_failing(self, worker: str) -> bool:
+        return worker in self._recent()
+
+    def rest_left(self, worker: str) -> float:
+        found = self._failures.get(worker)
+        return max(0.0, found.rests_until - time.monotonic()) if found else 0.0
+
+    def faulty_hosts(self) -> dict[str, str]:
+        """Return the reason for each machine that has a worker which is known to be at fault."""
+        return {one.host: one.reason for one in self._recent().values() if one.is_proven}
+
+    def forget(self) -> None:
+        self._failures = {}
+
+    def _recent(self) -> dict[str, _Failures]:
+        earliest = time.monotonic() - _MEMORY_SECONDS
+        with self._lock:
+            kept = {name: one for name, one in self._failures.items() if one.rests_until > earliest}
+            self._failures = kept
+            return dict(kept)
+
+    def _record(self, task: _Task, reason: str, *, is_proven: bool) -> None:
+        with self._lock:
+            worker, task.workers.current = task.workers.current, None
+            if worker is None:
+                return
+            task.workers.failed.append(worker)
+            found = self._failures.setdefault(worker.name, _Failures(worker.host))
+            found.reason = " ".join(reason.split())[:_MAX_REASON_LENGTH]
+            if not self.rest_left(worker.name):  # Tasks that ran side by side count as one.
+                found.rest = min(MAX_REST, max(MIN_REST, 2 * found.rest))
+                found.rests_until = time.monotonic() + found.rest
+            if is_proven:
+                self._prove(found)
+
+    def _prove(self, found: _Failures) -> None:
+        if not found.is_proven:
+            _log.warning("tasks fail on %s and go elsewhere: %s", found.host, found.reason)
+        found.is_proven = True
+
+    def _clear(self, worker: str, host: str) -> None:
+        """Also forget the host's earlier workers, which would have failed again by now."""
+        earliest = time.monotonic() - MAX_REST
+        for name, found in list(self._failures.items()):
+            is_replaced = found.host == host and found.rests_until < earliest
+            if is_replaced or (name == worker and not self.rest_left(name)):
+                del self._failures[name]
+                if found.is_proven:
+                    _log.warning("tasks succeed on %s again", host)
