@@ -22,7 +22,16 @@ if TYPE_CHECKING:
     from pacman_engine.runtime import Image
     from pacman_engine.teams.upload.archive import TeamArchive
 
-__all__ = ["check", "draw", "play", "practise", "report_at", "trial", "trial_on_server"]
+__all__ = [
+    "check",
+    "draw",
+    "play",
+    "practise",
+    "report_at",
+    "self_test",
+    "trial",
+    "trial_on_server",
+]
 
 _PAUSE_POLL_SECONDS = 0.1
 
@@ -34,6 +43,32 @@ def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str
     if spec.get("backend") != METERED_BACKEND:
         raise JobError(f"This machine runs remote jobs only with the {METERED_BACKEND} backend.")
     return play_job(spec, progress=progress)
+
+
+def self_test(backend: str, image: str) -> None:
+    """Play a job of a few moves between built-in teams, and raise any error of this machine."""
+    from contextlib import chdir
+    from tempfile import TemporaryDirectory
+
+    from pacman_engine.job import job_spec, play_job
+    from pacman_engine.teams.upload.archive import builtin_team
+
+    team = builtin_team("wanderer")
+    red, blue = ({"name": name, "sha256": team.sha256} for name in ("red", "blue"))
+    spec = job_spec(
+        tournament="self-test",
+        job="self-test",
+        secret=team.sha256,
+        red=red,
+        blue=blue,
+        layouts=["glowworm"],
+        length=4,
+        backend=backend,
+        image=image,
+    )
+    with TemporaryDirectory() as folder, chdir(folder):
+        Path(spec["teams"][0]["file"]).write_bytes(team.to_zip())
+        play_job(spec)
 
 
 def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[str, Any]:

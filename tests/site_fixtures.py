@@ -27,6 +27,7 @@ from tests.saved_databases import dump_tables, migrate_once, run_script, server_
 from tournament import celery_app
 from tournament.core import cache
 from tournament.core.background import work
+from tournament.core.failures import blame, outages, self_test
 from tournament.processes import sandbox_images
 
 if TYPE_CHECKING:
@@ -93,6 +94,9 @@ def _create_tables_on_server() -> None:
 def _private_site(_private_var: Path) -> Iterator[None]:
     """Give each test its own file store and an empty cache."""
     cache.clear_all()  # Rows created by different tests can have the same primary keys.
+    outages.forget_all()
+    self_test.forget()
+    blame.lab_machines.forget()
     with override_settings(VAR=_private_var):
         yield
 

@@ -28,6 +28,9 @@ _ADVICE = {
         "that signed the server's certificate. To encrypt without verifying the certificate, add "
         "?ssl_mode=REQUIRED instead."
     ),
+    "Can't connect|Lost connection|gone away|Unknown (MySQL )?server host": (
+        "Check that the database server is running, and that DATABASE_URL has its address."
+    ),
 }
 
 

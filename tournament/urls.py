@@ -5,6 +5,7 @@ from __future__ import annotations
 from django.urls import URLPattern, URLResolver, include, path
 
 from tournament.web.boinc.urls import attach_urlpatterns
+from tournament.web.common import outage_responses
 from tournament.web.courses.urls import course_urlpatterns
 from tournament.web.guide import views as guide
 from tournament.web.live import views as live
@@ -56,3 +57,4 @@ COURSE_URLS: list[URLPattern | URLResolver] = [
 
 urlpatterns = SITE_URLS + COURSE_URLS
 handler400 = errors.bad_request
+handler500 = outage_responses.server_error

@@ -18,9 +18,10 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.rules import RULES_VERSION
 from pacman_engine.runtime.pinned import image_for
 from pacman_engine.runtime.versions import METERED_BACKEND
-from pymw_bridge import Master, TaskError, TaskState, WorkunitFailed
+from pymw_bridge import Master, TaskError, WorkunitFailed
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.task import Task
+from tournament.core.failures.blame import lab_machines
 
 LAB_INTERFACE = "celery"
 """Name of the PyMW interface that sends jobs to lab machines."""
@@ -38,6 +39,7 @@ log = logging.getLogger(__name__)
 _ACCEPT_TIMEOUT = 3.0  # seconds for a lab machine to accept a task; a user may be waiting
 _POLL_INTERVAL = 0.5
 _HEARTBEAT_INTERVAL = 30.0
+_STEP_TIMEOUT = 180.0  # seconds without progress; a check reports only whole steps
 
 
 class LabUnavailable(Exception):
@@ -56,6 +58,7 @@ def interface() -> Any:
         program=PROGRAM_ID,
         entries=ENTRY_POINTS,
         image_of=_image_of,
+        health=lab_machines,
     )
 
 
@@ -73,27 +76,36 @@ def run_in_lab(
       raises, the remote task is cancelled.
 
     Raises LabUnavailable if no lab is configured, no machine accepts the task promptly, or the task
-    fails.
+    fails or stands still.
     """
     if settings.PYMW_INTERFACE != LAB_INTERFACE:
         raise LabUnavailable
     task = _master(os.getpid()).submit_task(entry, arguments, data_files=files)
     try:
         _wait_for(task, watch)
-        return task.result()
+        result = task.result()
     except TaskError as error:
-        log.warning(
-            "A task failed on a lab machine and will run locally instead: %s", error.message
-        )
+        log.info("A task will run on the server, because %s", error.message)
         raise LabUnavailable from error
     finally:
         task.cancel()
+    lab_machines.accept(task)
+    return result
+
+
+def is_waiting(task: Task) -> bool:
+    """Return True until a machine takes the task, and again if it returns the task or is lost."""
+    return not task.done() and task.workers.current is None
 
 
 def _wait_for(task: Task, watch: Callable[[float], None]) -> None:
-    deadline, last_progress, reported_at = time.monotonic() + _ACCEPT_TIMEOUT, 0.0, time.monotonic()
+    last_progress = 0.0
+    reported_at = progressed_at = taken_at = time.monotonic()
     while not task.done():
-        if task.state is not TaskState.RUNNING and time.monotonic() > deadline:
+        now = time.monotonic()
+        taken_at = taken_at if is_waiting(task) else now
+        progressed_at = progressed_at if task.progress == last_progress else now
+        if now - taken_at > _ACCEPT_TIMEOUT or now - progressed_at > _STEP_TIMEOUT:
             raise LabUnavailable
         if task.progress != last_progress or time.monotonic() > reported_at + _HEARTBEAT_INTERVAL:
             last_progress, reported_at = task.progress, time.monotonic()

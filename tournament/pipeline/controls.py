@@ -50,7 +50,7 @@ from tournament.domain.tournaments.states import (
     TournamentState,
 )
 from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
-from tournament.pipeline import timeout_searches
+from tournament.pipeline import blockers, timeout_searches
 from tournament.pipeline.job_specs import with_new_seeds
 from tournament.pipeline.knockout_work import knockout_work
 from tournament.results.notices.result_notifications import notify_job_change, notify_ranks
@@ -341,15 +341,20 @@ def reinstate(*, entry: Entry, actor: Actor) -> None:
 def finish_if_complete(*, tournament: Tournament) -> bool:
     """Finish a started tournament if no job is left to pair or play.
 
-    Return True if this call finished the tournament. Repeated calls change nothing.
+    Return True if this call finished the tournament. Repeated calls change nothing. If every job
+    has failed, there is nothing to rank, grade or release, so the tournament is paused instead.
     """
     with locked_tournament(tournament) as row:
         if not row.is_live or row.unpaired or row.jobs.filter(state__in=OPEN_JOB_STATES).exists():
             return False
         if _bracket_needs_work(row):
             return False
-        move(row, TournamentState.FINISHED, finished_at=timezone.now())
         left = row.jobs.filter(state=JobState.UNDECIDED).count()
+        if left and not row.jobs.filter(state=JobState.DONE).exists():
+            failed = row.jobs.filter(state=JobState.UNDECIDED).values_list("reason", flat=True)
+            blockers.pause(row.pk, f"No pairing could be played. {failed[0]}")
+            return False
+        move(row, TournamentState.FINISHED, finished_at=timezone.now())
         undecided = f", with {counted(left, 'pairing')} awaiting a decision" if left else ""
         message = f"The tournament finished{undecided}."
         record(tournament=row, action=Action.FINISH, sentence=message)

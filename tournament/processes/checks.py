@@ -13,6 +13,7 @@ from django.contrib.auth import get_user_model
 from django.core.checks import CheckMessage, Error, Info, Tags, Warning, register
 from django.db import DatabaseError, connection
 
+from tournament.core import memory
 from tournament.core.database.pool import LIMITS_QUERY, ConnectionLimit
 from tournament.core.files.runtime_images import MISSING_IMAGE_ADVICE, store
 from tournament.core.lab_workers import LAB_INTERFACE
@@ -152,6 +153,21 @@ def check_var(**kwargs: Any) -> list[CheckMessage]:
             )
         ]
     return []
+
+
+@register(Tags.database)  # Only `doctor` and `migrate` run these, not every command.
+def check_memory(databases: Sequence[str] | None = None, **kwargs: Any) -> list[CheckMessage]:
+    needed, fitting = memory.match_workers() + settings.WORKER_PROCESSES, memory.live_matches()
+    if not databases or needed <= fitting:
+        return []
+    return [
+        Warning(
+            f"Up to {needed} matches and checks run at once, but only {fitting} fit into memory if "
+            "every team uses its whole limit.",
+            hint="Lower MATCH_WORKERS or WORKER_PROCESSES, or give the site more memory.",
+            id="tournament.W012",
+        )
+    ]
 
 
 @register(Tags.security)

@@ -9,9 +9,14 @@ from __future__ import annotations
 
 from django.conf import settings
 
+from pacman_engine.runtime.versions import METERED_BACKEND
+from pacman_engine.teams.backends import require_backend
+from pacman_engine.teams.interface import BackendUnavailable
 from pymw_bridge.interfaces.fallback import FallbackInterface
 from pymw_bridge.interfaces.multicore import MulticoreInterface
+from pymw_bridge.interpreter.images import ImageStore
 from tournament.core import lab_workers
+from tournament.core.files import disk
 
 
 def lab_interface(*, workers: int, nice: int) -> FallbackInterface:
@@ -24,6 +29,18 @@ def lab_interface(*, workers: int, nice: int) -> FallbackInterface:
     return FallbackInterface(
         lab_workers.interface(), server, patience=float(settings.VOLUNTEER_PATIENCE)
     )
+
+
+def why_unable_to_play() -> str:
+    try:
+        require_backend(METERED_BACKEND)
+    except BackendUnavailable as error:
+        return str(error)
+    has_images = bool(ImageStore(settings.IMAGES).all())  # They may be shared and read-only.
+    cause = disk.temporary_folder_failure() or (
+        None if has_images else disk.write_failure(settings.IMAGES, "IMAGES_DIR")
+    )
+    return cause.sentence if cause else ""
 
 
 def run_lab_worker(*, processes: int) -> None:

@@ -25,6 +25,7 @@ class PeriodicCommand(ABC):
     command was not due. `retry_delay` replaces it after a failure.
     """
 
+    activity: str
     arguments: tuple[str, ...]
     has_lowest_priority = False
 
@@ -35,6 +36,9 @@ class PeriodicCommand(ABC):
 
     def is_due(self) -> bool:
         return True
+
+    def command(self) -> list[str]:
+        return subprocesses.manage_command(*self.arguments)
 
     @abstractmethod
     def report_failure(self, status: int) -> bool:
@@ -61,7 +65,7 @@ class PeriodicCommand(ABC):
         try:
             if self.is_due():
                 start = _start_idle if self.has_lowest_priority else subprocesses.start
-                self._child = start(subprocesses.manage_command(*self.arguments))
+                self._child = start(self.command())
         except OSError:
             self._next = time.monotonic() + self._retry_delay
             log.exception(

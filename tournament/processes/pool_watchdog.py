@@ -14,7 +14,10 @@ import signal
 import sys
 from collections.abc import Iterable
 from contextlib import suppress
+from multiprocessing.util import get_temp_dir
 from typing import Any
+
+from pymw_bridge.child.workdir import ensure_directory
 
 log = logging.getLogger(__name__)
 
@@ -44,6 +47,8 @@ def watch(pool: Any) -> None:
 def unwatch(pool: Any) -> None:
     """Stop watching `pool`, whose processes are expected to exit while the worker shuts down."""
     pool._pool.on_process_down = None
+    with suppress(OSError):  # The pool fails at its exit if `/tmp` has lost this folder.
+        ensure_directory(get_temp_dir())
 
 
 def _restart(children: Iterable[int | None]) -> None:

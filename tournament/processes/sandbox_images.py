@@ -6,6 +6,7 @@ memory must not exist yet when workers are forked.
 
 from __future__ import annotations
 
+import logging
 import subprocess
 import sys
 from collections.abc import Callable
@@ -17,6 +18,9 @@ from pacman_engine.numpy_image import Phase, forget, standing
 from pymw_bridge.interpreter import wasm
 from tournament.core.sandbox_backends import current_image_or_none
 from tournament.processes import subprocesses
+from tournament.processes.periodic_command import PeriodicCommand
+
+log = logging.getLogger(__name__)
 
 WriteLine = Callable[[str], object]
 BUILD_COMMAND = [sys.executable, "-m", "pacman_engine", "image", "build"]
@@ -86,6 +90,26 @@ class NumpyBuilder:
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,
             )
+
+
+class ImageRebuild(PeriodicCommand):
+    """Builds this version's image again if it has been deleted while the site was running."""
+
+    activity = "rebuilding the runtime image"
+    arguments = ("image", "build")
+
+    def __init__(self) -> None:
+        super().__init__(first_delay=15.0, interval=15.0, retry_delay=300.0)
+
+    def is_due(self) -> bool:
+        return settings.SANDBOX == "wasm" and current_image_or_none() is None
+
+    def command(self) -> list[str]:
+        return BUILD_COMMAND
+
+    def report_failure(self, status: int) -> bool:
+        log.error("The runtime image is missing, and building it failed (exit status %s)", status)
+        return True
 
 
 def is_ready() -> bool:

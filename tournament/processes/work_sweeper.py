@@ -12,6 +12,7 @@ from threading import Event, Thread
 from django.db import connections
 
 from tournament.core.background import work
+from tournament.core.failures import outages
 from tournament.processes.sandbox_images import NumpyBuilder
 from tournament.web.stalls.background import record_sweep
 
@@ -34,10 +35,8 @@ def start_sweeper(stop: Event, numpy: NumpyBuilder) -> Thread:
 def _sweep_until(stop: Event, numpy: NumpyBuilder) -> None:
     everything = True
     while True:
-        try:
+        with outages.attempt("starting to build the numpy image"):
             numpy.start_if_requested()
-        except Exception:
-            log.exception("Could not start building the numpy image; retrying in %.0f s", INTERVAL)
         everything = not _sweep(everything) and everything
         if stop.wait(INTERVAL):
             return
@@ -49,14 +48,12 @@ def _sweep(everything: bool) -> bool:
     Only a limited number of waiting tasks are sent, unless `everything` is True. Return False on
     failure, such as an unreachable database.
     """
-    try:
-        sent = work.sweep(everything=everything)
+    with outages.attempt("sending the background worker's heartbeat"):
         record_sweep()
-    except Exception:
-        log.exception("Could not scan for pending tasks; retrying in %.0f s", INTERVAL)
-        return False
-    finally:
-        connections.close_all()
-    if sent:
+    sent = None
+    with outages.attempt("looking for pending tasks"):
+        sent = work.sweep(everything=everything)
+    connections.close_all()
+    if sent and not outages.has_any():
         log.info("Sent pending or interrupted tasks to the background workers: %s", sent)
-    return True
+    return sent is not None

@@ -77,3 +77,11 @@ def test_a_lab_machine_rejects_the_file_broker(tmp_path: Path):
     with Program(PLAY, {"VAR_DIR": str(tmp_path), "CELERY_BROKER_URL": ""}) as lab:
         lab.await_line("CELERY_BROKER_URL: .*must start with redis://")
         assert lab.await_end() == 2
+
+
+def test_a_lab_machine_that_cannot_run_the_sandbox_refuses_to_start(tmp_path: Path):
+    limited = ["sh", "-c", 'ulimit -v 16000000 && exec "$@"', "sh", *PLAY]
+    settings = {"VAR_DIR": str(tmp_path), "CELERY_BROKER_URL": "redis://127.0.0.1:1/0"}
+    with Program(limited, settings) as lab:
+        lab.await_line("cannot play matches.*ulimit -v")
+        assert lab.await_end() == 2

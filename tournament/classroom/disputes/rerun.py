@@ -5,6 +5,7 @@ A re-run executes both teams' agents again, and is never sent to a volunteer's c
 
 from __future__ import annotations
 
+import copy
 import json
 import logging
 import secrets
@@ -21,6 +22,8 @@ from pacman_engine.match.rerun import first_difference, fuel_note
 from pacman_engine.runtime.pinned import with_own_fuel_table
 from pacman_engine.runtime.versions import METERED_BACKEND
 from tournament.core.background import work
+from tournament.core.failures import blame
+from tournament.core.failures.causes import SiteError
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match
@@ -47,6 +50,8 @@ class DisputeRunner:
     Only one dispute is handled at a time, so that tournaments continue to make progress.
     """
 
+    activity = "re-running disputed matches"
+
     def __init__(self, pymw: PymwMaster) -> None:
         self._pymw = pymw
         self._rerun: _Rerun | None = None
@@ -63,18 +68,28 @@ class DisputeRunner:
                 work.renew_lease(rerun.contest)
         except work.LeaseLost:
             self._rerun = None
+        except blame.StillRunning:
+            pass
         return True
 
     def _start_next(self) -> bool:
         unfinished = (work.WorkState.QUEUED, work.WorkState.RUNNING)
         keys = Contest.objects.filter(state__in=unfinished).values_list("pk", flat=True)
+        if keys and work.is_backing_off(Contest):
+            return True
         contest = next(filter(None, (work.claim(Contest, key) for key in keys)), None)
         if contest is None:
             return False
         try:
-            job = contest.job
+            self._start(contest)
         except ObjectDoesNotExist:  # the tournament has just been deleted
-            return True
+            pass
+        except Exception as error:
+            work.record_error(contest, error)
+        return True
+
+    def _start(self, contest: Contest) -> None:
+        job = contest.job
         match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
         spec = _rerun_spec(job.spec, contest)
         problem = (
@@ -91,13 +106,12 @@ class DisputeRunner:
                 original = None if is_pruned else json.loads(store.get(match.replay_sha256))
                 task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
                 self._rerun = _Rerun(contest, match, original, task)
-                return True
+                return
         work.fail(
             contest,
             problem or "A file that the match needs is missing from the server.",
             permanent=True,
         )
-        return True
 
 
 def _rerun_spec(spec: dict[str, Any], contest: Contest) -> dict[str, Any]:
@@ -125,11 +139,15 @@ def _difference(rerun: _Rerun, played: Replay) -> str | None:
 
 
 def _record_outcome(rerun: _Rerun) -> None:
-    contest, match, job = rerun.contest, rerun.match, rerun.contest.job
+    # A copy, because this is called again if the transaction below is rolled back.
+    contest, match, job = copy.copy(rerun.contest), rerun.match, rerun.contest.job
     try:
         played = rerun.task.result()["matches"][match.number - 1]["replay"]
         difference = _difference(rerun, played)
     except Exception as error:
+        if cause := blame.site_cause(error):
+            work.record_error(contest, SiteError(cause))
+            return
         log.warning("Could not re-run the match for the %s", contest, exc_info=error)
         work.fail(contest, "A server error occurred.")
         return

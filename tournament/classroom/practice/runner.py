@@ -10,8 +10,10 @@ from __future__ import annotations
 
 import json
 import logging
+import time
 from collections import Counter, deque
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 from django.db import transaction
@@ -20,7 +22,8 @@ from django.utils import timezone
 from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.trials.comparison import Result
 from pymw_bridge import Master, get_interface
-from tournament.core.background.transient_errors import transient_cause_of_task
+from tournament.core.background import work
+from tournament.core.failures import blame, outages
 from tournament.core.files import store
 from tournament.domain.tournaments.transitions import move
 from tournament.pipeline.dispatch.job_tasks import PymwTask, job_timeout
@@ -34,6 +37,7 @@ PRACTICE_TASK = "pacman_engine.errands:practise"
 NICE = 15
 MATCHES_PER_WORKER = 2
 MAX_FAILURES = 3  # consecutive failures of one practice
+_PLAYING = "playing practice matches"
 
 
 def local_master(workers: int) -> Master:
@@ -46,6 +50,8 @@ class PracticeRunner:
     `wake` is called when a match ends, and may be called from any thread.
     """
 
+    activity = "scheduling practice matches"
+
     def __init__(
         self,
         workers: int,
@@ -57,6 +63,7 @@ class PracticeRunner:
         # The submitted matches that are not yet stored, as (index, task) pairs by practice ID.
         self._pending: dict[int, deque[tuple[int, PymwTask]]] = {}
         self._failures: Counter[int] = Counter()
+        self._backoff_until = 0.0
 
     def step(self) -> bool:
         for key in list(self._pending):
@@ -67,6 +74,8 @@ class PracticeRunner:
             return False
         for key in self._pending.keys() - {practice.pk for practice in queue}:
             self._drop(key)
+        if time.monotonic() < self._backoff_until:
+            return True
         free = MATCHES_PER_WORKER * self._workers - sum(map(len, self._pending.values()))
         for practice in queue:
             free -= self._submit_matches(practice, free)
@@ -97,20 +106,26 @@ class PracticeRunner:
             try:
                 result = task.result()
             except Exception as error:
-                self._record_failure(key, error)
-                return self._drop(key)
+                with suppress(blame.StillRunning):
+                    self._record_failure(key, error)
+                    self._drop(key)
+                return None
             if not record_match(key, index, result):
                 return self._drop(key)
             pending.popleft()
             del self._failures[key]
+            outages.clear(_PLAYING)
 
     def _record_failure(self, key: int, error: Exception) -> None:
+        if cause := blame.site_cause(error):
+            outages.report(_PLAYING, cause)
+            self._backoff_until = time.monotonic() + work.BACKOFF.total_seconds()
+            return
         log.warning("practice %s: could not play a match: %s", key, error)
         self._failures[key] += 1
         if self._failures[key] >= MAX_FAILURES:
             del self._failures[key]
-            why = transient_cause_of_task(error) or "The server could not play a match."
-            _fail(Practice(pk=key), why)
+            _fail(Practice(pk=key), "The server could not play a match.")
 
     def _submit_matches(self, practice: Practice, free: int) -> int:
         first = practice.played + len(self._pending.get(practice.pk, ()))

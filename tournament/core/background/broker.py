@@ -20,6 +20,7 @@ from kombu.utils.json import dumps
 
 from pymw_bridge.celery.connection_settings import with_tls_verification
 from tournament.core import service_urls
+from tournament.core.failures.causes import Cause, Kind
 
 _FAILOVER_SEPARATOR = re.compile(r";(?=[a-z+]+://)")  # separates the URLs of failover brokers
 
@@ -35,6 +36,11 @@ class Channel(filesystem.Channel):
         unfinished = folder / f"{name}.new"
         unfinished.write_text(dumps(payload), "utf-8")
         os.replace(unfinished, folder / name)
+
+    def _get(self, queue: str) -> Any:
+        if not os.path.isdir(self.data_folder_in):
+            make_folders(Path(self.data_folder_in).parent)
+        return super()._get(queue)
 
 
 class Transport(filesystem.Transport):
@@ -59,6 +65,24 @@ def make_folders(root: Path) -> dict[str, Any]:
         "control_folder": str(control),
         "polling_interval": 0.2,
     }
+
+
+def unreachable(error: Exception) -> Cause:
+    return Cause(
+        Kind.BROKER, f"The message broker cannot be reached: {str(error) or 'no response'}"
+    )
+
+
+def probe(url: str, options: dict[str, Any]) -> Cause | None:
+    """Connect to the broker, which can take several seconds. A file-based one is not checked."""
+    if url.startswith("filesystem:"):
+        return None
+    try:
+        with Connection(url, transport_options=options) as connection:
+            connection.connect()
+    except Exception as error:  # Each kind of broker raises its own exceptions.
+        return unreachable(error)
+    return None
 
 
 def validate_url(variable: str, value: str) -> str:

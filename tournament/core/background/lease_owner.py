@@ -20,9 +20,8 @@ def new_owner() -> str:
 
     The token is unique and at most `MAX_LENGTH` characters long.
     """
-    host = socket.gethostname()[:64].replace("/", "_")
     pid = os.getpid()
-    return f"{host}/{_boot_id()}/{pid}/{_start_time(pid)}/{secrets.token_hex(8)}"
+    return f"{_host_name()}/{_boot_id()}/{pid}/{_start_time(pid)}/{secrets.token_hex(8)}"
 
 
 def is_dead(owner: str) -> bool:
@@ -31,9 +30,17 @@ def is_dead(owner: str) -> bool:
         host, boot, pid, started, _ = owner.split("/")
     except ValueError:
         return False
-    if host != socket.gethostname()[:64].replace("/", "_"):
+    if host != _host_name():
         return False
     return boot != _boot_id() or not pid.isdigit() or _start_time(int(pid)) != started
+
+
+def is_alive_here(owner: str) -> bool:
+    return owner.partition("/")[0] == _host_name() and not is_dead(owner)
+
+
+def _host_name() -> str:
+    return socket.gethostname()[:64].replace("/", "_")
 
 
 def _boot_id() -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tournament.core.background import wakeups, work
 from tournament.core.background.celery import app
+from tournament.core.failures import outages
 
 
 @app.task(name=wakeups.TASK, ignore_result=True)
@@ -12,4 +13,5 @@ def run_work(kind: str, pk: int) -> None:
 
     `kind` is the name of a registered kind of work, and `pk` is the primary key of the task's row.
     """
-    work.run(kind, pk)
+    with outages.attempt("claiming background tasks"):  # A later sweep sends the task again.
+        work.run(kind, pk)

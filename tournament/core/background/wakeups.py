@@ -6,16 +6,17 @@ sends it again.
 
 from __future__ import annotations
 
-import logging
 import os
 import threading
 from collections.abc import Iterable
 from functools import cache
 
+from tournament.core.background import broker
 from tournament.core.background.celery import app
+from tournament.core.failures import outages
+from tournament.core.failures.causes import cause_of
 
-log = logging.getLogger(__name__)
-
+_ACTIVITY = "waking the background worker"
 TASK = "tournament.tasks.run_work"
 _LOCAL_SCHEMES = ("filesystem:", "memory:")
 _enabled = True
@@ -52,9 +53,9 @@ def _publish(messages: Iterable[tuple[str, int]]) -> None:
     connection could be dead without anyone noticing.
     """
     try:
-        with app.connection_for_write() as broker:
-            broker.ensure_connection(max_retries=len(broker.alt), interval_start=0)  # each URL
-            producer = app.amqp.Producer(broker)
+        with app.connection_for_write() as connection:
+            connection.ensure_connection(max_retries=len(connection.alt), interval_start=0)
+            producer = app.amqp.Producer(connection)
             for kind, pk in messages:
                 limit = LONG_TIME_LIMIT if kind in _long_running else None
                 app.send_task(
@@ -68,8 +69,9 @@ def _publish(messages: Iterable[tuple[str, int]]) -> None:
                     time_limit=limit and limit + 60,
                 )
     except Exception as error:  # each type of broker raises its own exceptions
-        reason = str(error) or "no response"
-        log.warning("Could not send a task to the message broker; will retry later: %s", reason)
+        outages.report(_ACTIVITY, cause_of(error) or broker.unreachable(error))
+    else:
+        outages.clear(_ACTIVITY)
 
 
 class _Sender:

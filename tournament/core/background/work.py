@@ -21,16 +21,17 @@ import logging
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, ClassVar, TypeVar
 
-from django.db import DatabaseError, connections, models
+from django.db import DatabaseError, InterfaceError, OperationalError, connections, models
 from django.utils import timezone
 
 from tournament.core.background import lease_owner, wakeups
-from tournament.core.background.transient_errors import transient_cause
+from tournament.core.failures import outages
+from tournament.core.failures.causes import cause_of
 
 log = logging.getLogger(__name__)
 
@@ -45,6 +46,8 @@ MAX_ATTEMPTS = 10
 """Number of attempts after which a task whose worker dies is marked as failed."""
 BACKOFF = timedelta(seconds=30)
 """Time for which all work of one kind is paused after a transient error."""
+RELEASE_INTERVAL = 5.0
+"""Seconds between attempts to give a row back while the database is away."""
 _MAX_CLOCK_SKEW = timedelta(seconds=30)
 """Maximum time by which another machine's clock may be ahead."""
 WAKEUPS_PER_SWEEP = 20
@@ -377,9 +380,7 @@ def _renewing_lease(row: Work) -> Iterator[None]:
             except LeaseLost:
                 return
             except DatabaseError as error:
-                log.warning(
-                    "Could not renew the lease of %s %s: %s", own._meta.label, own.pk, error
-                )
+                outages.report_error(_activity(own), error)
             finally:
                 connections.close_all()
 
@@ -410,30 +411,52 @@ def continue_in_thread(row: W, runner: Callable[[W], None]) -> None:
 
 def _run_claimed(kind: str, row: Work, runner: Callable[..., None], **options: Any) -> None:
     pk, started = row.pk, time.monotonic()
+    claimed = copy.copy(row)  # `row` says "done" even if the transaction is then rolled back.
     try:
         runner(row, **options)
         if row.state == WorkState.RUNNING and not row.is_continued:
             raise RuntimeError(f"the runner of {kind} did not finish its row")
         if row.is_over:
             log.info("Task %s %s finished in %.1f s", kind, pk, time.monotonic() - started)
+            outages.clear(_activity(row))
     except LeaseLost:
         log.warning("Task %s %s was taken over by another worker", kind, pk)
     except Exception as error:
-        record_error(row, error)
+        try:
+            record_error(claimed, error)
+        except (OperationalError, InterfaceError):
+            threading.Thread(target=_release_later, args=(claimed,), daemon=True).start()
+
+
+def _release_later(row: Work) -> None:
+    """Requeue a row once the database is back, instead of leaving it until its lease expires."""
+    while row.state == WorkState.RUNNING:
+        time.sleep(RELEASE_INTERVAL)
+        try:
+            with suppress(OperationalError, InterfaceError):
+                postpone(row)
+        except LeaseLost:
+            break
+        finally:
+            connections.close_all()
+    outages.clear(_activity(row))
 
 
 def record_error(row: Work, error: Exception) -> None:
-    """Release a claimed row after an error, which counts as a failure unless it is transient."""
-    cause = transient_cause(error)
+    """Release a claimed row after an error, which counts as a failure unless it is the site's."""
     try:
-        if cause:
-            log.warning("Task %s %s postponed: %s", row._meta.label, row.pk, cause, exc_info=error)
-            back_off(row, cause)
+        if cause := cause_of(error):
+            outages.report_error(_activity(row), error)
+            back_off(row, cause.sentence)
         else:
             log.error("Task %s %s failed", row._meta.label, row.pk, exc_info=error)
             fail(row, f"{type(error).__name__}: {error}")
     except LeaseLost:
         log.warning("Task %s %s was taken over by another worker", row._meta.label, row.pk)
+
+
+def _activity(row: Work) -> str:
+    return f"running {row._meta.label} tasks"
 
 
 def sweep(*, everything: bool = False) -> int:

@@ -1,74 +1,126 @@
-"""Detection of errors caused by the environment, such as a full disk or a database outage.
+"""Errors that come from a machine's environment, such as a full disk or a database outage.
 
-Such an error would hit every retry and every similar task. The affected work therefore waits for
-the environment to recover instead of using up its attempts.
+Such an error would hit every retry and every similar task. It is recognised by its class or its
+code, never by its message, which a team could write.
 """
 
 from __future__ import annotations
 
 import errno
 import re
+from enum import StrEnum
+from typing import NamedTuple
 
 from django.db import InterfaceError, OperationalError
 
 from pymw_bridge.child.error_info import error_code
 from pymw_bridge.errors import TaskError
 
-_ERRNO_MESSAGES = {
-    errno.ENOSPC: "The disk is full.",
-    errno.EDQUOT: "The site has exceeded its disk quota.",
-    errno.EROFS: "The disk is read-only.",
-    errno.EACCES: "The site does not have permission to write its files.",
-    errno.EPERM: "The site does not have permission to write its files.",
-    errno.EIO: "The disk reported an I/O error.",
-    errno.ESTALE: "The network file system is unavailable.",
-    errno.EMFILE: "Too many files are open.",
-    errno.ENFILE: "Too many files are open.",
-    errno.EAGAIN: "The server cannot start any more processes.",
-    errno.ENOMEM: "The server is out of memory.",
+
+class Kind(StrEnum):
+    """What is not working. The values are stored, and are labels of a metric."""
+
+    DATABASE = "database"
+    DISK = "disk"
+    RESOURCES = "resources"
+    SANDBOX = "sandbox"
+    BROKER = "broker"
+    WORKERS = "workers"
+    LAB_MACHINE = "lab-machine"
+    BUG = "bug"
+
+
+class Cause(NamedTuple):
+    kind: Kind
+    sentence: str
+
+
+class SiteError(Exception):
+    """An error that has turned out to be the site's, although its class does not show that."""
+
+    def __init__(self, cause: Cause) -> None:
+        super().__init__(cause.sentence)
+        self.cause = cause
+
+
+_NO_PERMISSION = Cause(Kind.DISK, "The site does not have permission to write its files.")
+_NO_DESCRIPTORS = Cause(Kind.RESOURCES, "Too many files are open.")
+_BY_CODE = {
+    "ENOSPC": Cause(Kind.DISK, "The disk is full."),
+    "EDQUOT": Cause(Kind.DISK, "The disk quota has been exceeded."),
+    "EROFS": Cause(Kind.DISK, "The disk is read-only."),
+    "EACCES": _NO_PERMISSION,
+    "EPERM": _NO_PERMISSION,
+    "EIO": Cause(Kind.DISK, "The disk reported an I/O error."),
+    "ESTALE": Cause(Kind.DISK, "The network file system is unavailable."),
+    "EMFILE": _NO_DESCRIPTORS,
+    "ENFILE": _NO_DESCRIPTORS,
+    "EAGAIN": Cause(Kind.RESOURCES, "No more processes can be started."),
+    "ENOMEM": Cause(Kind.RESOURCES, "The machine is out of memory."),
 }
-_MESSAGES_BY_CODE = {errno.errorcode[number]: text for number, text in _ERRNO_MESSAGES.items()}
 _ERRNO_PATTERN = re.compile(r"\[Errno (\d+)\]")
 
+DATABASE_UNREACHABLE = "The database server cannot be reached."
+_DATABASE_STATES: dict[str, tuple[int | str, ...]] = {  # MySQL's numbers and SQLite's names
+    DATABASE_UNREACHABLE: (1053, 1927, 2002, 2003, 2005, 2006, 2013, 2026, 2055, 4031),
+    "The database server has no free connections.": (1040, 1203, 1226),
+    "The database server refuses the site's user or database name.": (1044, 1045, 1049, 1698),
+    "The database cannot write to its disk, which may be full.": (
+        *(3, 14, 1021, 1026, 1030, 1114, 1180, 3675),
+        *("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN"),
+    ),
+    "The database is read-only.": (1036, 1290, 1792, 1836, "SQLITE_READONLY"),
+}
 
-def transient_cause(error: BaseException | None) -> str:
-    """Describe the transient problem anywhere in the exception chain, or return ""."""
+
+def cause_of(error: BaseException | None) -> Cause | None:
+    """Return the cause in the environment, from anywhere in the chain of exceptions.
+
+    `error` can also be that of a PyMW task.
+    """
     while error is not None:
-        found = _describe(error)
-        if found:
+        if found := _cause(error):
             return found
+        error = error.__cause__ or error.__context__
+    return None
+
+
+def _cause(error: BaseException) -> Cause | None:
+    from pacman_engine.runtime.pinned import RuntimeMissing  # only workers load the engine
+    from pacman_engine.teams.interface import BackendUnavailable
+
+    if isinstance(error, SiteError):
+        return error.cause
+    if isinstance(error, TaskError):
+        code = _task_error_code(error)
+        is_sandbox = code == BackendUnavailable.task_error_code
+        return Cause(Kind.SANDBOX, error.message) if is_sandbox else _BY_CODE.get(code)
+    if isinstance(error, (BackendUnavailable, RuntimeMissing)):
+        return Cause(Kind.SANDBOX, str(error))
+    if isinstance(error, MemoryError):
+        return _BY_CODE["ENOMEM"]
+    if isinstance(error, (OperationalError, InterfaceError)):
+        return Cause(Kind.DATABASE, database_outage(error) or f"Database error: {error}")
+    return _BY_CODE.get(error_code(error)) if isinstance(error, OSError) else None
+
+
+def database_outage(error: BaseException | None) -> str:
+    """Describe why the database is out of service, or return "" if only one statement failed."""
+    while error is not None:
+        code: object = "_".join(getattr(error, "sqlite_errorname", "").split("_")[:2])
+        if isinstance(error, OperationalError) and error.args:
+            code = error.args[0]
+        for sentence, codes in _DATABASE_STATES.items():
+            if code in codes:
+                return sentence
         error = error.__cause__ or error.__context__
     return ""
 
 
-def _describe(error: BaseException) -> str:
-    from pacman_engine.runtime.pinned import RuntimeMissing  # only workers load the engine
+def _task_error_code(error: TaskError) -> str:
+    """Only a lab machine with release 0.9.0 or earlier sends no code, so its message is read."""
     from pacman_engine.teams.interface import BackendUnavailable
 
-    if isinstance(error, (BackendUnavailable, RuntimeMissing)):
-        return str(error)
-    if isinstance(error, MemoryError):
-        return _ERRNO_MESSAGES[errno.ENOMEM]
-    if isinstance(error, (OperationalError, InterfaceError)):
-        return f"Database error: {error}"
-    return _ERRNO_MESSAGES.get(error.errno or 0, "") if isinstance(error, OSError) else ""
-
-
-def transient_cause_of_task(error: Exception) -> str:
-    """Describe the transient problem that made a PyMW task fail, or return ""."""
-    return _MESSAGES_BY_CODE.get(task_error_code(error), "")
-
-
-def task_error_code(error: Exception) -> str:
-    """Return the code of a PyMW task's error, as `TaskError.code` defines it.
-
-    Only a lab machine with release 0.9.0 or earlier sends no code. Its code is derived from the
-    names and messages that those releases use.
-    """
-    from pacman_engine.teams.interface import BackendUnavailable
-
-    if not isinstance(error, TaskError):
-        return error_code(error)
     if error.code is not None:
         return error.code
     if error.exc_type == "BackendUnavailable":

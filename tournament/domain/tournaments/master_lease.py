@@ -2,16 +2,27 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime, timedelta
+from typing import NamedTuple
 
 from django.db import transaction
 from django.utils import timezone
 
 from tournament.core.background import lease_owner
 from tournament.core.background.work import is_lease_valid
+from tournament.core.database.optional_writes import update_unless_busy
 from tournament.domain.tournaments.models import MasterSeat
 
 LEASE = timedelta(seconds=30)
+
+
+class Outage(NamedTuple):
+    """Something that fails for the master. `kind` is a `Kind`, and `machine` is a lab machine."""
+
+    kind: str
+    sentence: str
+    machine: str = ""
 
 
 class LeaseHeld(Exception):
@@ -35,15 +46,29 @@ def acquire(*, interface: str, workers: int) -> str:
                 "master` process can run at a time, so stop the other one first."
             )
         seat.owner, seat.interface, seat.workers = owner, interface, workers
-        seat.taken_at, seat.lease_until = now, now + LEASE
+        seat.taken_at, seat.lease_until, seat.outages = now, now + LEASE, None
         seat.save()
     return owner
 
 
-def renew(owner: str) -> bool:
+def renew(owner: str, outages: Sequence[Outage] = ()) -> bool:
     """Renew the master lease. Return False if `owner` no longer holds it."""
-    until = timezone.now() + LEASE
-    return bool(MasterSeat.objects.filter(pk=1, owner=owner).update(lease_until=until))
+    seat = MasterSeat.objects.filter(pk=1, owner=owner)
+    return bool(seat.update(lease_until=timezone.now() + LEASE, outages=list(outages)))
+
+
+def outages_of(seat: MasterSeat | None) -> list[Outage]:
+    return [Outage(*row) for row in (seat and seat.outages) or ()]
+
+
+def test_write() -> None:
+    """Raise OperationalError if a master is alive and the database cannot store its heartbeat.
+
+    The write changes only the time at which the lease was taken, which nothing depends on.
+    """
+    owner = MasterSeat.objects.values_list("owner", flat=True).first()
+    if owner and not lease_owner.is_dead(owner):
+        update_unless_busy(MasterSeat.objects.all(), taken_at=timezone.now())
 
 
 def release(owner: str) -> None:

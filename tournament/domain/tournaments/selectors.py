@@ -221,10 +221,16 @@ def course_todos(course: AnyCourse, series: int | None = None) -> list[TodoItem]
 def completed_tournaments() -> list[Tournament]:
     """Return the running or paused tournaments that have no jobs left to play. One query.
 
-    The master process then marks them as finished.
+    The master process then marks them as finished. One whose jobs have all failed stays paused.
     """
-    open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
-    return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))
+    live = Tournament.objects.filter(state__in=LIVE_STATES, unpaired=0)
+    has_failed = _has_jobs(JobState.UNDECIDED) & ~_has_jobs(JobState.DONE)
+    stays_paused = Q(has_failed, state=TournamentState.PAUSED)
+    return list(live.filter(~_has_jobs(*OPEN_JOB_STATES)).exclude(stays_paused))
+
+
+def _has_jobs(*states: JobState) -> Exists:
+    return Exists(Job.objects.filter(tournament=OuterRef("pk"), state__in=states))
 
 
 def images_used(tournament: Tournament) -> Counter[str]:

@@ -2,6 +2,8 @@
 
 Only a bounded number of jobs is in flight at a time. The `Job` rows serve as the journal. If this
 process dies, its jobs remain marked as running, and the next master process requeues them.
+
+Each part of the loop is a `Duty`, so one that fails stops no other.
 """
 
 from __future__ import annotations
@@ -11,34 +13,29 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import CancelledError, Future
-from concurrent.futures.process import BrokenProcessPool
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from django.db import (
-    DataError,
-    IntegrityError,
-    OperationalError,
-    close_old_connections,
-    connection,
-)
+from django.db import InterfaceError, OperationalError, close_old_connections
 
-from pacman_engine.teams.interface import BackendUnavailable
-from tournament.core.background.transient_errors import (
-    task_error_code,
-    transient_cause,
-    transient_cause_of_task,
-)
+from tournament.core.failures import blame, outages
+from tournament.core.failures.causes import Cause, Kind, cause_of
+from tournament.core.failures.duty import Duty
 from tournament.core.files import store
-from tournament.core.plurals import counted
-from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.selectors import completed_tournaments
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.controls import finish_if_complete
-from tournament.pipeline.dispatch import auto_pause, claims
+from tournament.pipeline.dispatch import auto_pause, claims, heartbeat
+from tournament.pipeline.dispatch.heartbeat import MasterStopped
 from tournament.pipeline.dispatch.job_tasks import PymwMaster, PymwTask, submit
-from tournament.pipeline.dispatch.result_storage import Claim, assimilate, record_failure
+from tournament.pipeline.dispatch.result_storage import (
+    MAX_REASON_LENGTH,
+    Claim,
+    assimilate,
+    record_failure,
+)
 from tournament.pipeline.dispatch.starter import Starter
 from tournament.pipeline.planning.start import has_pending_start
 
@@ -48,21 +45,17 @@ JOBS_PER_WORKER = 4
 # Volunteer hosts poll at most every few seconds, so enough jobs must be queued in advance.
 MAX_JOBS_WITH_VOLUNTEERS = 2_000
 POLL_INTERVAL = 1.0
-HOUSEKEEPING_INTERVAL = 5.0
 # Seconds during which no job is started after a transient error such as a full disk.
 BACKOFF_SECONDS = 30.0
 # The validator of volunteers' outputs shares the same processes, so limit this loop's share.
 MAX_VALIDATIONS = 16
+_PLAYING = "playing jobs"
 
 AGENT_MISSING = (
     "A submission is missing from the server's file store. Ask the site's operator to restore it"
-    " from a backup, then resume the tournament. The operator can list the missing files with the"
-    " doctor command."
+    " from a backup. The tournament then continues. The operator can list the missing files with"
+    " the doctor command."
 )
-
-
-class MasterStopped(Exception):
-    """The master process cannot continue. `str()` explains why and what to do."""
 
 
 class Checker(Protocol):
@@ -74,6 +67,9 @@ class Checker(Protocol):
 class LoopTask(Protocol):
     """Additional work that the dispatcher advances in every iteration of its loop."""
 
+    activity: str
+    """Completes "while …" in the log."""
+
     def step(self) -> bool:
         """Advance the work without blocking for long. Return True while work is in progress."""
 
@@ -83,7 +79,8 @@ class InFlightJob:
     """A job that the master process has claimed and not yet finished.
 
     First, the PyMW task in `task` plays the job's matches. Then the result is validated, and
-    `check` holds the future for that validation.
+    `check` holds the future for that validation. `rejected` has the earlier tasks whose result from
+    a lab machine was wrong.
     """
 
     claim: Claim
@@ -92,6 +89,7 @@ class InFlightJob:
     result: Any = None
     check: Future[list[str]] | None = None
     saved_progress: float = 0.0
+    rejected: list[PymwTask] = field(default_factory=list)
 
 
 class Dispatcher:
@@ -103,7 +101,10 @@ class Dispatcher:
     claims. `computed_by` is passed only on sites that use volunteers' computers. It is a function
     that takes a PyMW task's key and returns the IDs of the hosts that computed the task.
 
-    After a transient error, such as a full disk, the loop waits and tries again. With
+    `server` is passed if `pymw` uses lab machines, and plays on this machine only. For
+    `remote_trouble`, see `Heartbeat`.
+
+    After an error of the site, such as a full disk, the loop waits and tries again. With
     `retry=False`, it raises MasterStopped instead. `task_name` is passed to `job_tasks.submit`.
     """
 
@@ -118,8 +119,12 @@ class Dispatcher:
         loop_tasks: Sequence[LoopTask] = (),
         retry: bool = True,
         task_name: str = "",
+        server: PymwMaster | None = None,
+        remote_trouble: Callable[[], str] = lambda: "",
     ) -> None:
         self._retry = retry
+        self._is_service = False
+        self._server = server
         self._task_name = task_name
         self._loop_tasks = loop_tasks
         self._pymw = pymw
@@ -131,22 +136,40 @@ class Dispatcher:
         self._computed_by = computed_by or (lambda key: [])
         self._jobs: dict[int, InFlightJob] = {}
         self._wake = threading.Event()
-        self._next_housekeeping = 0.0
         self._starter = Starter()
         self._backoff_until = 0.0
+        beat = heartbeat.Heartbeat(owner, remote_trouble)
+        self._duties = [
+            Duty(
+                "sending the heartbeat", lambda: beat.send(self._jobs), interval=heartbeat.INTERVAL
+            ),
+            Duty("looking for cancelled jobs", self._cancel_lost_jobs),
+            Duty("storing results", lambda: self._advance_all()),
+            Duty("starting jobs", self._fill_window),
+            Duty("saving the progress of jobs", self._save_progress),
+            *(Duty(loop_task.activity, loop_task.step) for loop_task in loop_tasks),
+            Duty("looking for tournaments to start", self._starter.poll),
+            Duty("finishing tournaments", _finish_tournaments),
+        ]
 
     def run(self, stop: threading.Event, *, until_idle: bool = False) -> None:
         """Run the loop until `stop` is set, then requeue the jobs that are still in flight.
 
-        With `until_idle`, also return as soon as no work is running or waiting. Raise MasterStopped
-        if the master cannot continue.
+        With `until_idle`, also return as soon as no work is running or waiting. Somebody is then
+        waiting for the end, so a bug or a missing sandbox is raised instead of being retried. Raise
+        MasterStopped if the master cannot continue.
         """
-        claims.recover(owner=self._owner)
+        self._is_service = not until_idle
+        is_idle: list[bool] = []
+        find_idle = Duty("looking for work", lambda: is_idle.append(self._is_idle()))
         try:
             while not stop.is_set():
-                self._step_safely()
-                if until_idle and self._is_idle():
-                    break
+                close_old_connections()
+                self.step()
+                if until_idle:
+                    self._run_duty(find_idle)
+                    if is_idle and is_idle.pop():
+                        break
                 self.wait(POLL_INTERVAL)
         finally:
             self.abandon()
@@ -174,18 +197,21 @@ class Dispatcher:
 
     def step(self) -> None:
         """Run one iteration of the loop."""
-        self._cancel_lost_jobs()
-        self._advance_all()
-        self._fill_window()
-        if time.monotonic() >= self._next_housekeeping:
-            self._next_housekeeping = time.monotonic() + HOUSEKEEPING_INTERVAL
-            self._maintain_leases()
-        self._save_progress()
-        for loop_task in self._loop_tasks:
-            loop_task.step()
-        self._starter.poll()
-        for tournament in completed_tournaments():
-            finish_if_complete(tournament=tournament)
+        for duty in self._duties:
+            self._run_duty(duty)
+
+    def _run_duty(self, duty: Duty) -> None:
+        try:
+            duty.run(self._is_fatal)
+        except Exception as error:
+            if not isinstance(error, MasterStopped) and (cause := cause_of(error)):
+                raise MasterStopped(cause.sentence) from error
+            raise
+
+    def _is_fatal(self, error: Exception) -> bool:
+        if isinstance(error, MasterStopped) or not self._retry:
+            return True
+        return not (self._is_service or cause_of(error))
 
     @property
     def in_flight(self) -> int:
@@ -201,25 +227,11 @@ class Dispatcher:
         self._jobs.clear()
         try:
             claims.release_all(owner=self._owner)
-        except OperationalError:
+        except (OperationalError, InterfaceError):
             log.warning(
                 "Could not requeue the running jobs; they will be requeued when `manage.py"
                 " master` next starts"
             )
-
-    def _step_safely(self) -> None:
-        close_old_connections()
-        try:
-            self.step()
-        except (OperationalError, OSError) as error:
-            if not self._retry:
-                raise MasterStopped(transient_cause(error) or str(error)) from error
-            if isinstance(error, OSError):
-                log.warning("A disk operation failed (is the disk full?); retrying", exc_info=True)
-            else:
-                # The database was busy or unavailable. All jobs are still in flight, so retry.
-                log.warning("The database did not respond; retrying", exc_info=True)
-                connection.close()
 
     def _cancel_lost_jobs(self) -> None:
         """Cancel the tasks of jobs that were cancelled or requeued while they were being played."""
@@ -237,11 +249,13 @@ class Dispatcher:
         """
         for job in list(self._jobs.values()):
             if job.check is not None:
-                self._collect_validation(job, job.check)
+                with suppress(blame.StillRunning):
+                    self._collect_validation(job, job.check)
         checks = sum(job.check is not None for job in self._jobs.values())
         for job in list(self._jobs.values()):
             if checks < MAX_VALIDATIONS and job.check is None and job.task.done():
-                self._collect_result(job)
+                with suppress(blame.StillRunning):
+                    self._collect_result(job)
                 checks += job.check is not None
 
     def _collect_result(self, job: InFlightJob) -> None:
@@ -250,45 +264,44 @@ class Dispatcher:
         except CancelledError:
             self._record_failure(job, "The task was cancelled.")
         except Exception as error:
-            self._handle_failure(job, error)
+            kind = getattr(error, "exc_type", None) or type(error).__name__
+            message = getattr(error, "message", "") or str(error)
+            self._handle_failure(job, error, f"The worker failed with {kind}: {message}")
         else:
             job.check = self._checker.submit(job.spec, job.result)
             job.check.add_done_callback(lambda _: self.wake())
 
-    def _handle_failure(self, job: InFlightJob, error: Exception) -> None:
-        kind = getattr(error, "exc_type", None) or type(error).__name__
-        message = getattr(error, "message", "") or str(error)
-        if task_error_code(error) == BackendUnavailable.task_error_code:
-            self._pause_tournament(job, message)
-            return
-        cause = transient_cause_of_task(error)
-        if cause:
+    def _handle_failure(self, job: InFlightJob, error: BaseException, reason: str) -> None:
+        """Handle an error on the server. A lab machine's error has sent the job elsewhere."""
+        cause = blame.site_cause(error)
+        if cause is None:
+            log.warning("Job %s failed. %s", job.spec["job"], reason)
+            self._record_failure(job, reason)
+        elif cause.kind == Kind.SANDBOX and cause_of(error):
+            self._handle_missing_backend(job, cause)
+        else:
             self._back_off(job, cause)
-            return
-        log.warning("Job %s failed: %s: %s", job.spec["job"], kind, message)
-        self._record_failure(job, f"The worker failed with {kind}: {message}")
 
-    def _pause_tournament(self, job: InFlightJob, message: str) -> None:
-        """Pause the job's tournament because its backend (the runtime for agents) is unavailable.
+    def _handle_missing_backend(self, job: InFlightJob, cause: Cause) -> None:
+        """Pause the job's tournament if backing off would hold up one with another backend."""
+        if auto_pause.holds_up_others(claim=job.claim):
+            auto_pause.pause_and_requeue(claim=job.claim, reason=cause.sentence)
+            del self._jobs[job.claim.job_id]
+        elif self._is_service:
+            self._back_off(job, cause)
+        else:
+            raise MasterStopped(cause.sentence)
 
-        The job is requeued without counting a failure, because every job on that backend would
-        fail. If all running tournaments, including this one, use the same backend and runtime
-        image, raise MasterStopped instead.
-        """
-        if not auto_pause.master_can_continue(claim=job.claim):
-            raise MasterStopped(message)
-        auto_pause.pause_and_requeue(claim=job.claim, reason=message)
-        del self._jobs[job.claim.job_id]
-
-    def _back_off(self, job: InFlightJob, reason: str) -> None:
+    def _back_off(self, job: InFlightJob, cause: Cause) -> None:
         """Back off after an error that would hit every job.
 
         Requeue this job without counting a failure, and start no jobs for `BACKOFF_SECONDS`.
         """
         if not self._retry:
-            raise MasterStopped(reason)
-        log.warning("Job %s was postponed: %s", job.spec["job"], reason)
+            raise MasterStopped(cause.sentence)
+        outages.report(_PLAYING, cause)
         self._backoff_until = time.monotonic() + BACKOFF_SECONDS
+        reason = cause.sentence[:MAX_REASON_LENGTH]
         claims.release(job=job.claim.job_id, owner=job.claim.owner, reason=reason)
         del self._jobs[job.claim.job_id]
 
@@ -297,14 +310,25 @@ class Dispatcher:
             return
         try:
             problems = check.result()
-        except (TimeoutError, BrokenProcessPool, CancelledError) as error:
-            self._record_failure(job, f"The result could not be validated: {type(error).__name__}.")
+        except Exception as error:
+            reason = f"The result could not be validated: {type(error).__name__}."
+            self._handle_failure(job, error, reason)
             return
-        if problems:
-            log.warning("Rejected the result of job %s: %s", job.spec["job"], problems[0])
-            self._record_failure(job, f"The result failed validation: {problems[0]}")
-        else:
+        if not problems:
             self._store_result(job)
+            return
+        log.warning("Rejected the result of job %s: %s", job.spec["job"], problems[0])
+        reason = f"The result failed validation: {problems[0]}"
+        if self._server and job.task.workers.current:
+            self._play_on_server(job, self._server, reason)
+        else:
+            self._record_failure(job, reason)
+
+    def _play_on_server(self, job: InFlightJob, server: PymwMaster, reason: str) -> None:
+        job.rejected.append(job.task)
+        blame.lab_machines.reject(job.rejected[-1], reason)
+        job.task, job.result, job.check = submit(server, job.spec, job.claim.task_key), None, None
+        job.task.add_done_callback(lambda _: self.wake())
 
     def _store_result(self, job: InFlightJob) -> None:
         try:
@@ -312,12 +336,17 @@ class Dispatcher:
             assimilate(
                 claim=job.claim, result=job.result, seconds=_execution_seconds(job), hosts=hosts
             )
-        except (IntegrityError, DataError) as error:
-            # A result that the database rejects must not crash the master on every restart.
+        except Exception as error:
+            if cause_of(error):
+                raise
+            # One result that cannot be stored must not hold up the others.
             log.exception("Could not store the result of job %s", job.spec["job"])
             self._record_failure(job, f"The result could not be stored: {error}")
-        else:
-            del self._jobs[job.claim.job_id]
+            return
+        del self._jobs[job.claim.job_id]
+        outages.clear(_PLAYING)
+        if self._server:
+            blame.lab_machines.accept(*job.rejected, job.task)
 
     def _record_failure(self, job: InFlightJob, reason: str, *, permanent: bool = False) -> None:
         record_failure(claim=job.claim, reason=reason, permanent=permanent)
@@ -347,19 +376,6 @@ class Dispatcher:
         self._jobs[job.pk] = InFlightJob(claim, job.spec, task)
         task.add_done_callback(lambda _: self.wake())
 
-    def _maintain_leases(self) -> None:
-        if not master_lease.renew(self._owner):
-            raise MasterStopped(
-                "Another master process (manage.py master) has taken over, so this one is stopping."
-            )
-        claims.renew_leases(owner=self._owner, jobs=self._jobs)
-        lost = claims.recover(owner=self._owner)
-        if lost:
-            log.warning(
-                "Requeued %s that an earlier `manage.py master` process did not finish",
-                counted(lost, "job"),
-            )
-
     def _save_progress(self) -> None:
         changed = {
             pk: job.task.progress
@@ -369,6 +385,11 @@ class Dispatcher:
         claims.save_progress(owner=self._owner, progress=changed)
         for pk, fraction in changed.items():
             self._jobs[pk].saved_progress = fraction
+
+
+def _finish_tournaments() -> None:
+    for tournament in completed_tournaments():
+        finish_if_complete(tournament=tournament)
 
 
 def _execution_seconds(job: InFlightJob) -> float:

@@ -6,6 +6,7 @@ from typing import Any, Protocol
 
 from pacman_engine.job.documents import MATCHES_PER_JOB, input_files
 from pymw_bridge.interpreter.wasm import WALL_FACTOR
+from pymw_bridge.task import Workers
 from tournament.core.files import store
 
 PLAY_JOB_TASK = "pacman_engine.job:play_job"
@@ -20,6 +21,7 @@ class PymwTask(Protocol):
 
     progress: float
     times: Any
+    workers: Workers
 
     def done(self) -> bool: ...
     def result(self) -> Any: ...

@@ -6,6 +6,7 @@ from threading import Thread
 
 from django.db import connections
 
+from tournament.core.failures.duty import Duty
 from tournament.pipeline.planning.job_creation import add_due_jobs, tournaments_needing_jobs
 from tournament.pipeline.planning.start import ready_to_start, start_ready_tournaments
 
@@ -23,6 +24,10 @@ class Starter:
 
     def __init__(self) -> None:
         self._thread: Thread | None = None
+        self._duties = (
+            Duty("starting tournaments", start_ready_tournaments),
+            Duty("creating pairings", add_due_jobs),
+        )
 
     def poll(self) -> None:
         """Launch a background thread to start tournaments and create their jobs, if any need it.
@@ -33,17 +38,16 @@ class Starter:
             return
         self._thread = None
         if ready_to_start() or tournaments_needing_jobs().exists():
-            self._thread = Thread(target=_start_and_pair, name="beginner", daemon=True)
+            self._thread = Thread(target=self._start_and_pair, name="beginner", daemon=True)
             self._thread.start()
 
     def join(self) -> None:
         if self._thread is not None:
             self._thread.join(SHUTDOWN_TIMEOUT)
 
-
-def _start_and_pair() -> None:
-    try:
-        start_ready_tournaments()
-        add_due_jobs()
-    finally:
-        connections.close_all()
+    def _start_and_pair(self) -> None:
+        try:
+            for duty in self._duties:
+                duty.run()
+        finally:
+            connections.close_all()

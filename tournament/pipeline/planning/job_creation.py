@@ -5,10 +5,11 @@ from __future__ import annotations
 import hashlib
 import logging
 
-from django.db import OperationalError, transaction
+from django.db import transaction
 from django.db.models import Exists, Func, OuterRef, QuerySet, Subquery
 
 from pacman_engine.layout import Layout
+from tournament.core.failures.causes import cause_of
 from tournament.domain.tournaments.models import ANNULMENT_FIELDS, Entry, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState, TournamentState
 from tournament.pipeline.blockers import pause
@@ -31,14 +32,15 @@ def tournaments_needing_jobs() -> QuerySet[Tournament]:
 def add_due_jobs() -> None:
     """Create the next jobs of every tournament that has run out of jobs.
 
-    If pairing fails, the tournament is paused with an error message.
+    If pairing fails, the tournament is paused with an error message. An error of the site, such as
+    a full disk, is raised instead.
     """
     for tournament in tournaments_needing_jobs():
         try:
             add_jobs(tournament)
-        except OperationalError:
-            log.warning("Could not create pairings for %s; retrying", tournament, exc_info=True)
         except Exception as error:
+            if cause_of(error):
+                raise
             log.exception("Could not create pairings for %s", tournament)
             pause(tournament.pk, f"The next pairings could not be created: {error}")
 

@@ -13,12 +13,13 @@ from dataclasses import asdict
 from datetime import datetime, timedelta
 from functools import partial
 
-from django.db import OperationalError, transaction
+from django.db import transaction
 from django.db.models import QuerySet
 from django.utils import timezone
 
 from pymw_bridge.interpreter.errors import InterpreterError
 from tournament.core.database.transactions import retried
+from tournament.core.failures.causes import cause_of
 from tournament.core.http.arrival_time import arrival_time
 from tournament.core.plurals import counted
 from tournament.core.sentences import (
@@ -195,7 +196,8 @@ def start_ready_tournaments() -> None:
 
     Safe to call at any time, even from several processes at once. A tournament that cannot start
     reverts to a draft, and the reason is logged. However, if a tournament belongs to a recurring
-    series and has too few teams, it is cancelled.
+    series and has too few teams, it is cancelled. An error of the site, such as a full disk, is
+    raised instead, and the tournament keeps waiting.
     """
     for tournament in ready_to_start():
         try:
@@ -208,9 +210,9 @@ def start_ready_tournaments() -> None:
                 and str(problem) == plan_of(tournament).backend_problem
             ):
                 _abandon_start(tournament, str(problem))
-        except OperationalError:
-            log.warning("Could not start %s; retrying", tournament, exc_info=True)
         except Exception as error:
+            if cause_of(error):
+                raise
             log.exception("Could not start %s", tournament)
             _abandon_start(
                 tournament,

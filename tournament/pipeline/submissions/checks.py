@@ -24,9 +24,10 @@ from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from tournament import __version__
 from tournament.core import lab_workers
 from tournament.core.background import work
-from tournament.core.background.transient_errors import transient_cause
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
+from tournament.core.failures import blame
+from tournament.core.failures.causes import cause_of
 from tournament.core.files import store
 from tournament.core.sandbox_backends import (
     image_for_team,
@@ -143,7 +144,8 @@ class CheckInputs:
         }
 
     def run(self, on_step: Callable[[Report], None]) -> Report:
-        return _run_engine_check(self.archive, self.agent, on_step, self.layouts, self.game)
+        with blame.site_errors(ignore=(work.LeaseLost, work.Preempted)):
+            return _run_engine_check(self.archive, self.agent, on_step, self.layouts, self.game)
 
 
 def layouts_digest(layouts: Sequence[Layout]) -> str:
@@ -255,7 +257,7 @@ def store_gif(replay: dict[str, Any] | None, check: Check) -> str:
     try:
         return store.put(render_gif(replay))
     except Exception as error:
-        if transient_cause(error):
+        if cause_of(error):
             raise  # the check is retried as soon as there is space for its GIF
         # A rendering failure is a server error and must not change the verdict.
         log.exception("could not render the GIF for check %s", check.pk)

@@ -1,4 +1,4 @@
-"""The number of trial matches that may run without delaying checks or a tournament."""
+"""The number of trial matches that may run without delaying other work or filling memory."""
 
 from __future__ import annotations
 
@@ -8,9 +8,14 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
+from django.conf import settings
+
+from tournament.core import memory
 from tournament.core.background import work
 from tournament.domain.agents.models import Check
 from tournament.pipeline.submissions.trials import has_tournament_jobs
+
+from .computers import MAX_PAUSED
 
 LOAD_FILE = Path("/proc/loadavg")
 LOAD_SECONDS = 5.0
@@ -18,8 +23,11 @@ LOAD_SECONDS = 5.0
 
 
 class Slots(NamedTuple):
+    """`in_memory` limits the running and the paused matches together."""
+
     on_server: int
     may_use_lab: bool
+    in_memory: int
 
 
 def runnable_threads() -> int | None:
@@ -45,14 +53,24 @@ class Capacity:
     def slots(self, playing: int) -> Slots:
         """`playing` is the number of trial matches that use a core of the server at this moment."""
         has_jobs = has_tournament_jobs()
-        cores = self._workers
-        if has_jobs or self._has_practice():
+        cores, is_shared = self._workers, has_jobs or self._has_practice()
+        if is_shared:
             cores = max(1, cores - self._other_load(playing))
         else:
             self._loads.clear()
         running = Check.objects.filter(state=work.WorkState.RUNNING).defer("report")
         checks = sum(not work.is_abandoned(check) for check in running)
-        return Slots(max(0, min(cores, self._workers - checks)), not has_jobs)
+        in_memory = self._in_memory(self._workers if is_shared else 0)
+        return Slots(max(0, min(cores, self._workers - checks, in_memory)), not has_jobs, in_memory)
+
+    def _in_memory(self, jobs: int) -> int:
+        """A server that is too small for its `MATCH_WORKERS` still plays one trial match."""
+        free = max(memory.live_matches(), self._workers + 1) - jobs
+        if free - settings.WORKER_PROCESSES >= self._workers + MAX_PAUSED:
+            return free
+        large = (kind.model for kind in work.worker_kinds() if kind.is_long_running)
+        running = (model._default_manager.filter(state=work.WorkState.RUNNING) for model in large)
+        return max(0, free - min(settings.WORKER_PROCESSES, sum(rows.count() for rows in running)))
 
     def _other_load(self, playing: int) -> int:
         now, threads = time.monotonic(), runnable_threads()

@@ -11,14 +11,15 @@ from typing import Any
 
 from django.conf import settings
 
-from pymw_bridge import Master, TaskState, get_interface
+from pymw_bridge import Master, get_interface
+from pymw_bridge.child.workdir import ensure_directory
 from pymw_bridge.local.temp_directories import new_directory
 from tournament.core import lab_workers
 
 from .tasks import MatchTask
 
 MAX_PAUSED = 3
-"""The number of matches that may keep their process and its memory while they wait for a core."""
+"""The number of matches that may keep their process while they wait for a core, if they fit."""
 LAB_PATIENCE = 60.0
 """The seconds without progress after which a lab machine, or the way to it, counts as lost."""
 _NICE = 1
@@ -47,8 +48,7 @@ class Attempt:
 
     @property
     def is_offer(self) -> bool:
-        """True until a lab machine takes the match."""
-        return self.is_in_lab and self.task.state in (TaskState.QUEUED, TaskState.SENT)
+        return self.is_in_lab and lab_workers.is_waiting(self.task)
 
     @property
     def is_lost(self) -> bool:
@@ -57,13 +57,13 @@ class Attempt:
     def add_time(self, seconds: float) -> None:
         if not (self.is_paused or self.is_offer):
             self.seconds += seconds
-        if self.task.progress != self._progress:
+        if self.is_offer or self.task.progress != self._progress:
             self._progress, self._seconds_at_progress = self.task.progress, self.seconds
 
     def set_paused(self, is_paused: bool) -> None:
         if self.pause_file and is_paused != self.is_paused:
             if is_paused:
-                self.pause_file.parent.mkdir(mode=0o700, exist_ok=True)
+                ensure_directory(self.pause_file.parent)
                 self.pause_file.touch()
             else:
                 self.pause_file.unlink(missing_ok=True)

@@ -12,11 +12,12 @@ from collections import Counter
 from django.utils import timezone
 
 from pacman_engine.runtime.versions import METERED_BACKEND
-from pacman_engine.teams.interface import BackendUnavailable
 from pacman_engine.trials.plan import Document, most_matches_left, waiting_matches, with_result
 from pymw_bridge.errors import WorkerDied
+from pymw_bridge.task import Task
 from tournament.core.background import work
-from tournament.core.background.transient_errors import task_error_code, transient_cause_of_task
+from tournament.core.failures import blame, outages
+from tournament.core.failures.causes import SiteError, cause_of
 from tournament.core.sandbox_backends import disallowed_reason, request_numpy
 from tournament.domain.agents.models import Trial
 
@@ -25,6 +26,8 @@ from .order import Usage
 from .tasks import MatchTask, backend_of
 
 log = logging.getLogger(__name__)
+
+_ACTIVITY = "playing trial matches"
 
 
 class OpenTrial:
@@ -40,7 +43,7 @@ class OpenTrial:
         self.attempts: dict[str, Attempt] = {}
         self.is_claimed = False
         self._unsaved_seconds = 0.0
-        self._failed_in_lab: set[str] = set()
+        self._failed_in_lab: dict[str, list[Task]] = {}
         self._deaths: Counter[str] = Counter()
 
     @property
@@ -112,11 +115,15 @@ class OpenTrial:
             work.renew_lease(self.row)
 
     def record_error(self, error: Exception) -> None:
+        if cause := cause_of(error):
+            outages.report(_ACTIVITY, cause, error)
         self.withdraw_all()
-        if self.is_claimed and self.row.state == work.WorkState.RUNNING:
-            work.record_error(self.row, error)
+        if not (self.is_claimed and self.row.state == work.WorkState.RUNNING):
+            outages.report_error(_ACTIVITY, error)
+        elif cause:
+            work.back_off(self.row, cause.sentence)
         else:
-            log.warning("Could not start the matches of trial %s", self.row.pk, exc_info=error)
+            work.record_error(self.row, error)
 
     def _claim(self) -> bool:
         if not self.is_claimed and (row := work.claim(Trial, self.row.pk)):
@@ -139,30 +146,40 @@ class OpenTrial:
         write(self.row, report=report, level=report.get("level"), worker_seconds=seconds)
         self._unsaved_seconds = 0.0
         self.attempts.pop(seed).end()
+        outages.clear(_ACTIVITY)
+        blame.lab_machines.accept(*self._failed_in_lab.pop(seed, []), attempt.task)
 
     def _collect_from_lab(self, seed: str, attempt: Attempt) -> None:
         try:
             result = attempt.task.result(timeout=0)
             attempt.match.check_lab_result(result)
         except Exception as error:
-            self._keep_from_lab(seed, str(error) or "It made no progress.")
+            reason = str(error) or "A trial match made no progress."
+            blame.lab_machines.reject(attempt.task, reason)
+            self._keep_from_lab(seed, reason, attempt.task)
             self.attempts.pop(seed).end()
         else:
             self._save(seed, result)
 
-    def _keep_from_lab(self, seed: str, reason: str) -> None:
-        log.warning("A trial match failed on a lab machine and will run locally: %s", reason)
-        self._failed_in_lab.add(seed)
+    def _keep_from_lab(self, seed: str, reason: str, *failed: Task) -> None:
+        log.info(
+            "A trial match failed on a lab machine and will run locally: %s",
+            reason.partition("\n")[0],
+        )
+        self._failed_in_lab[seed] = list(failed)
 
     def _handle_failure(self, seed: str, error: Exception) -> None:
+        try:
+            cause = blame.site_cause(error)
+        except blame.StillRunning:
+            return
+        if cause:
+            self.record_error(SiteError(cause))
+            return
         self._deaths[seed] += isinstance(error, WorkerDied)
         if isinstance(error, WorkerDied) and self._deaths[seed] < work.MAX_ATTEMPTS:
             log.warning("A trial match was interrupted and will start again: %s", error)
             self.withdraw(seed)
-        elif task_error_code(error) == BackendUnavailable.task_error_code:
-            self._back_off(getattr(error, "message", "") or str(error))
-        elif cause := transient_cause_of_task(error):
-            self._back_off(cause)
         else:
             self.record_error(error)
 

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
-from django.db import DatabaseError
+from django.db import DatabaseError, InterfaceError, OperationalError
 
 from pacman_engine.trials.plan import Document
 from tournament.core.background import work
@@ -46,6 +46,8 @@ class _Turn(NamedTuple):
 
 class TrialRunner:
     """`wake` is called from any thread when a match ends. For `has_practice`, see `Capacity`."""
+
+    activity = "scheduling trial matches"
 
     def __init__(
         self,
@@ -115,7 +117,8 @@ class TrialRunner:
                 continue
             turns.append(turn)
         chosen, others = turns[: slots.on_server], turns[slots.on_server :]
-        self._pause([one for one in others if one.attempt and not one.attempt.is_in_lab])
+        started = [one for one in others if one.attempt and not one.attempt.is_in_lab]
+        self._pause(started, min(MAX_PAUSED, slots.in_memory - len(chosen)))
         for turn in chosen:
             self._run_on_server(turn)
         if uses_lab:
@@ -136,9 +139,9 @@ class TrialRunner:
                 keyed.append((key, _Turn(trial, match)))
         return [turn for _, turn in sorted(keyed, key=lambda pair: pair[0])]
 
-    def _pause(self, turns: Sequence[_Turn]) -> None:
+    def _pause(self, turns: Sequence[_Turn], most: int) -> None:
         for place, turn in enumerate(turns):
-            if place < MAX_PAUSED and turn.attempt:
+            if place < most and turn.attempt:
                 turn.attempt.set_paused(True)
             else:
                 turn.withdraw()
@@ -168,9 +171,11 @@ class TrialRunner:
 
     @contextmanager
     def _guarded(self, trial: OpenTrial) -> Iterator[None]:
-        """Keep one trial's error from stopping the other trials, or the master."""
+        """Keep one trial's error from stopping the others. Matches outlast a database outage."""
         try:
             yield
+        except (OperationalError, InterfaceError):
+            raise
         except work.LeaseLost:
             trial.withdraw_all()
             trial.is_claimed = False

@@ -47,6 +47,7 @@ def _last_scheduled_time(now: datetime) -> float:
 
 
 class NightlyBackups(PeriodicCommand):
+    activity = "starting the nightly backup"
     arguments = ("backup", "--nightly")
     has_lowest_priority = True
 

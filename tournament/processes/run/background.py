@@ -16,7 +16,7 @@ from django.db.models import QuerySet
 
 from pymw_bridge.interpreter.pool_worker import follow_parent
 from tournament.core.background import work
-from tournament.core.background.transient_errors import transient_cause
+from tournament.core.failures.causes import cause_of
 from tournament.core.process_pools import kill_pool
 from tournament.processes.run.errors import RunError
 from tournament.processes.terminal import count_progress, progress_bar
@@ -92,7 +92,7 @@ def _run_task(model: type[work.Work], key: int, runner: Runner) -> str:
             runner(claimed)
     except Exception as error:
         log.exception("%s failed", row)
-        if cause := transient_cause(error):
-            raise RunError(cause) from error
+        if cause := cause_of(error):
+            raise RunError(cause.sentence) from error
         return f"{type(error).__name__}: {error}"
     return ""

@@ -12,7 +12,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import MasterSeat, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline.controls import finish_if_complete
-from tournament.pipeline.dispatch.dispatcher import MasterStopped
+from tournament.pipeline.dispatch.heartbeat import MasterStopped
 from tournament.processes.master import run_master, stopped_by_signals
 from tournament.processes.run import output
 from tournament.processes.run.errors import RunError
@@ -73,6 +73,8 @@ def _run_master(tournament: Tournament, workers: int) -> None:
 
 class _MatchProgress:
     """A task for the dispatcher's loop that shows the progress of the jobs that are not reused."""
+
+    activity = "showing the progress"
 
     def __init__(self, tournament: Tournament) -> None:
         self.line = progress_bar("Pairings")

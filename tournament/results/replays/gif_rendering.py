@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+from contextlib import suppress
 
 from django.db import transaction
 from django.db.models import F, QuerySet
@@ -87,11 +88,10 @@ def run_gif(gif: Gif) -> None:
 
 def _render(replay: Replay) -> tuple[bytes, bytes]:
     """Return a replay's `(GIF, still image)`, rendered on a lab machine if one is free."""
-    try:
+    with suppress(lab_workers.LabUnavailable):
         rendered = lab_workers.run_in_lab(lab_workers.DRAW, replay)
         return base64.b64decode(rendered["gif"]), base64.b64decode(rendered["still"])
-    except lab_workers.LabUnavailable:
-        # Imported late, because every process loads this module but only the worker renders.
-        from pacman_engine.render import render_gif, render_still
+    # Imported late, because every process loads this module but only the worker renders.
+    from pacman_engine.render import render_gif, render_still
 
-        return render_gif(replay), render_still(replay)
+    return render_gif(replay), render_still(replay)

@@ -82,3 +82,4 @@ def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
 
 
 handler400 = site_urls.handler400  # `ApiMiddleware` converts its response
+handler500 = site_urls.handler500

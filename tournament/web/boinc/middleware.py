@@ -19,6 +19,7 @@ from django.urls import resolve
 from pymw_bridge.boinc.store import StoreUnavailable
 from tournament.core.http.concurrency import set_socket_timeout
 from tournament.volunteers.project import PREFIX
+from tournament.web.common import outage_responses
 
 log = logging.getLogger(__name__)
 
@@ -41,16 +42,21 @@ class BoincMiddleware:
             response: HttpResponseBase = match.func(request, *match.args, **match.kwargs)
         except Http404:
             response = plain_response("Not found.", status=404)
-        except StoreUnavailable:
-            response = plain_response("The project is temporarily unavailable.", status=503)
-        except Exception:
-            # Never log the body or the query string of a request, because they contain keys.
-            log.exception("%s %s failed", request.method, request.path_info)
-            response = plain_response("Internal server error.", status=500)
+        except Exception as error:
+            response = _error_response(request, error)
         response.headers.setdefault("Cache-Control", "no-store")
         if not response.streaming:
             response.headers.setdefault("Content-Length", str(len(response.content)))
         return response
+
+
+def _error_response(request: HttpRequest, error: Exception) -> HttpResponse:
+    if outage_responses.report(request, error) or isinstance(error, StoreUnavailable):
+        text = "The project is temporarily unavailable."
+        return outage_responses.unavailable(plain_response(text, status=503))
+    # Never log the body or the query string of a request, because they contain keys.
+    log.error("%s %s failed", request.method, request.path_info, exc_info=error)
+    return plain_response("Internal server error.", status=500)
 
 
 def is_boinc_path(path: str) -> bool:

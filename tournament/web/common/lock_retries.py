@@ -14,8 +14,9 @@ from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 
 from tournament.core.database.transactions import is_lock_error, retried, written_table
+from tournament.core.failures.causes import DATABASE_UNREACHABLE, database_outage
 
-_READING_METHODS = ("GET", "HEAD", "OPTIONS")
+READING_METHODS = ("GET", "HEAD", "OPTIONS")
 _ATTEMPT_COUNTS, _TOKENS = "accounts_attempts", "accounts_accesstoken"
 
 
@@ -24,7 +25,7 @@ class LockRetryMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
-        if request.method in _READING_METHODS:
+        if request.method in READING_METHODS:
             return self.get_response(request)
         commits = vars(request)["commits"] = _Commits()
         with connection.execute_wrapper(commits.watch):
@@ -48,16 +49,27 @@ class LockRetryMiddleware:
         return retried(call_view, may_repeat=lambda: not commits.any)
 
 
+def may_have_stored(request: HttpRequest, error: BaseException | None) -> bool:
+    """Return False only if the request, which has failed with `error`, surely changed nothing.
+
+    A connection can be lost after the server has committed, and before it has said so.
+    """
+    commits = vars(request).get("commits", _Commits())
+    return commits.any or (commits.has_tried and database_outage(error) == DATABASE_UNREACHABLE)
+
+
 class _Commits:
     """Notes whether a request has committed a write that must not be repeated."""
 
-    any = False
+    any = has_tried = False
 
     def watch(self, execute: Callable[..., Any], sql: str, *arguments: Any) -> Any:
-        result = execute(sql, *arguments)
         table = written_table(sql)
         is_bookkeeping = table == _ATTEMPT_COUNTS or (table == _TOKENS and sql.startswith("UPDATE"))
-        if table and not is_bookkeeping:
+        is_change = bool(table) and not is_bookkeeping
+        self.has_tried |= is_change
+        result = execute(sql, *arguments)
+        if is_change:
             transaction.on_commit(self._note)
         return result
 

@@ -66,7 +66,7 @@ class SiteCollector(Collector):
 
 def database_metrics() -> list[Metric]:
     """Return the metrics that come from the database. Queries do not increase with the rows."""
-    return [*_queues(), *_matches(), *_hosts(), _heartbeats()]
+    return [*_queues(), *_matches(), *_hosts(), _heartbeats(), _outages()]
 
 
 def _queues() -> Iterator[Metric]:
@@ -129,6 +129,16 @@ def _heartbeats() -> Metric:
         "process",
         {"master": _timestamp(master_lease.last_renewal()), "worker": _timestamp(last_sweep())},
     )
+
+
+def _outages() -> Metric:
+    gauge = GaugeMetricFamily(
+        "pacman_outage", "1 for each thing that is failing.", labels=["cause", "machine"]
+    )
+    found = master_lease.outages_of(master_lease.current_master())
+    for labels in sorted({(one.kind, one.machine) for one in found}):
+        gauge.add_metric(labels, 1)
+    return gauge
 
 
 def _storage() -> Iterator[Metric]:

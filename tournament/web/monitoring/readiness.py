@@ -22,8 +22,8 @@ from tournament.core.files import disk
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.domain.tournaments.labels import uses_volunteers
 from tournament.domain.tournaments.master_lease import current_master
-from tournament.web.stalls import background, report
-from tournament.web.stalls.stall import START_MASTER, START_WORKER
+from tournament.web.stalls import background, outages, report
+from tournament.web.stalls.stall import START_WORKER, Stall
 
 log = logging.getLogger(__name__)
 
@@ -45,6 +45,7 @@ class Status(StrEnum):
 class Result:
     status: Status
     problems: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
 
     @property
     def is_ok(self) -> bool:
@@ -54,11 +55,11 @@ class Result:
 def _disk() -> list[str]:
     if not os.access(settings.VAR, os.W_OK):
         return [f"VAR_DIR ({settings.VAR}) is missing or not writable."]
-    return disk.low_space()
+    return [*(cause.sentence for cause in disk.unwritable()), *disk.low_space()]
 
 
 def _master() -> list[str]:
-    return [] if current_master() else [f"The master process is not running. {START_MASTER}"]
+    return [] if current_master() else [_text(outages.missing_heartbeat())]
 
 
 def _worker() -> list[str]:
@@ -67,11 +68,21 @@ def _worker() -> list[str]:
     # Such a site may run without a background worker. If tasks wait for one, `_work` fails.
     if background.is_worker_running(swept_at) or (swept_at is None and plays_elsewhere):
         return []
+    if stall := outages.unwritable_database():
+        return [_text(stall)]
     return [f"No background worker is running. {START_WORKER}"]
 
 
 def _work() -> list[str]:
-    return [f"{stall.sentence} {stall.hint}" for stall in report.site_stalls() if stall.is_error]
+    return [_text(stall) for stall in report.site_stalls() if stall.is_error]
+
+
+def _text(stall: Stall) -> str:
+    return f"{stall.sentence} {stall.hint}"
+
+
+def _warnings() -> tuple[str, ...]:
+    return tuple(_text(one) for one in outages.stalls(current_master()) if not one.is_error)
 
 
 CHECKS: dict[str, Callable[[], list[str]]] = {
@@ -87,11 +98,13 @@ CHECKS: dict[str, Callable[[], list[str]]] = {
 def run_checks() -> Iterator[tuple[str, Result]]:
     """Run the checks in this thread and yield their results. Stop if the database is unusable."""
     for name, check in CHECKS.items():
+        warnings: tuple[str, ...] = ()
         try:
             problems = check()
+            warnings = _warnings() if check is _work else ()
         except Exception as error:
             problems = [f"{type(error).__name__}: {error}"]
-        yield name, Result(Status.FAILED if problems else Status.OK, tuple(problems))
+        yield name, Result(Status.FAILED if problems else Status.OK, tuple(problems), warnings)
         if problems and name == "database":
             return
 

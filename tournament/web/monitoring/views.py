@@ -36,6 +36,8 @@ def readyz(request: HttpRequest) -> HttpResponse:
     }
     if _has_token(request):
         body["problems"] = {name: one.problems for name, one in results.items() if one.problems}
+        if warnings := [text for one in results.values() for text in one.warnings]:
+            body["warnings"] = warnings
     return JsonResponse(body, status=200 if is_ready else 503)
 
 

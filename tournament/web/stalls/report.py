@@ -14,17 +14,16 @@ from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadline_rule import end_of
 from tournament.domain.tournaments.deadlines import GRACE
 from tournament.domain.tournaments.master_lease import current_master
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import MasterSeat, Tournament
 from tournament.domain.tournaments.selectors import course_todos
 from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
 
-from . import background, host_shortage, tournaments
+from . import background, host_shortage, outages, tournaments
 from .master_work import MasterTask, master_tasks
 from .stall import (
     ASK_TO_RESTART_MASTER,
     INSTRUCTOR_CAN_FIX_HINT,
     RESTART_MASTER,
-    START_MASTER,
     Stall,
     elapsed,
 )
@@ -38,7 +37,8 @@ The delay leaves time for the process to restart.
 
 def site_stalls() -> list[Stall]:
     """Return all stuck work on the site, including work that needs an instructor."""
-    found = [*background.stalls(), *background.failures()]
+    seat = current_master()
+    found = [*_site_wide(seat, None), *background.failures()]
     courses = list(Course.objects.filter(archived_at=None))
     for course in courses:
         held = [
@@ -47,7 +47,8 @@ def site_stalls() -> list[Stall]:
         ]
         prefix = f"{course.name}: " if len(courses) > 1 else ""
         found += [
-            replace(one, sentence=prefix + one.sentence) for one in (*master_stalls(course), *held)
+            replace(one, sentence=prefix + one.sentence)
+            for one in (*master_stalls(course, seat), *held)
         ]
     return found
 
@@ -59,17 +60,37 @@ def course_stalls(
 
     `queues` is the result of `backlog.unfinished`. `known` includes all unfinished tournaments.
     """
-    return [*background.stalls(queues), *master_stalls(course, queues, known)]
+    seat = current_master()
+    return [*_site_wide(seat, queues), *master_stalls(course, seat, queues, known)]
+
+
+def _site_wide(seat: MasterSeat | None, queues: list[Backlog] | None) -> list[Stall]:
+    """An outage explains the lack of progress, so advice to restart a process would be wrong."""
+    found = outages.stalls(seat)
+    if _has_outage(seat):
+        return found
+    waiting = background.stalls(queues)
+    if any(one.is_error for one in waiting) and (cause := outages.unwritable_database()):
+        return [*found, cause]
+    return [*found, *waiting]
+
+
+def _has_outage(seat: MasterSeat | None) -> bool:
+    return any(one.is_error for one in outages.stalls(seat))
 
 
 def master_stalls(
-    course: Course, queues: list[Backlog] | None = None, known: list[Tournament] | None = None
+    course: Course,
+    seat: MasterSeat | None,
+    queues: list[Backlog] | None = None,
+    known: list[Tournament] | None = None,
 ) -> list[Stall]:
     """Return the stalls in the work that the master process does for a course.
 
-    `queues` and `known` are as for `course_stalls`, and each saves a query.
+    `seat` is the result of `current_master`. `queues` and `known` are as for `course_stalls`, and
+    each saves a query.
     """
-    if course.archived_at:
+    if course.archived_at or _has_outage(seat):
         return []
     states = (*UPCOMING_STATES, TournamentState.RUNNING)
     active = course.tournaments.filter(state__in=states) if known is None else known
@@ -77,7 +98,7 @@ def master_stalls(
     others = master_tasks(course, queues)
     waiting = [name for one, since in due.items() for name in _overdue(one.name, since)]
     waiting += [name for task in others for name in _overdue(task.name, task.since)]
-    has_master = not waiting or current_master() is not None
+    has_master = not waiting or seat is not None
     found = _master_task_stalls(others) if has_master else [_no_master(waiting)]
     for tournament, since in due.items():
         stall = host_shortage.host_shortage_stall(tournament, only_urgent=True)
@@ -89,14 +110,15 @@ def master_stalls(
 def tournament_stalls(tournament: Tournament) -> list[Stall]:
     """Return the reports of stuck work to show on a tournament's own pages."""
     since = _due_since(tournament)
-    if tournament.state == TournamentState.STARTING and since is None:
-        return [stall for stall in background.stalls() if stall.is_error]
-    if _overdue(tournament.name, since) and current_master() is None:
+    is_starting = tournament.state == TournamentState.STARTING
+    seat = current_master() if since or is_starting else None
+    if _has_outage(seat) or (is_starting and since is None):
+        return [stall for stall in _site_wide(seat, None) if stall.is_error]
+    if _overdue(tournament.name, since) and seat is None:
         return [_no_master([tournament.name])]
     is_running = tournament.state == TournamentState.RUNNING
-    return _shortage_and_progress_stalls(
-        tournament, since, host_shortage.host_shortage_stall(tournament) if is_running else None
-    )
+    no_host = host_shortage.host_shortage_stall(tournament) if is_running else None
+    return [*outages.stalls(seat), *_shortage_and_progress_stalls(tournament, since, no_host)]
 
 
 def _due_since(tournament: Tournament) -> datetime | None:
@@ -152,10 +174,5 @@ def _master_task_stalls(due: Iterable[MasterTask]) -> list[Stall]:
 
 
 def _no_master(waiting: list[str]) -> Stall:
-    return Stall(
-        "The master process, which runs tournaments, is not running. This is holding up:"
-        f" {', '.join(waiting)}.",
-        advice="Ask the site's operator to start the master process. Work will then resume"
-        " automatically.",
-        hint=START_MASTER,
-    )
+    stall = outages.missing_heartbeat()
+    return replace(stall, sentence=f"{stall.sentence} This is holding up: {', '.join(waiting)}.")

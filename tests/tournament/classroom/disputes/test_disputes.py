@@ -3,6 +3,7 @@
 The end-to-end test of a whole term covers a disputed match that the real master re-runs.
 """
 
+import errno
 import json
 import re
 from concurrent.futures import Future
@@ -17,6 +18,7 @@ from tests.tournament.simulated_term import HOUR, notifications_of, play_to_comp
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.disputes.rerun import DisputeRunner
 from tournament.classroom.disputes.services import apply_ruling
+from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST
@@ -173,3 +175,16 @@ def test_a_match_keeps_its_ruling_if_a_requeue_gives_the_same_result(matches):
     controls.requeue(job=matches[0].job, actor=None)
     play_to_completion()
     assert (Job.objects.get().second_wins, Match.objects.first().ruling) == (2, "annulled")
+
+
+def test_a_full_disk_only_delays_a_dispute(matches, clock, client_of, eve):
+    client_of(eve).post(f"{matches[0].get_absolute_url()}contest/", {"reason": "Odd"})
+    machine = FakeMaster()
+    runner = DisputeRunner(machine)
+    for _ in range(work.MAX_FAILURES + 1):
+        runner.step()
+        machine.task.set_exception(OSError(errno.ENOSPC, "No space left on device"))
+        runner.step()
+        runner.step()
+        assert Contest.objects.values_list("state", "attempt").get() == ("queued", 0)
+        clock.shift(work.BACKOFF)

@@ -1,8 +1,10 @@
 """Tests for practice matches and version comparisons on the server, from the form to the viewer."""
 
+import errno
 import itertools
 import threading
 from concurrent.futures import Future
+from datetime import timedelta
 
 import pytest
 
@@ -27,6 +29,7 @@ from tournament.classroom.courses.lifecycle import create_course
 from tournament.classroom.practice import opponents, services
 from tournament.classroom.practice.models import Practice
 from tournament.classroom.practice.runner import PracticeRunner
+from tournament.core.background import work
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.models import Course
@@ -183,6 +186,17 @@ def test_a_server_error_ends_the_practice_with_a_message(machine, ask, bob):
     ask(bob)
     machine.master.step()
     assert "is missing" in Practice.objects.first().outcome
+
+
+def test_a_full_disk_only_delays_a_practice(machine, ask, bob, monkeypatch):
+    monkeypatch.setattr(work, "BACKOFF", timedelta(0))
+    ask(bob)
+    for _ in range(10):
+        machine.master.step()
+        machine.tasks[0][0].set_exception(OSError(errno.ENOSPC, "No space left on device"))
+        machine.tasks.clear()
+    machine.play_all()
+    assert Practice.objects.get().outcome == "2 won, 0 drawn, 0 lost."
 
 
 def test_non_consecutive_failures_do_not_end_the_practice(machine, ask, bob):

@@ -5,7 +5,9 @@ Lab machines are other computers that receive tasks through the site's Celery br
 
 from __future__ import annotations
 
+import errno
 import os
+import socket
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -18,15 +20,19 @@ import pacman_engine.render
 from pacman_engine import errands
 from pacman_engine.job import JobError
 from pacman_engine.runtime import current_image
+from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge import Master, TaskError
 from pymw_bridge.celery.executor import COMPUTE
 from pymw_bridge.celery.jobs import Job
 from pymw_bridge.interfaces.fallback import FallbackInterface
+from pymw_bridge.interpreter import wasm
 from tests.pymw_bridge.celery.in_process_worker import MEMORY, lab_machine
+from tests.pymw_bridge.master.conftest import wait_until
 from tests.tournament.pipeline.submissions.upload_factories import READY, upload_agent
 from tournament.core import lab_workers
 from tournament.core.background import work
+from tournament.core.failures import blame, self_test
 from tournament.pipeline.submissions import checks
 from tournament.processes.checks import check_lab
 from tournament.results.replays.gif_rendering import _render
@@ -50,6 +56,7 @@ def machine(
     functions it runs.
     """
     monkeypatch.setattr(lab_workers, "_ACCEPT_TIMEOUT", 60.0)
+    monkeypatch.setattr(wasm, "prepare", lambda image: None)  # No test here plays in the sandbox.
     given: list[str] = []
     with lab_machine(
         tmp_path, program=lab_workers.PROGRAM_ID, entries=lab_workers.ENTRY_POINTS, compute=COMPUTE
@@ -142,3 +149,44 @@ def test_a_check_reads_only_the_files_sent_with_it(
     outside.write_bytes(find_team("baseline").to_zip())
     with pytest.raises(FileNotFoundError):
         errands.check(str(outside), current_image(build=False).sha256, progress=print)
+
+
+def test_a_task_runs_locally_if_its_machine_fails(machine, monkeypatch):
+    places = []
+
+    def render(replay):
+        places.append(threading.current_thread())
+        if len(places) == 1:
+            raise OSError(errno.ENOSPC, "No space left on device")
+        return b"film"
+
+    monkeypatch.setattr(pacman_engine.render, "render_gif", render)
+    monkeypatch.setattr(pacman_engine.render, "render_still", lambda replay: b"still")
+    assert _render({}) == (b"film", b"still")
+    assert places[1] is threading.current_thread()
+    assert blame.lab_machines.faulty_hosts() == {socket.gethostname(): "The disk is full."}
+
+
+def test_a_task_that_its_machine_returns_does_not_wait_for_ever(site_with_lab, monkeypatch):
+    monkeypatch.setattr(lab_workers, "_ACCEPT_TIMEOUT", 0.1)
+    task = lab_workers._master(os.getpid()).submit_task(lab_workers.DRAW, ({},))
+    wait_until(lambda: task.task_started() or task.running())
+    with pytest.raises(lab_workers.LabUnavailable):
+        lab_workers._wait_for(task, print)
+
+
+@pytest.mark.django_db
+@pytest.mark.usefixtures("runtime_image")
+@pytest.mark.parametrize(("self_test_task", "attempts"), [(self_test.TASK, 1), ("gone:play", 0)])
+def test_an_error_counts_against_a_check_only_if_the_server_can_play(
+    bob, bobs_team, monkeypatch, self_test_task, attempts
+):
+    def check_agent(archive, **options):
+        raise HostFault("The sandbox could not be started.")
+
+    monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
+    monkeypatch.setattr(self_test, "TASK", self_test_task)
+    check = upload_agent(bobs_team, bob).check_row
+    work.run(checks.KIND, check.pk)
+    check.refresh_from_db()
+    assert (check.state, check.attempt) == ("queued", attempts)

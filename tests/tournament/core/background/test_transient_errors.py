@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import errno
+from contextlib import ExitStack
 from datetime import timedelta
 
 import pytest
-from django.db import OperationalError
+from django.db import OperationalError, connection, transaction
 from django.utils import timezone
 
-from pacman_engine.teams.interface import BackendUnavailable
 from pymw_bridge.boinc.tasks.outcome import outcome_of_document
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import TaskError
@@ -17,12 +17,8 @@ from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
 from tournament.core.background import work
 from tournament.core.background.backlog import Backlog, unfinished
-from tournament.core.background.transient_errors import (
-    task_error_code,
-    transient_cause,
-    transient_cause_of_task,
-)
 from tournament.core.background.work import WorkState
+from tournament.core.failures.causes import Kind, cause_of
 
 pytestmark = pytest.mark.django_db
 DISK_FULL = OSError(errno.ENOSPC, "No space left on device")
@@ -82,13 +78,13 @@ def test_a_worker_of_an_earlier_release_is_understood_without_a_code():
         return TaskError(outcome.message, exc_type=outcome.exc_type, code=outcome.code)
 
     text = f"cannot start a worker with python: {OSError(errno.EMFILE, 'Too many open files')}"
-    assert transient_cause_of_task(reported("HostFault", text)) == "Too many files are open."
-    assert task_error_code(reported("BackendUnavailable", "")) == BackendUnavailable.task_error_code
+    assert cause_of(reported("HostFault", text)).sentence == "Too many files are open."
+    assert cause_of(reported("BackendUnavailable", "")).kind == Kind.SANDBOX
 
 
 def test_the_wording_of_an_error_with_a_code_decides_nothing():
     error = TaskError(f"a team printed {DISK_FULL}", exc_type="BackendUnavailable", code="")
-    assert task_error_code(error) == transient_cause_of_task(error) == ""
+    assert cause_of(error) is None
 
 
 def test_the_backlog_lists_waiting_and_failed_work(fake_queue: Chores):
@@ -111,7 +107,32 @@ def test_all_failed_work_can_be_retried_at_once(fake_queue: Chores):
 def test_an_exception_is_traced_to_its_transient_cause():
     wrapped = RuntimeError("the picture cannot be kept")
     wrapped.__cause__ = DISK_FULL
-    assert transient_cause(wrapped) == transient_cause_of_task(wrapped) == "The disk is full."
-    assert "memory" in transient_cause(MemoryError())
-    assert transient_cause(OperationalError("gone away")) == "Database error: gone away"
-    assert transient_cause(ValueError("our own")) == transient_cause_of_task(ValueError()) == ""
+    assert cause_of(wrapped) == (Kind.DISK, "The disk is full.")
+    assert "memory" in cause_of(MemoryError()).sentence
+    assert cause_of(OperationalError("gone away")).sentence == "Database error: gone away"
+    assert cause_of(ValueError("our own")) is None
+
+
+def test_a_task_whose_commit_fails_is_queued_again_as_soon_as_the_database_is_back(
+    fake_queue: Chores, monkeypatch
+):
+    def gone(*arguments):
+        raise OperationalError(2006, "Server has gone away")
+
+    def runner(row):
+        with transaction.atomic():
+            work.finish(row)
+            transaction.set_rollback(True)
+        outage.enter_context(connection.execute_wrapper(gone))
+        gone()
+
+    threads = []
+    monkeypatch.setattr(work.threading.Thread, "start", lambda thread: threads.append(thread))
+    monkeypatch.setattr(work.connections, "close_all", lambda: None)
+    monkeypatch.setattr(work, "RELEASE_INTERVAL", 0.0)
+    fake_queue.set_runner(runner)
+    with ExitStack() as outage:
+        work.run("chores", Chore.objects.create().pk)
+    connection.needs_rollback = False  # The test's own transaction is not the worker's.
+    threads.pop().run()
+    assert Chore.objects.values_list("state", "attempt").get() == ("queued", 0)

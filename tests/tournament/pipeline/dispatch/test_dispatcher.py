@@ -24,7 +24,8 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.dispatch import claims, job_tasks
 from tournament.pipeline.dispatch import dispatcher as dispatch
-from tournament.pipeline.dispatch.dispatcher import Dispatcher, MasterStopped
+from tournament.pipeline.dispatch.dispatcher import Dispatcher
+from tournament.pipeline.dispatch.heartbeat import MasterStopped
 from tournament.pipeline.dispatch.result_storage import assimilate
 from tournament.pipeline.dispatch.validation import Validator
 from tournament.results.replays.models import Gif
@@ -134,7 +135,7 @@ def test_a_forged_result_is_rejected_retried_and_finally_undecided(machine, lie,
     assert words in job.reason
     assert not Match.objects.exists()
     tournament.refresh_from_db()
-    assert tournament.state == TournamentState.FINISHED
+    assert tournament.state == TournamentState.PAUSED
 
 
 def test_a_failing_worker_costs_no_team_a_point(machine):

@@ -11,6 +11,7 @@ import pytest
 
 from pymw_bridge import TaskState
 from pymw_bridge.plain_json import check_plain
+from pymw_bridge.task import Worker, Workers
 from tests.pacman_engine.trials.trial_results import ended
 from tests.tournament.pipeline.submissions.upload_factories import (
     READY,
@@ -19,7 +20,8 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     upload_agent,
 )
 from tournament.classroom.teams.membership import create_team
-from tournament.core import lab_workers
+from tournament.core import lab_workers, memory
+from tournament.core.failures import self_test
 from tournament.domain.agents.models import Trial
 from tournament.domain.courses.models import FIRST
 from tournament.pipeline.submissions import trials
@@ -33,6 +35,7 @@ class Task(Future):
         self.pause_file = None if function == lab_workers.TRIAL else Path(arguments[-1])
         self.state = TaskState.RUNNING if self.pause_file else TaskState.SENT
         self.progress = self.seconds = 0.0
+        self.workers = Workers()
 
     @property
     def is_playing(self):
@@ -47,6 +50,7 @@ class Site:
         self._make_user, self._numbers = make_user, count()
         self.now, self.others, self.lab_cores, self.has_practice = 0.0, 0, 0, False
         self.tasks, self.costs = [], {}
+        self.fitting, self.server_trouble = 100, None
         self.results = lambda match: "LW"[int(match["seed"]) % 2]
         self.start_master(1)
 
@@ -84,7 +88,7 @@ class Site:
             self.runner.step()
             offers = [one for one in self.tasks if one.state is TaskState.SENT and not one.done()]
             for task in offers[: max(0, self.lab_cores - len(self.playing(in_lab=True)))]:
-                task.state = TaskState.RUNNING
+                task.state, task.workers.current = TaskState.RUNNING, Worker("worker", "lab-1")
             self.now += step
             for task in (*self.playing(), *self.playing(in_lab=True)):
                 task.seconds += step
@@ -115,6 +119,8 @@ def site(make_user, monkeypatch):
         monkeypatch.setattr(computers, name, lambda *workers: found)
     monkeypatch.setattr(capacity, "runnable_threads", lambda: found.others + len(found.playing()))
     monkeypatch.setattr(tasks.MatchTask, "check_lab_result", lambda *arguments: None)
+    monkeypatch.setattr(memory, "live_matches", lambda: found.fitting)
+    monkeypatch.setattr(self_test, "failure", lambda seconds: found.server_trouble)
     found.start_master(1)
     yield found
     found.runner.close()

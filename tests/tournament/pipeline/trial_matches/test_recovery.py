@@ -6,11 +6,14 @@ import errno
 from datetime import timedelta
 
 import pytest
+from django.db import OperationalError, connection
 
 from pacman_engine.trials.plan import MAX_MATCHES
 from pymw_bridge.errors import WorkerDied
-from tests.pacman_engine.trials.trial_results import earlier_trial, released_trial
+from tests.pacman_engine.trials.trial_results import earlier_trial, ended, released_trial
 from tournament.core.background import work
+from tournament.core.failures import outages
+from tournament.core.failures.causes import Cause, Kind
 from tournament.domain.agents.models import Check, Trial
 from tournament.pipeline.submissions import trials
 from tournament.pipeline.trial_matches import tasks
@@ -149,3 +152,29 @@ def test_waiting_trials_are_blamed_on_the_master_and_not_on_the_worker(site, clo
     assert "manage.py master" in stall.hint
     site.run(1)
     assert site_stalls() == []
+
+
+def test_errors_of_a_server_that_cannot_play_at_all_cost_no_attempt(site, clock):
+    trial, site.server_trouble = site.submit(), Cause(Kind.SANDBOX, "No match can be played.")
+    for _ in range(work.MAX_ATTEMPTS + 1):
+        fail_running_match(site, RuntimeError("a fault of the server"))
+        clock.shift(work.BACKOFF)
+    assert outages.current() == [site.server_trouble]
+    assert site.finish(trial) == MAX_MATCHES
+    assert outages.current() == []
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_match_outlasts_an_outage_of_the_database(site):
+    def gone(*arguments):
+        raise OperationalError(2006, "Server has gone away")
+
+    trial = site.submit()
+    site.runner.step()
+    (task,) = site.tasks
+    task.set_result({**ended(task.match, "W"), "cpu_seconds": 1})
+    with connection.execute_wrapper(gone), pytest.raises(OperationalError):
+        site.runner.step()
+    site.runner.step()
+    trial.refresh_from_db()
+    assert trial.report["matches"][0]["state"] == "played"

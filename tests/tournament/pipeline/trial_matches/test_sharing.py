@@ -88,6 +88,25 @@ def test_only_a_few_matches_wait_in_memory(site):
     assert sum(not task.done() for task in site.tasks) == 1 + computers.MAX_PAUSED
 
 
+def test_trials_leave_memory_for_every_other_match_and_check(site):
+    def live():
+        site.run(1)
+        return sum(not task.done() for task in site.tasks)
+
+    site.fitting = 4
+    site.start_master(2)
+    trials = [site.submit(LONG) for _ in range(2)]
+    site.run(10)
+    assert live() == 2
+    site.has_practice, site.others = True, 2
+    assert live() == 2, "one of them is paused"
+    for trial, left in zip(trials, (1, 0), strict=True):
+        Check.objects.filter(agent=trial.agent).update(state="running")
+        assert live() == left
+    Check.objects.update(state="done")
+    assert live() == 1
+
+
 @pytest.mark.database
 def test_a_tournament_keeps_all_cores_but_one_until_they_are_idle(site, rivals):
     site.start_master(4)

@@ -17,6 +17,7 @@ class MasterSeat(models.Model):
     workers = models.PositiveSmallIntegerField(default=0)
     taken_at = models.DateTimeField(null=True)
     lease_until = models.DateTimeField(null=True)
+    outages = models.JSONField(null=True)  # rows of `master_lease.Outage`, as of the last renewal
 
     class Meta:
         constraints = [

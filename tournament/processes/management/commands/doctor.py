@@ -12,12 +12,13 @@ from tournament.core import sandbox_backends
 from tournament.core.database.status import pending_migrations
 from tournament.core.files import disk
 from tournament.core.plurals import counted
+from tournament.domain.tournaments.master_lease import Outage
 from tournament.pipeline.submissions.checks import regenerate_gif
 from tournament.processes import doctor
 from tournament.processes.doctor import backups
 from tournament.processes.doctor.lost_files import checks_without_gif, lost_files, regenerate
 from tournament.processes.doctor.prerequisites import missing_tools
-from tournament.web.stalls import report
+from tournament.web.stalls import outages, report
 from tournament.web.stalls.stall import Stall
 
 LOST_FILES_HINT = """\
@@ -66,6 +67,9 @@ class Command(BaseCommand):
         if lost:
             self.stdout.write(LOST_FILES_HINT)
         stalls = [] if pending else report.site_stalls()
+        said = {stall.sentence for stall in stalls}
+        causes = (one for one in disk.unwritable() if one.sentence not in said)
+        stalls = [*(outages.describe(Outage(*one)) for one in causes), *stalls]
         self._print_stalls(stalls)
         low = disk.low_space()
         self._print_low_space(low)

@@ -7,7 +7,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from tournament.domain.tournaments.master_lease import LeaseHeld
-from tournament.pipeline.dispatch.dispatcher import MasterStopped
+from tournament.pipeline.dispatch.heartbeat import MasterStopped
 from tournament.processes.backup import guard
 from tournament.processes.master import run_master, stopped_by_signals
 from tournament.processes.sandbox_images import prepare_image
@@ -25,7 +25,8 @@ class Command(BaseCommand):
             "--workers",
             type=int,
             default=0,
-            help="number of jobs to run in parallel (default: $MATCH_WORKERS or one per CPU core)",
+            help="number of jobs to run in parallel (default: $MATCH_WORKERS, or one per CPU core "
+            "as far as the memory allows)",
         )
         parser.add_argument(
             "--until-idle",

@@ -16,9 +16,10 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
 from pymw_bridge import InterfaceException
+from pymw_bridge.celery import reconnection_log
 from tournament import celery_app
+from tournament.core import memory
 from tournament.core.background import work
-from tournament.core.cpu_affinity import core_count
 from tournament.processes import pool_watchdog, subprocesses
 from tournament.processes.backup import guard
 from tournament.processes.sandbox_images import NumpyBuilder, prepare_image
@@ -36,7 +37,7 @@ class Command(BaseCommand):
             "--processes",
             type=int,
             help="number of tasks to run in parallel (default: $WORKER_PROCESSES or 2; with "
-            "--play, one per CPU core)",
+            "--play, one per CPU core as far as the memory allows)",
         )
         parser.add_argument(
             "--play",
@@ -57,7 +58,7 @@ class Command(BaseCommand):
     def handle(self, *args: Any, processes: int | None, play: bool, **options: Any) -> None:
         warnings.filterwarnings("ignore", category=SecurityWarning)  # See check tournament.W004.
         if play:
-            _play(core_count() if processes is None else max(1, processes))
+            _play(memory.lab_processes() if processes is None else max(1, processes))
         else:
             self._work(settings.WORKER_PROCESSES if processes is None else processes)
 
@@ -76,6 +77,7 @@ class Command(BaseCommand):
                 pool_watchdog.unwatch(pool)
             stop.set()
 
+        reconnection_log.shorten()
         worker_ready.connect(on_ready)
         worker_shutting_down.connect(on_shutdown)
         subprocesses.kill_forks_on_exit()
@@ -84,8 +86,10 @@ class Command(BaseCommand):
 
 
 def _play(processes: int) -> None:
-    from tournament.processes.lab_machines import run_lab_worker
+    from tournament.processes.lab_machines import run_lab_worker, why_unable_to_play
 
+    if reason := why_unable_to_play():
+        raise CommandError(f"This machine cannot play matches. {reason}", returncode=2)
     try:
         run_lab_worker(processes=processes)
     except InterfaceException as error:

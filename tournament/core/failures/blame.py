@@ -1,0 +1,56 @@
+"""The decision whether an error belongs to a job, to one lab machine or to the site.
+
+Jobs, checks, trials, practice and disputes all follow it. An agent's own crash never gets here,
+because it is a fault in an ordinary result.
+
+- An error on a lab machine never counts against the work, which goes to another machine and finally
+  to the server. The machine rests, and `lab_machines` decides whether it is reported.
+- An error on the server is the site's if it has a known cause, or if the server then fails a
+  self-test as well. The work waits, and the attempt does not count.
+- Any other error on the server is the job's. It counts, so that the job ends after a few attempts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from pymw_bridge.celery.worker_health import WorkerHealth
+
+from . import self_test
+from .causes import Cause, SiteError, cause_of
+from .self_test import StillRunning
+
+__all__ = ["StillRunning", "lab_machines", "site_cause", "site_errors"]
+
+_WAIT_SECONDS = 3.0
+
+
+def _machine_cause(error: BaseException) -> str:
+    cause = cause_of(error)
+    return cause.sentence if cause else ""
+
+
+lab_machines = WorkerHealth(_machine_cause)
+"""Call `accept` when a result has been validated, and `reject` for a lab machine's wrong result."""
+
+
+def site_cause(error: BaseException) -> Cause | None:
+    """Return why playing on the server has failed, or None if the error is the job's own.
+
+    Raises StillRunning if the self-test needs more than a moment. Ask again in the next step.
+    """
+    return cause_of(error) or self_test.failure(_WAIT_SECONDS)
+
+
+@contextmanager
+def site_errors(*, ignore: tuple[type[Exception], ...] = ()) -> Iterator[None]:
+    """Apply `site_cause` to agents that play in this process, whose caller can wait."""
+    try:
+        yield
+    except ignore:
+        raise
+    except Exception as error:
+        if not cause_of(error) and (cause := self_test.failure(None)):
+            raise SiteError(cause) from error
+        raise

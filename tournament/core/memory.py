@@ -1,0 +1,37 @@
+"""The number of matches that fit into the server's memory if every team uses its whole limit."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from django.conf import settings
+
+from pymw_bridge.interpreter import control_groups
+from tournament.core.cpu_affinity import core_count
+
+_MIB = 1 << 20
+PER_MATCH = 560 * _MIB
+"""Two guests, and the process that runs them."""
+FOR_SITE = 750 * _MIB
+"""The web server under load, the master, the background worker and their idle processes."""
+FOR_OTHERS = 750 * _MIB
+"""MySQL, the proxy and the system, which a container's limit does not include."""
+_MEMINFO = Path("/proc/meminfo")
+
+
+def live_matches() -> int:
+    """Return how many matches and checks may be running or paused at once. It can be 0."""
+    total = int(_MEMINFO.read_text("ascii").split()[1]) * 1024  # The first line is MemTotal, in kB.
+    usable = min(total - FOR_OTHERS, control_groups.memory_limit() or total) - FOR_SITE
+    return max(0, usable // PER_MATCH)
+
+
+def match_workers() -> int:
+    """Return `MATCH_WORKERS`, or else one per core, as far as they fit beside the checks."""
+    fitting = max(1, live_matches() - settings.WORKER_PROCESSES)
+    return int(settings.MATCH_WORKERS or min(core_count(), fitting))
+
+
+def lab_processes() -> int:
+    """A lab machine has no site, but its users need at least as much memory."""
+    return max(1, min(core_count(), live_matches()))

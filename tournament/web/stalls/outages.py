@@ -1,0 +1,85 @@
+"""The outages that the master process has reported, and the reason why it reports nothing."""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.db import OperationalError
+
+from tournament.core.background import lease_owner
+from tournament.core.failures.causes import Kind, database_outage
+from tournament.core.lab_workers import LAB_INTERFACE
+from tournament.domain.tournaments import master_lease
+from tournament.domain.tournaments.labels import format_duration
+from tournament.domain.tournaments.master_lease import Outage
+from tournament.domain.tournaments.models import MasterSeat
+
+from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, START_MASTER, Stall
+
+_RESUMES = "Work resumes automatically once this is fixed."
+_TELL_OPERATOR = f"Tell the site's operator. {_RESUMES}"
+_HINTS: dict[str, str] = {
+    Kind.DATABASE: "Check the database server and its disk.",
+    Kind.DISK: "Free some space, or check the folder's mount and permissions.",
+    Kind.RESOURCES: "Check the server's memory and the limits of the site's user.",
+    Kind.BROKER: "Check that the broker is running, and that CELERY_BROKER_URL is correct.",
+}
+_SEE_LOG = "The log of the master process has the details."
+
+
+def stalls(seat: MasterSeat | None) -> list[Stall]:
+    """`seat` is the result of `current_master`."""
+    return [describe(one) for one in master_lease.outages_of(seat)]
+
+
+def describe(outage: Outage) -> Stall:
+    if outage.kind == Kind.LAB_MACHINE:
+        return Stall(
+            f"The lab machine {outage.machine} is failing, so its work goes elsewhere:"
+            f" {outage.sentence}",
+            advice="No result is affected. Tell whoever looks after that machine.",
+            can_wait=True,
+            hint=f"Read the worker's log on {outage.machine}. The site retries it every minute.",
+            is_error=False,
+        )
+    if outage.kind == Kind.WORKERS and settings.PYMW_INTERFACE == LAB_INTERFACE:
+        wait = format_duration(settings.VOLUNTEER_PATIENCE)
+        takes_over = f"This server takes over within {wait}."
+        return Stall(
+            outage.sentence,
+            advice=takes_over,
+            can_wait=True,
+            hint=f"Check the workers on the lab machines. {takes_over}",
+            is_error=False,
+        )
+    hint = f"{_HINTS.get(outage.kind, _SEE_LOG)} {_RESUMES}"
+    return Stall(outage.sentence, advice=_TELL_OPERATOR, hint=hint)
+
+
+def unwritable_database() -> Stall | None:
+    """A process that cannot write its heartbeat would otherwise be reported as not running."""
+    try:
+        master_lease.test_write()
+    except OperationalError as error:
+        if reason := database_outage(error):
+            return describe(Outage(Kind.DATABASE, reason))
+    return None
+
+
+def missing_heartbeat() -> Stall:
+    """Explain why no master has a valid lease, which need not mean that none is running."""
+    if stall := unwritable_database():
+        return stall
+    seat = MasterSeat.objects.first()
+    if seat and lease_owner.is_alive_here(seat.owner):
+        return Stall(
+            "The master process, which runs tournaments, is running but has sent no heartbeat for"
+            f" {master_lease.LEASE.seconds} seconds. It may be waiting for a disk or the database.",
+            advice=ASK_TO_RESTART_MASTER,
+            hint=RESTART_MASTER,
+        )
+    return Stall(
+        "The master process, which runs tournaments, is not running.",
+        advice="Ask the site's operator to start the master process. Work will then resume"
+        " automatically.",
+        hint=START_MASTER,
+    )
