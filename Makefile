@@ -68,11 +68,12 @@ bench: ## Run the benchmarks, print the results and save them to var/bench.json
 	@scripts/setup.sh test-all
 	@$(PYTHON_BIN) -m benchmarks
 
-soak: ## Run the long consistency tests (default sizes: GAMES=10000 REPEATS=100 MATCHES=500)
-	@scripts/setup.sh test
+soak: ## Run the long consistency and recovery tests (GAMES=10000 REPEATS=100 MATCHES=500 FAILURES=100 SEED=1)
+	@scripts/setup.sh test-all
 	@$(PYTHON_BIN) -m benchmarks.soak $(GAMES)
 	@$(PYTHON_BIN) -m benchmarks.soak.repeats $(REPEATS)
 	@$(PYTHON_BIN) -m benchmarks.soak.hosts $(MATCHES)
+	@$(PYTHON_BIN) -m benchmarks.soak.campaign $(FAILURES) --seed $(or $(SEED),1)
 
 worker: ## Build the volunteer app for all supported platforms
 	@scripts/setup.sh run

@@ -22,7 +22,8 @@ from tests.migrated_db import copy_migrated_db
 
 BLOCK = re.compile(r"^( *)```(\w+)\n(.*?)^\1```$", re.DOTALL | re.MULTILINE)
 PAGE = "".join(
-    (ROOT / "docs" / name).read_text("utf-8") for name in ("installation.md", "maintenance.md")
+    (ROOT / "docs" / name).read_text("utf-8")
+    for name in ("installation.md", "maintenance.md", "machines.md")
 )
 SETTINGS = (ROOT / "docs" / "settings.md").read_text("utf-8")
 BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)]
@@ -89,7 +90,9 @@ def test_the_guide_lists_every_package_that_setup_checks_for():
         name for name in wanted[: wanted.index("python3-venv") + 1] if name != "PACKAGE"
     }
     assert len(site_packages) >= 5
-    assert site_packages <= set(block("apt-get install git").splitlines()[0].split())
+    assert site_packages <= set(
+        block("apt-get install git python3-venv python3-dev").splitlines()[0].split()
+    )
 
 
 def test_the_shell_wrapper_loads_the_same_settings_as_the_service(server: Server):
@@ -114,9 +117,12 @@ def test_the_settings_reference_lists_every_variable_that_the_site_reads():
 
 
 @pytest.mark.system
-def test_systemd_accepts_the_service_file(server: Server):
-    unit = server.folder / "contest.service"
-    unit.write_text(server.here(block("[Service]")).replace("User=contest", "User=root"))
+@pytest.mark.parametrize("name", ["contest.service", "pacman-lab.service"])
+def test_systemd_accepts_the_service_file(server: Server, name: str):
+    unit, text = server.folder / name, server.here(block(f"# /etc/systemd/system/{name}"))
+    (server.folder / "srv/lab/venv/bin").mkdir(parents=True)
+    (server.folder / "srv/lab/venv/bin/pacman-tournament").touch(0o755)
+    unit.write_text(re.sub(r"User=\w+", "User=root", text))
     done = subprocess.run(
         ["systemd-analyze", "verify", "--man=no", "--recursive-errors=no", unit],
         capture_output=True,
@@ -135,7 +141,9 @@ def test_the_nightly_backup_works_before_the_first_upload_and_restores_everythin
         script = script.replace("-o contest -g contest", "")
         return server.run(re.sub(r"(?m)^contest ", '"$1" ', script), str(wrapper))
 
-    (create_folder,) = re.findall(r"(?m)^install .* /srv/backup$", block("apt-get install git"))
+    (create_folder,) = re.findall(
+        r"(?m)^install .* /srv/backup$", block("apt-get install git python3-venv python3-dev")
+    )
     back_up = "contest " + re.search(r"`(manage\.py backup --nightly)`", PAGE)[1]
     run(create_folder)
     copy_migrated_db(server.var)
