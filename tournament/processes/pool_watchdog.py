@@ -17,6 +17,8 @@ from contextlib import suppress
 from multiprocessing.util import get_temp_dir
 from typing import Any
 
+from celery.exceptions import WorkerLostError
+
 from pymw_bridge.child.workdir import ensure_directory
 
 log = logging.getLogger(__name__)
@@ -42,6 +44,7 @@ def watch(pool: Any) -> None:
         _RESTART_SIGNAL, lambda *_: _restart([process.pid for process in processes._pool])
     )
     processes.on_process_down = on_process_down
+    logging.getLogger("celery.worker.request").addFilter(_omit_traceback)
 
 
 def unwatch(pool: Any) -> None:
@@ -49,6 +52,15 @@ def unwatch(pool: Any) -> None:
     pool._pool.on_process_down = None
     with suppress(OSError):  # The pool fails at its exit if `/tmp` has lost this folder.
         ensure_directory(get_temp_dir())
+
+
+def _omit_traceback(record: logging.LogRecord) -> bool:
+    """The traceback for a killed process shows only the pool's code, twice."""
+    if isinstance(record.args, tuple) and any(
+        isinstance(one, WorkerLostError) for one in record.args
+    ):
+        record.exc_info = None
+    return True
 
 
 def _restart(children: Iterable[int | None]) -> None:

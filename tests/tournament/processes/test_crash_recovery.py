@@ -118,6 +118,7 @@ def kill_while_uploads_are_checked(site: Site) -> None:
     again = "SELECT id FROM agents_check WHERE state = 'running' AND attempt > 0"
     site.wait_for(lambda: site.value(again), "the check runs again")
     assert site.process("worker") == worker
+    assert "Traceback" not in site.log()
     kill(site, worker)
     upload(site, *TEAMS[1:])
     kill(site, site.process("web"))
