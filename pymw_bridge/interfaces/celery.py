@@ -131,7 +131,12 @@ class CeleryInterface(RemoteInterface):
         self._wakes.replenish(self._tasks.waiting, self._tasks.request_count)
 
     def _check_for_workers(self) -> None:
-        """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long."""
+        """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long.
+
+        Failing workers stay the reason when the queue is empty, which may be due to a fallback.
+        """
+        if super().trouble == _ALL_FAILING and self._tasks.has_only_failing_workers():
+            raise _NoWorkers(_ALL_FAILING)
         if not self._tasks.waiting or self._tasks.has_working_hosts():
             self._no_workers_since = time.monotonic()
         elif time.monotonic() - self._idle_since() > _NO_WORKER_TIMEOUT:

@@ -66,7 +66,7 @@ class Backoff:
 
     def reset(self) -> None:
         if self.reason:
-            _log.warning("tasks have resumed")
+            _log.warning("tasks are no longer on hold")
         self.reason, self._pause, self.since = "", 0.0, 0.0
 
 

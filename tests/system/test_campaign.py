@@ -9,7 +9,13 @@ import pytest
 from tests.subprocesses import Program
 
 pytestmark = [pytest.mark.conda, pytest.mark.root]
-FAILURES = ("clean_tmp", "lab_memory_limit", "full_store", "restart_mysql", "restart_boinc_client")
+FAILURES = (
+    "clean_tmp",
+    "lab_memory_limit",
+    "full_store",
+    "full_database_disk",
+    "restart_boinc_client",
+)
 
 
 def test_a_site_recovers_by_itself_and_says_what_is_wrong():

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from threading import Thread
 
 from django.conf import settings
@@ -11,7 +12,7 @@ from django.conf import settings
 from tournament.core.background import broker
 from tournament.core.failures import outages
 from tournament.core.failures.causes import Cause
-from tournament.core.files import disk
+from tournament.core.files import disk, store
 
 INTERVAL = 10.0
 
@@ -20,8 +21,14 @@ def _broker() -> Cause | None:
     return broker.probe(settings.CELERY_BROKER_URL, settings.CELERY_BROKER_TRANSPORT_OPTIONS)
 
 
+def _store() -> Cause | None:
+    with suppress(OSError):
+        store.note_usage()
+    return disk.store_failure()
+
+
 _PROBES: dict[str, Callable[[], Cause | None]] = {
-    "testing the file store": disk.store_failure,
+    "testing the file store": _store,
     "testing the temporary folder": disk.temporary_folder_failure,
     "testing the message broker": _broker,
 }

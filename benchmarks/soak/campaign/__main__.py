@@ -32,7 +32,8 @@ if TYPE_CHECKING:
 _ALL = failures.ANYWHERE | failures.WITH_LAB | failures.WITH_VOLUNTEERS
 _LONG = {"restart_mysql", "restart_redis", "full_store", "full_database_disk", "lab_memory_limit"}
 """In a campaign of random failures, the first of each of these lasts a minute."""
-_DRAIN_SECONDS = 1200
+_DRAIN_SECONDS, _DRAIN_SECONDS_PER_ROUND = 1200, 20
+"""The trials of replaced submissions wait until the last tournament is over."""
 
 
 def main() -> int:
@@ -68,6 +69,7 @@ def _run(installation: Installation, options: argparse.Namespace) -> int:
             wait_until(lambda: not course.is_playing(), _DRAIN_SECONDS)
             installation.use_volunteers(instructor)
             course.computed_by = "trusted"
+            observer.await_first_job(_DRAIN_SECONDS)
         for name in names:
             seconds = options.seconds or (60 if name in long else random.uniform(1, 8))
             long.discard(name)
@@ -75,7 +77,8 @@ def _run(installation: Installation, options: argparse.Namespace) -> int:
             _print(len(rounds), rounds[-1])
             if not rounds[-1].has_recovered:
                 return 1
-    wait_until(lambda: not course.unfinished(), _DRAIN_SECONDS)
+    drain = _DRAIN_SECONDS + _DRAIN_SECONDS_PER_ROUND * len(rounds)
+    wait_until(lambda: not course.unfinished(), drain)
     return _report(rounds, course)
 
 

@@ -31,6 +31,7 @@ class Trouble:
     - `master_works` means that the master must go on with its heartbeat and timed releases.
     - `spares_jobs` means that no pairing may be charged with a failed attempt.
     - `has_no_web` means that connections may be refused.
+    - `blocks_writes` means that a write may wait until the end, unless the status shows it already.
     """
 
     status: str = ""
@@ -39,6 +40,7 @@ class Trouble:
     master_works: bool = False
     spares_jobs: bool = True
     has_no_web: bool = False
+    blocks_writes: bool = False
 
 
 Failure = Callable[[Installation, Random], AbstractContextManager[Trouble]]
@@ -129,11 +131,29 @@ def read_only_store(on: Installation, random: Random) -> Block:
 
 
 @_failure(ANYWHERE)
+def unmounted_store(on: Installation, random: Random) -> Block:
+    empty = Volume(on.store.path)
+    yield Trouble("may not be mounted", master_works=True)
+    empty.unmount()
+
+
+@_failure(ANYWHERE)
 def full_database_disk(on: Installation, random: Random) -> Block:
-    """Nothing fails until a table has to grow, so no status is required. MySQL may exit."""
-    yield from _full(on.database_disk)
+    """MySQL waits for space for its binary log, and tries again every minute. It may also exit."""
+    status = "database cannot write|cannot access the database"
+    yield from _full(on.database_disk, status=status, blocks_writes=True)
     if not on.database.is_running:
         on.database.start()
+
+
+@_failure(ANYWHERE)
+def read_only_database(on: Installation, random: Random) -> Block:
+    """Writes fail as after a failover, or wait as during a backup that locks all tables."""
+    waits = random.choice([True, False])
+    with on.database.session() as session:
+        session.query("FLUSH TABLES WITH READ LOCK" if waits else "SET GLOBAL super_read_only = ON")
+        yield Trouble("database is read-only", blocks_writes=waits)
+        session.query("UNLOCK TABLES" if waits else "SET GLOBAL read_only = OFF")
 
 
 @_failure(ANYWHERE)

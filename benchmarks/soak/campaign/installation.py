@@ -8,8 +8,9 @@ import signal
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
+from typing import Any
 from urllib.parse import quote
 
 import MySQLdb
@@ -80,14 +81,14 @@ class Daemon:
 
 
 class Database(Daemon):
-    """MySQL with its default durability, so that killing it must lose no committed row."""
+    """MySQL with its default durability and binary log. Killing it must lose no committed row."""
 
     def __init__(self, volume: Volume, log: Path) -> None:
         self._folder = volume.path
         server = [
             conda_programs.find("mysqld"),
             *database_server.folder_options(self._folder),
-            *("--skip-log-bin", "--character-set-server=utf8mb4"),
+            "--character-set-server=utf8mb4",
         ]
         database_server.initialise([*server, "--initialize-insecure"])
         socket = self._folder / "socket"
@@ -100,6 +101,9 @@ class Database(Daemon):
         super().start()
         assert self.process
         await_true(self._answers, "MySQL answers", self.process, log=self.log.read_text)
+
+    def session(self) -> closing[Any]:
+        return closing(MySQLdb.connect(user="root", unix_socket=str(self._folder / "socket")))
 
     def _answers(self) -> bool:
         try:

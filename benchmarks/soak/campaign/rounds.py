@@ -82,6 +82,21 @@ class Observer:
         found.expect(is_spared, "A pairing was charged with a failure")
         return found
 
+    def await_first_job(self, seconds: float) -> None:
+        """A new BOINC project first compresses the runtime image, which no failure has caused."""
+        assert wait_until(self._plays_on(), seconds), self._on.site.log()
+
+    def _plays_on(self) -> Callable[[], bool]:
+        """Return a condition that is true once a job has finished after its first evaluation."""
+        played: list[int] = []
+
+        def has_played() -> bool:
+            played.append(self._course.played())
+            self._course.keep_playing()
+            return played[-1] > played[0]
+
+        return has_played
+
     def _endure(self, trouble: Trouble, found: Round, seconds: float) -> None:
         course, began = self._course, time.monotonic()
         self._has_rested.add(trouble.rests)
@@ -92,7 +107,8 @@ class Observer:
             found.lasted = time.monotonic() - began
             trouble.tend()
             with suppress(DatabaseError, InterfaceError):
-                course.keep_playing()
+                if not trouble.blocks_writes:
+                    course.keep_playing()
             connection.close_if_unusable_or_obsolete()
             try:
                 self._watch(trouble, found)
@@ -121,7 +137,7 @@ class Observer:
         blamed = set(re.findall(r"(lab-\d) is failing", status.text)) - self._has_rested
         found.expect(not blamed, f"A healthy machine was reported: {blamed}")
         answers = [self._course.visit()]
-        if round(found.lasted) % 5 == 0:
+        if found.status is not None if trouble.blocks_writes else round(found.lasted) % 5 == 0:
             answers.append(self._course.upload())
         for answer in answers:
             is_right = answer.status_code < 500 or "Retry-After" in answer.headers
@@ -130,15 +146,8 @@ class Observer:
     def _recover(self, found: Round) -> None:
         """Play has resumed when a job and a new upload's check have finished, and all is ready."""
         course, ended = self._course, time.monotonic()
-        played: list[int] = []
-
-        def has_played() -> bool:
-            played.append(course.played())
-            course.keep_playing()
-            return played[-1] > played[0]
-
         steps = {
-            "a job was played": has_played,
+            "a job was played": self._plays_on(),
             "an upload was stored": lambda: course.upload().status_code == 201,
             "the upload was checked": lambda: not course.is_checking(),
             "the site was ready": self._is_ready,

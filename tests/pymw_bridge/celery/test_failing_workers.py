@@ -116,8 +116,15 @@ def test_tasks_do_not_wait_for_a_lab_in_which_every_worker_fails(lab, monkeypatc
     assert lab.interface.stalled(waiting, 3600) == ""
     fail(lab.workers[0])
     assert "failing" in lab.interface.stalled(waiting, 3600)
+    wait_until(lambda: "failing" in lab.interface.trouble)
+    waiting.cancel()
+    wait_until(lambda: not lab.interface.get_status()["tasks_in_flight"])
+    with pytest.raises(Exception, match="failing"):
+        lab.interface._check_for_workers()
+    waiting = lab.submit()
     lab.workers[1].ask("beat")
     assert lab.interface.stalled(waiting, 3600) == ""
+    wait_until(lambda: "failing" not in lab.interface.trouble)
 
 
 def test_a_task_that_stands_still_on_a_living_worker_is_stuck(lab, monkeypatch):

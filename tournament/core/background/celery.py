@@ -6,6 +6,7 @@ import os
 from typing import Any
 
 from celery import Celery
+from kombu.transport import virtual
 
 from pymw_bridge.celery.connection_settings import worker_settings
 from tournament.core.background import broker
@@ -26,11 +27,13 @@ def _acknowledge_locally(source: Any, **kwargs: Any) -> None:
     towards that limit for ever if its acknowledgement fails during an outage. A worker at the limit
     stops reading from Redis, so it never reconnects either.
 
-    Without the emulation, lost messages are not redelivered. That is safe, because `work.sweep`
-    periodically sends new messages for queued tasks.
+    Without the emulation, lost messages are not redelivered. Nor does a worker try to give back the
+    messages that it holds, which an outage would turn into an error report. That is safe, because
+    `work.sweep` periodically sends new messages for queued tasks.
     """
     if source.broker_url.startswith(("redis", "sentinel")):
         source.broker_transport_options["ack_emulation"] = False
+        virtual.QoS.restore_at_shutdown = False
 
 
 app.on_after_configure.connect(_acknowledge_locally)

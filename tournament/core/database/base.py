@@ -8,7 +8,7 @@ from typing import Any
 
 from django.db.backends.mysql import base, operations
 
-from tournament.core.database import json_columns, request_scope
+from tournament.core.database import json_columns, request_scope, stalled_writes
 from tournament.core.database.pool import connect_with_retry
 
 
@@ -29,6 +29,11 @@ class DatabaseWrapper(base.DatabaseWrapper):
 
     ops_class = DatabaseOperations
     _is_new = True
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if request_scope.pool is not None:
+            self.execute_wrappers.append(stalled_writes.refuse)
 
     @cached_property
     def data_types(self) -> dict[str, str]:

@@ -43,6 +43,7 @@ class SiteError(Exception):
         self.cause = cause
 
 
+NOT_MOUNTED = Cause(Kind.DISK, "A disk may not be mounted.")
 _NO_PERMISSION = Cause(Kind.DISK, "The site does not have permission to write its files.")
 _NO_DESCRIPTORS = Cause(Kind.RESOURCES, "Too many files are open.")
 _BY_CODE = {
@@ -53,6 +54,7 @@ _BY_CODE = {
     "EPERM": _NO_PERMISSION,
     "EIO": Cause(Kind.DISK, "The disk reported an I/O error."),
     "ESTALE": Cause(Kind.DISK, "The network file system is unavailable."),
+    "ENODEV": NOT_MOUNTED,
     "EMFILE": _NO_DESCRIPTORS,
     "ENFILE": _NO_DESCRIPTORS,
     "EAGAIN": Cause(Kind.RESOURCES, "No more processes can be started."),

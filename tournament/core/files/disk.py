@@ -11,7 +11,7 @@ from pathlib import Path
 from django.conf import settings
 
 from pymw_bridge.atomic_file import TEMP_PREFIX
-from tournament.core.failures.causes import Cause, Kind, cause_of
+from tournament.core.failures.causes import NOT_MOUNTED, Cause, Kind, cause_of
 from tournament.core.files import store
 
 MIN_FREE_BYTES = 1_000_000_000
@@ -82,6 +82,16 @@ def unwritable() -> list[Cause]:
 
 
 def store_failure() -> Cause | None:
+    try:
+        store.require_mounted()
+    except OSError as error:
+        if cause_of(error) == NOT_MOUNTED:
+            return Cause(
+                Kind.DISK,
+                f"{NOT_MOUNTED.sentence} The file store, {store.root()}, had files and is now"
+                f" empty. If they are lost, restore a backup, or delete {store.usage_marker()} to"
+                " go on without them.",
+            )
     return write_failure(store.root(), "the file store")
 
 

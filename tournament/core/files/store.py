@@ -6,11 +6,15 @@ partial file visible. Only the site's own system user can read the store.
 
 A file's modification time is the last time that it was stored. `delete` spares recent files,
 because the row that refers to such a file may not have been committed yet.
+
+The store never loses its folders. If it has none although it once had, its volume is not mounted.
+Reading and writing then raise OSError, because new files would be hidden once the volume is back.
 """
 
 from __future__ import annotations
 
 import contextlib
+import errno
 import fcntl
 import gzip
 import hashlib
@@ -47,6 +51,21 @@ def root() -> Path:
     return Path(settings.VAR, "store")
 
 
+def usage_marker() -> Path:
+    """Return the file, outside the store, that exists if the store has been seen with files."""
+    return Path(settings.VAR, "store.used")
+
+
+def note_usage() -> None:
+    if not usage_marker().exists() and folders():
+        usage_marker().touch(0o600)
+
+
+def require_mounted() -> None:
+    if usage_marker().exists() and not any(root().glob("[0-9a-f][0-9a-f]")):
+        raise OSError(errno.ENODEV, "The file store is empty or not mounted", str(root()))
+
+
 def put(data: bytes, *, compress: bool = False) -> str:
     """Store `data` and return its SHA-256 hex digest. The same data is stored only once.
 
@@ -55,7 +74,9 @@ def put(data: bytes, *, compress: bool = False) -> str:
     name = hashlib.sha256(data).hexdigest()
     plain, packed = _forms(name)
     if not touch(name) or not (compress or plain.exists()):
-        plain.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if not plain.parent.is_dir():
+            require_mounted()
+            plain.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         for left in abandoned_files(plain.parent):
             left.unlink(missing_ok=True)
         if compress:
@@ -84,6 +105,7 @@ def get(sha256: str) -> bytes:
     try:
         return gzip.decompress(packed.read_bytes())
     except FileNotFoundError:
+        require_mounted()
         raise Missing(f"file {sha256} is missing from the store") from None
     except _DAMAGED as error:
         raise Missing(f"file {sha256} in the store is damaged") from error
@@ -93,6 +115,7 @@ def path(sha256: str) -> Path:
     """Return the path of an uncompressed file, for reading only. Raises Missing."""
     target = _forms(sha256)[0]
     if not target.is_file():
+        require_mounted()
         raise Missing(f"file {sha256} is missing from the store")
     return target
 
@@ -104,7 +127,10 @@ def paths(sha256: str) -> list[Path]:
 
 def has(sha256: str) -> bool:
     """Return True if the store has a file with this digest. An empty digest returns False."""
-    return bool(sha256) and any(form.is_file() for form in _forms(sha256))
+    is_stored = bool(sha256) and any(form.is_file() for form in _forms(sha256))
+    if sha256 and not is_stored:
+        require_mounted()
+    return is_stored
 
 
 def names() -> set[str]:

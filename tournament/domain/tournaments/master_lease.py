@@ -6,12 +6,14 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from django.db import transaction
+from django.db import OperationalError, connection, transaction
 from django.utils import timezone
 
 from tournament.core.background import lease_owner
 from tournament.core.background.work import is_lease_valid
+from tournament.core.database import stalled_writes
 from tournament.core.database.optional_writes import update_unless_busy
+from tournament.core.failures.causes import Kind, database_outage
 from tournament.domain.tournaments.models import MasterSeat
 
 LEASE = timedelta(seconds=30)
@@ -23,6 +25,14 @@ class Outage(NamedTuple):
     kind: str
     sentence: str
     machine: str = ""
+
+
+class MasterStatus(NamedTuple):
+    """Without a lease, `is_alive_here` tells whether the process still runs on this machine."""
+
+    has_lease: bool
+    is_alive_here: bool
+    outages: list[Outage]
 
 
 class LeaseHeld(Exception):
@@ -57,18 +67,25 @@ def renew(owner: str, outages: Sequence[Outage] = ()) -> bool:
     return bool(seat.update(lease_until=timezone.now() + LEASE, outages=list(outages)))
 
 
-def outages_of(seat: MasterSeat | None) -> list[Outage]:
-    return [Outage(*row) for row in (seat and seat.outages) or ()]
+def status() -> MasterStatus:
+    """A master whose heartbeat the database does not accept cannot report that, so it is tested."""
+    seat = MasterSeat.objects.filter(pk=MasterSeat.THE_SEAT).first()
+    if seat is None or not seat.owner:
+        return MasterStatus(has_lease=False, is_alive_here=False, outages=[])
+    if is_held(seat):
+        return MasterStatus(True, True, [Outage(*row) for row in seat.outages or ()])
+    outages = [Outage(Kind.DATABASE, reason)] if (reason := _why_unwritable()) else []
+    return MasterStatus(False, lease_owner.is_alive_here(seat.owner), outages)
 
 
-def test_write() -> None:
-    """Raise OperationalError if a master is alive and the database cannot store its heartbeat.
-
-    The write changes only the time at which the lease was taken, which nothing depends on.
-    """
-    owner = MasterSeat.objects.values_list("owner", flat=True).first()
-    if owner and not lease_owner.is_dead(owner):
+def _why_unwritable() -> str:
+    """The write changes only the time at which the lease was taken, which nothing depends on."""
+    try:
+        stalled_writes.raise_if_stalled(connection)
         update_unless_busy(MasterSeat.objects.all(), taken_at=timezone.now())
+    except OperationalError as error:
+        return database_outage(error)
+    return ""
 
 
 def release(owner: str) -> None:

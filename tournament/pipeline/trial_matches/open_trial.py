@@ -18,6 +18,7 @@ from pymw_bridge.task import Task
 from tournament.core.background import work
 from tournament.core.failures import blame, outages
 from tournament.core.failures.causes import SiteError, cause_of
+from tournament.core.files import store
 from tournament.core.sandbox_backends import disallowed_reason, request_numpy
 from tournament.domain.agents.models import Trial
 
@@ -76,7 +77,7 @@ class OpenTrial:
         try:
             self.attempts[match["seed"]] = computers.start(task, in_lab=in_lab)
         except Exception as error:
-            if not in_lab:
+            if not in_lab or cause_of(error) or isinstance(error, store.Missing):
                 raise
             self._keep_from_lab(match["seed"], str(error))
 

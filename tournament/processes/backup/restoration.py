@@ -70,6 +70,7 @@ def restore(file: IO[bytes], *, overwrite: bool, write: Write) -> list[str]:
         description = manifest.verify(file, contents.note)
         stack.enter_context(database.migrations_for(description))
         _check_space(contents.new_bytes)
+        store.usage_marker().unlink(missing_ok=True)  # An empty store is about to be filled.
         write(f"Restoring the backup of {description.site_url} from {description.created_at}")
         folder = stack.enter_context(_scratch_folder())
         _unpack(file, contents, folder)

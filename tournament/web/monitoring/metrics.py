@@ -135,7 +135,7 @@ def _outages() -> Metric:
     gauge = GaugeMetricFamily(
         "pacman_outage", "1 for each thing that is failing.", labels=["cause", "machine"]
     )
-    found = master_lease.outages_of(master_lease.current_master())
+    found = master_lease.status().outages
     for labels in sorted({(one.kind, one.machine) for one in found}):
         gauge.add_metric(labels, 1)
     return gauge

@@ -20,8 +20,8 @@ from django.db import connections
 from tournament.core.database.status import pending_migrations
 from tournament.core.files import disk
 from tournament.core.lab_workers import LAB_INTERFACE
+from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.labels import uses_volunteers
-from tournament.domain.tournaments.master_lease import current_master
 from tournament.web.stalls import background, outages, report
 from tournament.web.stalls.stall import START_WORKER, Stall
 
@@ -59,7 +59,8 @@ def _disk() -> list[str]:
 
 
 def _master() -> list[str]:
-    return [] if current_master() else [_text(outages.missing_heartbeat())]
+    master = master_lease.status()
+    return [] if master.has_lease else [_text(outages.missing_heartbeat(master))]
 
 
 def _worker() -> list[str]:
@@ -68,7 +69,7 @@ def _worker() -> list[str]:
     # Such a site may run without a background worker. If tasks wait for one, `_work` fails.
     if background.is_worker_running(swept_at) or (swept_at is None and plays_elsewhere):
         return []
-    if stall := outages.unwritable_database():
+    if stall := outages.unwritable_database(master_lease.status()):
         return [_text(stall)]
     return [f"No background worker is running. {START_WORKER}"]
 
@@ -82,7 +83,7 @@ def _text(stall: Stall) -> str:
 
 
 def _warnings() -> tuple[str, ...]:
-    return tuple(_text(one) for one in outages.stalls(current_master()) if not one.is_error)
+    return tuple(_text(one) for one in outages.stalls(master_lease.status()) if not one.is_error)
 
 
 CHECKS: dict[str, Callable[[], list[str]]] = {

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from django.conf import settings
-from django.db import OperationalError
 
-from tournament.core.background import lease_owner
-from tournament.core.failures.causes import Kind, database_outage
+from tournament.core.failures.causes import Kind
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.labels import format_duration
-from tournament.domain.tournaments.master_lease import Outage
-from tournament.domain.tournaments.models import MasterSeat
+from tournament.domain.tournaments.master_lease import MasterStatus, Outage
 
 from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, START_MASTER, Stall
 
@@ -26,9 +23,8 @@ _HINTS: dict[str, str] = {
 _SEE_LOG = "The log of the master process has the details."
 
 
-def stalls(seat: MasterSeat | None) -> list[Stall]:
-    """`seat` is the result of `current_master`."""
-    return [describe(one) for one in master_lease.outages_of(seat)]
+def stalls(master: MasterStatus) -> list[Stall]:
+    return [describe(one) for one in master.outages]
 
 
 def describe(outage: Outage) -> Stall:
@@ -55,22 +51,16 @@ def describe(outage: Outage) -> Stall:
     return Stall(outage.sentence, advice=_TELL_OPERATOR, hint=hint)
 
 
-def unwritable_database() -> Stall | None:
+def unwritable_database(master: MasterStatus) -> Stall | None:
     """A process that cannot write its heartbeat would otherwise be reported as not running."""
-    try:
-        master_lease.test_write()
-    except OperationalError as error:
-        if reason := database_outage(error):
-            return describe(Outage(Kind.DATABASE, reason))
-    return None
+    return describe(master.outages[0]) if master.outages and not master.has_lease else None
 
 
-def missing_heartbeat() -> Stall:
+def missing_heartbeat(master: MasterStatus) -> Stall:
     """Explain why no master has a valid lease, which need not mean that none is running."""
-    if stall := unwritable_database():
+    if stall := unwritable_database(master):
         return stall
-    seat = MasterSeat.objects.first()
-    if seat and lease_owner.is_alive_here(seat.owner):
+    if master.is_alive_here:
         return Stall(
             "The master process, which runs tournaments, is running but has sent no heartbeat for"
             f" {master_lease.LEASE.seconds} seconds. It may be waiting for a disk or the database.",

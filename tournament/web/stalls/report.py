@@ -11,10 +11,11 @@ from django.utils import timezone
 from tournament.core.background.backlog import Backlog
 from tournament.core.times import age
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.deadline_rule import end_of
 from tournament.domain.tournaments.deadlines import GRACE
-from tournament.domain.tournaments.master_lease import current_master
-from tournament.domain.tournaments.models import MasterSeat, Tournament
+from tournament.domain.tournaments.master_lease import MasterStatus
+from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.selectors import course_todos
 from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
 
@@ -37,8 +38,8 @@ The delay leaves time for the process to restart.
 
 def site_stalls() -> list[Stall]:
     """Return all stuck work on the site, including work that needs an instructor."""
-    seat = current_master()
-    found = [*_site_wide(seat, None), *background.failures()]
+    master = master_lease.status()
+    found = [*_site_wide(master, None), *background.failures()]
     courses = list(Course.objects.filter(archived_at=None))
     for course in courses:
         held = [
@@ -48,7 +49,7 @@ def site_stalls() -> list[Stall]:
         prefix = f"{course.name}: " if len(courses) > 1 else ""
         found += [
             replace(one, sentence=prefix + one.sentence)
-            for one in (*master_stalls(course, seat), *held)
+            for one in (*master_stalls(course, master), *held)
         ]
     return found
 
@@ -60,37 +61,30 @@ def course_stalls(
 
     `queues` is the result of `backlog.unfinished`. `known` includes all unfinished tournaments.
     """
-    seat = current_master()
-    return [*_site_wide(seat, queues), *master_stalls(course, seat, queues, known)]
+    master = master_lease.status()
+    return [*_site_wide(master, queues), *master_stalls(course, master, queues, known)]
 
 
-def _site_wide(seat: MasterSeat | None, queues: list[Backlog] | None) -> list[Stall]:
+def _site_wide(master: MasterStatus, queues: list[Backlog] | None) -> list[Stall]:
     """An outage explains the lack of progress, so advice to restart a process would be wrong."""
-    found = outages.stalls(seat)
-    if _has_outage(seat):
-        return found
-    waiting = background.stalls(queues)
-    if any(one.is_error for one in waiting) and (cause := outages.unwritable_database()):
-        return [*found, cause]
-    return [*found, *waiting]
+    return [*outages.stalls(master), *([] if _has_outage(master) else background.stalls(queues))]
 
 
-def _has_outage(seat: MasterSeat | None) -> bool:
-    return any(one.is_error for one in outages.stalls(seat))
+def _has_outage(master: MasterStatus) -> bool:
+    return any(one.is_error for one in outages.stalls(master))
 
 
 def master_stalls(
     course: Course,
-    seat: MasterSeat | None,
+    master: MasterStatus,
     queues: list[Backlog] | None = None,
     known: list[Tournament] | None = None,
 ) -> list[Stall]:
     """Return the stalls in the work that the master process does for a course.
 
-    `seat` is the result of `current_master`. `queues` and `known` are as for `course_stalls`, and
-    each saves a query.
+    `queues` and `known` are as for `course_stalls`, and each saves a query.
     """
-    if course.archived_at or _has_outage(seat):
+    if course.archived_at or _has_outage(master):
         return []
     states = (*UPCOMING_STATES, TournamentState.RUNNING)
     active = course.tournaments.filter(state__in=states) if known is None else known
@@ -98,8 +92,8 @@ def master_stalls(
     others = master_tasks(course, queues)
     waiting = [name for one, since in due.items() for name in _overdue(one.name, since)]
     waiting += [name for task in others for name in _overdue(task.name, task.since)]
-    has_master = not waiting or seat is not None
-    found = _master_task_stalls(others) if has_master else [_no_master(waiting)]
+    has_master = not waiting or master.has_lease
+    found = _master_task_stalls(others) if has_master else [_no_master(master, waiting)]
     for tournament, since in due.items():
         stall = host_shortage.host_shortage_stall(tournament, only_urgent=True)
         for one in _shortage_and_progress_stalls(tournament, since if has_master else None, stall):
@@ -111,14 +105,14 @@ def tournament_stalls(tournament: Tournament) -> list[Stall]:
     """Return the reports of stuck work to show on a tournament's own pages."""
     since = _due_since(tournament)
     is_starting = tournament.state == TournamentState.STARTING
-    seat = current_master() if since or is_starting else None
-    if _has_outage(seat) or (is_starting and since is None):
-        return [stall for stall in _site_wide(seat, None) if stall.is_error]
-    if _overdue(tournament.name, since) and seat is None:
-        return [_no_master([tournament.name])]
+    master = master_lease.status() if since or is_starting else MasterStatus(True, True, [])
+    if _has_outage(master) or (is_starting and since is None):
+        return [stall for stall in _site_wide(master, None) if stall.is_error]
+    if _overdue(tournament.name, since) and not master.has_lease:
+        return [_no_master(master, [tournament.name])]
     is_running = tournament.state == TournamentState.RUNNING
     no_host = host_shortage.host_shortage_stall(tournament) if is_running else None
-    return [*outages.stalls(seat), *_shortage_and_progress_stalls(tournament, since, no_host)]
+    return [*outages.stalls(master), *_shortage_and_progress_stalls(tournament, since, no_host)]
 
 
 def _due_since(tournament: Tournament) -> datetime | None:
@@ -173,6 +167,6 @@ def _master_task_stalls(due: Iterable[MasterTask]) -> list[Stall]:
     ]
 
 
-def _no_master(waiting: list[str]) -> Stall:
-    stall = outages.missing_heartbeat()
+def _no_master(master: MasterStatus, waiting: list[str]) -> Stall:
+    stall = outages.missing_heartbeat(master)
     return replace(stall, sentence=f"{stall.sentence} This is holding up: {', '.join(waiting)}.")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -31,7 +32,7 @@ def run(check):
     work.finish(check)
 
 work.register("checks", Check, run)
-call_command("worker", "--skip-checks", "--processes", "1")
+call_command("worker", "--skip-checks", "--processes", sys.argv[2])
 """
 UPLOADS = """
 import django
@@ -52,11 +53,20 @@ def broker(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Redis]:
 
 def _waiting_messages(broker: Redis) -> int:
     with Connection(broker.url) as connection, connection.SimpleQueue("checks") as queue:
-        return int(queue.qsize())
+        try:
+            return int(queue.qsize())
+        except connection.channel_errors:  # Redis has no empty queues.
+            return 0
 
 
-def test_checks_resume_after_the_broker_died_under_a_busy_worker(broker: Redis, tmp_path: Path):
-    """The worker holds a prefetched message, which it cannot acknowledge during the outage."""
+@pytest.mark.parametrize("processes", [1, 3])
+def test_checks_resume_after_the_broker_died_under_a_busy_worker(
+    broker: Redis, tmp_path: Path, processes: int
+):
+    """The worker holds a prefetched message, which it can neither acknowledge nor give back.
+
+    With one process, it may hold no more, and so has stopped reading from the broker.
+    """
     site, gate = Site(tmp_path), tmp_path / "gate"
     site.run("-c", UPLOADS)
 
@@ -64,11 +74,17 @@ def test_checks_resume_after_the_broker_died_under_a_busy_worker(broker: Redis, 
         return int(site.value("SELECT COUNT(*) FROM agents_check WHERE state = ?", state))
 
     environment = {"CELERY_BROKER_URL": broker.url, "VAR_DIR": str(site.var), "DATABASE_URL": ""}
-    with Program([sys.executable, "-u", "-c", WORKER, str(gate)], environment) as worker:
-        worker.await_true(lambda: checks("running") == 1 and _waiting_messages(broker) == 2)
+    command = [sys.executable, "-u", "-c", WORKER, str(gate), str(processes)]
+    with Program(command, environment) as worker:
+        worker.await_true(
+            lambda: checks("running") == processes and _waiting_messages(broker) == 3 - processes
+        )
         broker.kill()
-        gate.touch()
+        if processes == 1:
+            gate.touch()
         worker.await_line("(?i)connection to broker lost|couldn't ack")
-        assert checks("queued") >= 2
+        assert checks("queued") >= 3 - processes
         broker.start()
+        gate.touch()
         worker.await_true(lambda: checks("done") == 4, RESUME_WITHIN)
+        assert not [line for line in worker.lines if re.search("ERROR|CRITICAL|Traceback", line)]

@@ -68,6 +68,7 @@ NOT_REFERENCES = {
     "tournaments.Entry": "byes image secret",
     "tournaments.Fault": "location",
     "tournaments.Job": "former hosts",
+    "tournaments.MasterSeat": "outages",
     "tournaments.Match": "digest evidence_digest fuel pruned_replay_digest",
     "tournaments.ReplacedSubmission": "image secret",
     "tournaments.Tournament": "baselines image layouts library limits secret",

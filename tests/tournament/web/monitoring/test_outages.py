@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import logging
+import shutil
 import sqlite3
 import tempfile
 from datetime import timedelta
@@ -20,13 +21,14 @@ from tests.tournament.web.monitoring.conftest import AUTHORISED, parse
 from tests.tournament.web.stalls.test_master_work import running
 from tournament.__main__ import database_advice
 from tournament.core.failures import outages
+from tournament.core.failures.causes import cause_of
 from tournament.core.files import store
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.master_lease import Outage
 from tournament.domain.tournaments.models import MasterSeat
 from tournament.processes import probes
 from tournament.web.agents.views import uploads
-from tournament.web.monitoring import readiness
+from tournament.web.monitoring import metrics, readiness
 from tournament.web.stalls.report import site_stalls
 
 JSON = {"Accept": "application/json"}
@@ -151,6 +153,34 @@ def test_an_idle_site_notices_that_it_cannot_write(heartbeat, monkeypatch):
     assert [one.kind for one in outages.current()] == ["disk", "disk"]
 
 
+def test_a_store_that_has_become_empty_is_an_outage_and_gets_no_files(student, heartbeat, tmp_path):
+    name, away = store.put(b"moves"), tmp_path / "away"
+    store.note_usage()
+    store.root().rename(away)
+    store.root().mkdir()
+    assert "mounted" in problems()["disk"]
+    assert (str(store.usage_marker()) in doctor()[0], doctor()[1]) == (True, 1)
+    assert "was not stored" in upload(student).text
+    for read in (store.get, store.path, store.has):
+        with pytest.raises(OSError, match="not mounted") as caught:
+            read(name)
+        assert cause_of(caught.value), "so it counts against no check, trial or pairing"
+    store.root().rmdir()
+    away.rename(store.root())
+    assert "disk" not in problems()
+    assert upload(student).status_code == 302
+
+
+def test_a_site_can_go_on_without_a_store_that_is_lost():
+    name = store.put(b"moves")
+    store.note_usage()
+    shutil.rmtree(store.root())
+    store.usage_marker().unlink()
+    store.note_usage()
+    assert not store.has(name)
+    assert store.get(store.put(b"new")) == b"new"
+
+
 def test_a_living_master_without_a_heartbeat_is_not_called_stopped(
     transactional_db, heartbeat, clock
 ):
@@ -161,7 +191,10 @@ def test_a_living_master_without_a_heartbeat_is_not_called_stopped(
     full.__cause__ = sqlite3.OperationalError()
     full.__cause__.sqlite_errorname = "SQLITE_FULL"
     with failing_statements(full, f"SET {connection.ops.quote_name('taken_at')}"):
-        said = [problems()["master"], problems()["worker"], site_stalls()[0].sentence]
+        said = [*(problems()[name] for name in ("master", "worker", "work")), doctor()[0]]
+        said += [one.sentence for one in site_stalls()]
+        gauges = {one.name: one.samples for one in metrics.database_metrics()}
+        assert [one.labels["cause"] for one in gauges["pacman_outage"]] == ["database"]
     assert all("database cannot write" in text for text in said)
     master_lease.release(MasterSeat.row().owner)
     assert "is not running" in problems()["master"]
