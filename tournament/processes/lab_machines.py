@@ -16,7 +16,7 @@ from pymw_bridge.interfaces.fallback import FallbackInterface
 from pymw_bridge.interfaces.multicore import MulticoreInterface
 from pymw_bridge.interpreter.images import ImageStore
 from tournament.core import lab_workers
-from tournament.core.files import disk
+from tournament.core.failures import folders
 
 
 def lab_interface(*, workers: int, nice: int) -> FallbackInterface:
@@ -37,8 +37,8 @@ def why_unable_to_play() -> str:
     except BackendUnavailable as error:
         return str(error)
     has_images = bool(ImageStore(settings.IMAGES).all())  # They may be shared and read-only.
-    cause = disk.temporary_folder_failure() or (
-        None if has_images else disk.write_failure(settings.IMAGES, "IMAGES_DIR")
+    cause = folders.temporary_folder_failure() or (
+        None if has_images else folders.write_failure(settings.IMAGES, "IMAGES_DIR")
     )
     return cause.sentence if cause else ""
 

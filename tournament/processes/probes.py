@@ -10,9 +10,9 @@ from threading import Thread
 from django.conf import settings
 
 from tournament.core.background import broker
-from tournament.core.failures import outages
+from tournament.core.failures import folders, outages
 from tournament.core.failures.causes import Cause
-from tournament.core.files import disk, store
+from tournament.core.files import store
 
 INTERVAL = 10.0
 
@@ -24,12 +24,12 @@ def _broker() -> Cause | None:
 def _store() -> Cause | None:
     with suppress(OSError):
         store.note_usage()
-    return disk.store_failure()
+    return folders.store_failure()
 
 
 _PROBES: dict[str, Callable[[], Cause | None]] = {
     "testing the file store": _store,
-    "testing the temporary folder": disk.temporary_folder_failure,
+    "testing the temporary folder": folders.temporary_folder_failure,
     "testing the message broker": _broker,
 }
 

@@ -17,7 +17,7 @@ from contextlib import contextmanager
 
 from pymw_bridge.celery.worker_health import WorkerHealth
 
-from . import self_test
+from . import folders, self_test
 from .causes import Cause, SiteError, cause_of
 from .self_test import StillRunning
 
@@ -40,7 +40,8 @@ def site_cause(error: BaseException) -> Cause | None:
 
     Raises StillRunning if the self-test needs more than a moment. Ask again in the next step.
     """
-    return cause_of(error) or self_test.failure(_WAIT_SECONDS)
+    # A task that was submitted before the store went away just finds its files missing.
+    return cause_of(error) or folders.absent_store() or self_test.failure(_WAIT_SECONDS)
 
 
 @contextmanager

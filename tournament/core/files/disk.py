@@ -1,22 +1,18 @@
-"""Free space on the volumes that hold the site's data, and whether they can be written."""
+"""Free space on the volumes that hold the site's data."""
 
 from __future__ import annotations
 
 import os
-import tempfile
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from django.conf import settings
 
-from pymw_bridge.atomic_file import TEMP_PREFIX
-from tournament.core.failures.causes import NOT_MOUNTED, Cause, Kind, cause_of
 from tournament.core.files import store
 
 MIN_FREE_BYTES = 1_000_000_000
 MIN_FREE_INODES = 50_000
-_PROBE_BYTES = 1 << 16
 
 
 @dataclass(frozen=True)
@@ -74,49 +70,6 @@ def low_space() -> list[str]:
         if left:
             messages.append(f"The volume of {volume.path} has only {' and '.join(left)} free.")
     return messages
-
-
-def unwritable() -> list[Cause]:
-    """Try to write to the file store and to the temporary folder, which every match needs."""
-    return list(filter(None, (store_failure(), temporary_folder_failure())))
-
-
-def store_failure() -> Cause | None:
-    try:
-        store.require_mounted()
-    except OSError as error:
-        if cause_of(error) == NOT_MOUNTED:
-            return Cause(
-                Kind.DISK,
-                f"{NOT_MOUNTED.sentence} The file store, {store.root()}, had files and is now"
-                f" empty. If they are lost, restore a backup, or delete {store.usage_marker()} to"
-                " go on without them.",
-            )
-    return write_failure(store.root(), "the file store")
-
-
-def temporary_folder_failure() -> Cause | None:
-    try:
-        return write_failure(Path(tempfile.gettempdir()), "the temporary folder")
-    except FileNotFoundError:
-        return Cause(Kind.DISK, "No temporary folder is writable. Check /tmp and TMPDIR.")
-
-
-def write_failure(folder: Path, name: str) -> Cause | None:
-    """A folder that does not exist yet is judged by its parent, because `doctor` may be root."""
-    existing = next(one for one in (folder, *folder.parents) if os.path.exists(one))
-    try:
-        with tempfile.NamedTemporaryFile(dir=existing, prefix=TEMP_PREFIX) as file:
-            file.write(bytes(_PROBE_BYTES))
-            file.flush()
-    except (
-        FileNotFoundError
-    ):  # A cleaner has just removed the file, which was written all the same.
-        pass
-    except OSError as error:
-        cause = cause_of(error) or Cause(Kind.DISK, f"{error.strerror}.")
-        return Cause(cause.kind, f"{cause.sentence} Nothing can be written to {name}, {folder}.")
-    return None
 
 
 def size_text(size: int) -> str:

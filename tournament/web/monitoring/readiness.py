@@ -18,6 +18,7 @@ from django.conf import settings
 from django.db import connections
 
 from tournament.core.database.status import pending_migrations
+from tournament.core.failures import folders
 from tournament.core.files import disk
 from tournament.core.lab_workers import LAB_INTERFACE
 from tournament.domain.tournaments import master_lease
@@ -55,7 +56,7 @@ class Result:
 def _disk() -> list[str]:
     if not os.access(settings.VAR, os.W_OK):
         return [f"VAR_DIR ({settings.VAR}) is missing or not writable."]
-    return [*(cause.sentence for cause in disk.unwritable()), *disk.low_space()]
+    return [*(cause.sentence for cause in folders.unwritable()), *disk.low_space()]
 
 
 def _master() -> list[str]:

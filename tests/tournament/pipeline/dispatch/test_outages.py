@@ -94,6 +94,21 @@ def errors():
     return [stall.sentence for stall in site_stalls() if stall.is_error]
 
 
+def test_a_job_whose_files_vanish_with_the_store_is_not_charged(service, cup, tmp_path):
+    def submit_and_unmount(*arguments, **options):
+        store.root().rename(tmp_path / "away")
+        return failed
+
+    failed = Future()
+    failed.progress = 0.0
+    failed.set_exception(FileNotFoundError(errno.ENOENT, "No such file"))
+    store.note_usage()
+    loop = service(pymw=SimpleNamespace(submit_task=submit_and_unmount))
+    step_until(loop, lambda: outages.current() and not loop.in_flight)
+    assert (status_of(cup)[0], Failure.objects.count()) == (TournamentState.RUNNING, 0)
+    assert "mounted" in outages.current()[0].sentence
+
+
 def test_a_full_store_stops_no_other_duty_and_is_named_and_logged_once(
     service, cup, monkeypatch, caplog, time_machine
 ):

@@ -10,6 +10,7 @@ from django.core.management.base import BaseCommand, CommandParser
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 from tournament.core import sandbox_backends
 from tournament.core.database.status import pending_migrations
+from tournament.core.failures import folders
 from tournament.core.files import disk
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.master_lease import Outage
@@ -68,7 +69,7 @@ class Command(BaseCommand):
             self.stdout.write(LOST_FILES_HINT)
         stalls = [] if pending else report.site_stalls()
         said = {stall.sentence for stall in stalls}
-        causes = (one for one in disk.unwritable() if one.sentence not in said)
+        causes = (one for one in folders.unwritable() if one.sentence not in said)
         stalls = [*(outages.describe(Outage(*one)) for one in causes), *stalls]
         self._print_stalls(stalls)
         low = disk.low_space()
