@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import signal
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
@@ -46,6 +47,7 @@ def main() -> int:
     parser.add_argument("--keep", type=Path, help="a new folder, which keeps the logs")
     options = parser.parse_args()
     enter_own_namespace(__package__)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the site is stopped too
     with nullcontext(options.keep) if options.keep else tempfile.TemporaryDirectory() as name:
         folder = Path(name).absolute()
         folder.mkdir(exist_ok=True)
