@@ -70,7 +70,7 @@ def test_a_trial_survives_a_killed_lab_machine_and_a_killed_master(tmp_path: Pat
             assert all(one in matches() for one in early)
             level = json.loads(site.value("SELECT level FROM agents_trial"))
             assert (level["is_final"], level["is_minimum"]) == (True, False)
-            assert "failed on a lab machine" not in site.log()
+            assert "instead of in the lab" not in site.log()
 
 
 def test_a_lab_machine_rejects_the_file_broker(tmp_path: Path):

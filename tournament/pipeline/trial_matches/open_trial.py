@@ -164,7 +164,7 @@ class OpenTrial:
 
     def _keep_from_lab(self, seed: str, reason: str, *failed: Task) -> None:
         log.info(
-            "A trial match failed on a lab machine and will run locally: %s",
+            "A trial match will run on the server instead of in the lab: %s",
             reason.partition("\n")[0],
         )
         self._failed_in_lab[seed] = list(failed)
