@@ -10,7 +10,7 @@ from threading import Thread
 
 import dj_database_url
 import pytest
-from django.db import OperationalError
+from django.db import OperationalError, connections
 from django.db.utils import ConnectionHandler
 
 from tests import mariadb, mysql
@@ -28,6 +28,7 @@ WRITE = "UPDATE counter SET n = n + 1"
 )
 def connect(request, django_db_blocker, monkeypatch):
     monkeypatch.setattr(stalled_writes, "STALLED_SECONDS", 1)
+    monkeypatch.setattr(stalled_writes, "SUSPICIOUS_SECONDS", 1)
     monkeypatch.setattr(stalled_writes, "_REUSE_SECONDS", -1.0)
     monkeypatch.setattr(stalled_writes, "_latest", None)
     with request.param.server() as url, django_db_blocker.unblock(), ExitStack() as stack:
@@ -49,10 +50,13 @@ def run(connection, *statements):
 
 
 def outage(connection):
+    usual, connections["default"] = connections["default"], connection
     try:
-        stalled_writes.raise_if_stalled(connection)
+        stalled_writes.try_write(lambda: run(connection, "INSERT INTO counter VALUES (7)"))
     except OperationalError as error:
         return database_outage(error)
+    finally:
+        connections["default"] = usual
     return ""
 
 
@@ -76,6 +80,7 @@ def test_a_global_lock_is_an_outage_and_a_locked_row_is_not(connect):
     thread.join(LONG_TIMEOUT)
 
     run(holder, "FLUSH TABLES WITH READ LOCK")
+    assert outage(web) == "", "no write waits yet, and the test must not wait itself"
     thread = waiting_write()
     assert "read-only" in outage(web)
     with pytest.raises(OperationalError):
@@ -84,3 +89,4 @@ def test_a_global_lock_is_an_outage_and_a_locked_row_is_not(connect):
     run(holder, "UNLOCK TABLES")
     thread.join(LONG_TIMEOUT)
     assert run(web, WRITE, "SELECT n FROM counter") == ((3,),)
+    assert run(web, "SELECT @@lock_wait_timeout = @@global.lock_wait_timeout") == ((1,),)

@@ -11,11 +11,14 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from django.db import OperationalError
+from django.db import OperationalError, connection, transaction
 
 from .transactions import written_table
 
 STALLED_SECONDS = 20
+"""The wait of one write after which others are refused."""
+SUSPICIOUS_SECONDS = 3
+"""The wait that is enough to explain why another write is overdue."""
 _REUSE_SECONDS = 5.0
 _DISK_FULL, _READ_ONLY = 1021, 1290  # the server's own error numbers for these conditions
 _LOCKED_STATE = re.compile(r"waiting for (global read|commit|backup) lock")
@@ -24,11 +27,23 @@ _COMMITTING_STATE = re.compile(r"commit|query end|space|bin(ary )?log")
 _latest: tuple[float, int] | None = None
 
 
-def raise_if_stalled(connection: Any) -> None:
-    """Raise OperationalError if one of the site's statements has been unable to write for long."""
-    if connection.vendor == "mysql":
-        connection.ensure_connection()
-        _raise(_error_number(connection))
+def try_write(write: Callable[[], object]) -> None:
+    """Raise OperationalError if writes fail or wait. Call this only if a write is already overdue.
+
+    It never waits itself, so on a server the write is not committed.
+    """
+    if connection.vendor != "mysql":
+        write()
+        return
+    with connection.cursor() as cursor:
+        _raise(_error_number(connection, SUSPICIOUS_SECONDS))
+        cursor.execute("SET SESSION lock_wait_timeout = 1")
+        try:
+            with transaction.atomic():
+                write()
+                transaction.set_rollback(True)
+        finally:
+            cursor.execute("SET SESSION lock_wait_timeout = DEFAULT")
 
 
 def refuse(execute: Callable[..., Any], sql: str, params: Any, many: bool, context: Any) -> Any:
@@ -37,26 +52,25 @@ def refuse(execute: Callable[..., Any], sql: str, params: Any, many: bool, conte
     if written_table(sql) or sql.endswith("FOR UPDATE"):
         latest, now = _latest, time.monotonic()
         if latest is None or now - latest[0] > _REUSE_SECONDS:
-            latest = _latest = now, _error_number(context["connection"])
+            latest = _latest = now, _error_number(context["connection"], STALLED_SECONDS)
         _raise(latest[1])
     return execute(sql, params, many, context)
 
 
 def _raise(number: int) -> None:
     if number:
-        raise OperationalError(number, f"A write has waited for over {STALLED_SECONDS} seconds")
+        raise OperationalError(number, "An earlier write is still waiting")
 
 
-def _error_number(connection: Any) -> int:
+def _error_number(wrapper: Any, waited: int) -> int:
     """Every user may list their own threads. One that waits for a locked row does not count."""
-    with connection.wrap_database_errors, connection.connection.cursor() as cursor:
+    with wrapper.wrap_database_errors, wrapper.connection.cursor() as cursor:
         cursor.execute("SHOW PROCESSLIST")
         threads = cursor.fetchall()
     states = "\n".join(
         (state or "").lower()
         for _, _, _, database, command, seconds, state, *_ in threads
-        if (database, command) == (connection.settings_dict["NAME"], "Query")
-        and seconds >= STALLED_SECONDS
+        if (database, command) == (wrapper.settings_dict["NAME"], "Query") and seconds >= waited
     )
     if _LOCKED_STATE.search(states):
         return _READ_ONLY

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from django.db import OperationalError, connection, transaction
+from django.db import OperationalError, transaction
 from django.utils import timezone
 
 from tournament.core.background import lease_owner
@@ -81,8 +81,9 @@ def status() -> MasterStatus:
 def _why_unwritable() -> str:
     """The write changes only the time at which the lease was taken, which nothing depends on."""
     try:
-        stalled_writes.raise_if_stalled(connection)
-        update_unless_busy(MasterSeat.objects.all(), taken_at=timezone.now())
+        stalled_writes.try_write(
+            lambda: update_unless_busy(MasterSeat.objects.all(), taken_at=timezone.now())
+        )
     except OperationalError as error:
         return database_outage(error)
     return ""

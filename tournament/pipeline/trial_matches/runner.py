@@ -74,7 +74,10 @@ class TrialRunner:
         self._worked_at = now
         may_start = not work.is_backing_off(Trial)
         if may_start:
-            self._assign()
+            try:
+                self._assign()
+            finally:  # A statement may have waited for long before a new match began.
+                self._stepped_at = time.monotonic()
         self._for_each_trial(OpenTrial.keep_or_release)
         return may_start or bool(self._attempts())
 

@@ -10,9 +10,10 @@ from django.db import OperationalError, connection
 
 from pacman_engine.trials.plan import MAX_MATCHES
 from pymw_bridge.errors import WorkerDied
+from pymw_bridge.task import Worker
 from tests.pacman_engine.trials.trial_results import earlier_trial, ended, released_trial
 from tournament.core.background import work
-from tournament.core.failures import outages
+from tournament.core.failures import blame, outages
 from tournament.core.failures.causes import Cause, Kind
 from tournament.domain.agents.models import Check, Trial
 from tournament.pipeline.submissions import trials
@@ -178,3 +179,19 @@ def test_a_match_outlasts_an_outage_of_the_database(site):
     site.runner.step()
     trial.refresh_from_db()
     assert trial.report["matches"][0]["state"] == "played"
+
+
+def test_a_lab_machine_is_not_blamed_for_the_time_that_the_database_took(site, settings):
+    def slow(execute, *arguments):
+        site.now = max(site.now, 100.0)
+        return execute(*arguments)
+
+    settings.PYMW_INTERFACE = "celery"
+    site.submit(seconds=5)
+    with connection.execute_wrapper(slow):
+        site.runner.step()
+    taken = next(task for task in site.tasks if not task.pause_file)
+    taken.workers.current = Worker("worker", "lab-1")
+    site.runner.step()
+    assert not taken.done()
+    assert not blame.lab_machines.is_failing("worker")
