@@ -168,11 +168,16 @@ class ServerHost:
         return self._store.atomically(write)
 
     def _start(self, assignment: Assignment) -> None:
-        """Start computing a result, or record a failure if it cannot be started."""
+        """Start computing a result, or record a failure if it cannot be started.
+
+        An error of the machine would hit every result, so it is raised, and a later step retries.
+        """
         result = assignment.result
         try:
             task = self._submit(assignment)
         except Exception as error:
+            if isinstance(error, OSError) and not isinstance(error, FileNotFoundError):
+                raise
             _log.exception("the server could not start computing %s", result.name)
             self._save([_failed(result, str(error), result.sent)], ServerState.IN_PROGRESS)
             return

@@ -225,6 +225,29 @@ def compute_all(project, resources, fatal):
     return store.calls
 
 
+def test_a_disk_that_is_away_fails_no_result(alone):
+    project, resources = alone()
+    errors = [OSError(errno.ENODEV, "No such device")] * 5
+
+    def locate(file):
+        if errors:
+            raise errors.pop()
+        return resources.locate(file)
+
+    options = {"interface": InlineInterface, "max_running": 2, "output": resources.output}
+    host = ServerHost(project.store, locate=locate, on_work=lambda: None, **options)
+    while errors:
+        with pytest.raises(OSError, match="No such device"):
+            host.step(NOW)
+    wait_until(lambda: not host.step(NOW) and project.store.counts()["over"] == 3)
+    host.close()
+    resources.close()
+    outcomes = [
+        result.outcome for number in range(3) for result in results_of(project, f"k{number}")
+    ]
+    assert outcomes == [Outcome.SUCCESS] * 3
+
+
 def test_the_server_loses_no_result_to_a_store_outage_at_any_call(alone):
     calls = compute_all(*alone(), 0)
     for fatal in range(1, calls + 1):
