@@ -33,8 +33,7 @@ if TYPE_CHECKING:
 _ALL = failures.ANYWHERE | failures.WITH_LAB | failures.WITH_VOLUNTEERS
 _LONG = {"restart_mysql", "restart_redis", "full_store", "full_database_disk", "lab_memory_limit"}
 """In a campaign of random failures, the first of each of these lasts a minute."""
-_DRAIN_SECONDS, _DRAIN_SECONDS_PER_ROUND = 1200, 20
-"""The trials of replaced submissions wait until the last tournament is over."""
+_DRAIN_SECONDS = 1200
 
 
 def main() -> int:
@@ -79,8 +78,7 @@ def _run(installation: Installation, options: argparse.Namespace) -> int:
             _print(len(rounds), rounds[-1])
             if not rounds[-1].has_recovered:
                 return 1
-    drain = _DRAIN_SECONDS + _DRAIN_SECONDS_PER_ROUND * len(rounds)
-    wait_until(lambda: not course.unfinished(), drain)
+    wait_until(lambda: not course.unfinished(), _DRAIN_SECONDS)
     return _report(rounds, course)
 
 

@@ -26,12 +26,17 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
+from tournament.pipeline.submissions.trials import is_superseded
 
 PLAYERS = {"ada": "baseline", "bob": "greedy", "eve": "homebound"}
 UPLOADER = "kim"
 LENGTH = 120  # moves, so that the trials keep up with the uploads
 _UNFINISHED = (work.WorkState.QUEUED, work.WorkState.RUNNING)
 TIMEOUT = 60
+
+
+def _is_awaited(row: work.Work) -> bool:
+    return not isinstance(row, Trial) or row.is_over or not is_superseded(row.agent)
 
 
 class Course:
@@ -108,7 +113,12 @@ class Course:
 
     @staticmethod
     def unfinished() -> list[str]:
-        kinds = [k.label for k in work.kinds() if k.model.objects.filter(state__in=_UNFINISHED)]
+        """Trials of replaced submissions come last, and hundreds of them would take an hour."""
+        kinds = [
+            kind.label
+            for kind in work.kinds()
+            if any(map(_is_awaited, kind.model.objects.filter(state__in=_UNFINISHED)))
+        ]
         graded = all(map(calculated.is_current, Grading.objects.all()))
         return [*kinds, *["tournaments"] * Course.is_playing(), *["grades"] * (not graded)]
 
@@ -133,7 +143,7 @@ class Course:
                 yield f"{agent} is {agent.state}, or its file is missing"
         for trial in Trial.objects.all():
             seeds = [match["seed"] for match in trial.report["matches"]]
-            if len(seeds) != len(set(seeds)) or not trial.level:
+            if len(seeds) != len(set(seeds)) or (_is_awaited(trial) and not trial.level):
                 yield f"Trial {trial.pk} has a match twice, or no level"
 
     @staticmethod
