@@ -44,15 +44,15 @@ def test_an_invalid_setting_stops_every_command_with_a_message(
 
 
 @pytest.mark.system
-@pytest.mark.parametrize("command", ["migrate", "master", "make_instructor"])
+@pytest.mark.parametrize("command", ["migrate", "master --until-idle", "make_instructor ada"])
 def test_an_unreachable_database_is_reported(tmp_path, command):
+    """A master without that option waits for the database."""
     url = f"mysql://somebody@localhost/contest?unix_socket={tmp_path}/none"
-    arguments = ["ada"] if command == "make_instructor" else []
-    done = manage(tmp_path, command, *arguments, DATABASE_URL=url)
+    done = manage(tmp_path, *command.split(), DATABASE_URL=url)
     assert done.returncode == 2
     assert "Database error: Can't connect" in done.stderr
     assert "DATABASE_URL" in done.stderr
-    assert "%25" in done.stderr
+    assert "password" not in done.stderr
     assert "Traceback" not in done.stderr
 
 
