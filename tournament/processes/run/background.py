@@ -18,7 +18,7 @@ from pymw_bridge.interpreter.pool_worker import follow_parent
 from tournament.core.background import work
 from tournament.core.failures.causes import cause_of
 from tournament.core.process_pools import kill_pool
-from tournament.processes.run.errors import RunError
+from tournament.processes.run.errors import DISK_FULL, RunError, is_disk_full
 from tournament.processes.terminal import count_progress, progress_bar
 
 log = logging.getLogger(__name__)
@@ -93,6 +93,7 @@ def _run_task(model: type[work.Work], key: int, runner: Runner) -> str:
     except Exception as error:
         log.exception("%s failed", row)
         if cause := cause_of(error):
-            raise RunError(cause.sentence) from error
+            # The chain of exceptions does not reach the parent process.
+            raise RunError(DISK_FULL if is_disk_full(error) else cause.sentence) from error
         return f"{type(error).__name__}: {error}"
     return ""

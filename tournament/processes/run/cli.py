@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import errno
 import io
 import json
 import signal
@@ -21,7 +20,7 @@ from tournament.core.errors import Refusal
 from tournament.processes.run import output
 from tournament.processes.run.advice import rules_notes
 from tournament.processes.run.django_setup import set_up_django
-from tournament.processes.run.errors import RunError
+from tournament.processes.run.errors import DISK_FULL, RESUME, RunError, is_disk_full
 from tournament.processes.run.game import read_library
 from tournament.processes.run.marks_check import check_marks
 from tournament.processes.run.options import Options, parse_options
@@ -32,7 +31,6 @@ from tournament.web.static_report.folder import FolderError
 
 FAILED = 2
 INTERRUPTED = 130
-RESUME = "Run the same command again to continue."
 _EXPECTED = (RunError, DownloadError, FolderError, Refusal, CommandError, ImproperlyConfigured)
 
 
@@ -90,8 +88,8 @@ def _run(options: Options) -> int:
 
 
 def _describe(error: Exception) -> str:
-    if _is_disk_full(error):
-        return f"The disk is full. Free some space. {RESUME}"
+    if is_disk_full(error):
+        return DISK_FULL
     if isinstance(error, OSError):
         subject = f"Cannot use {error.filename}: " if error.filename else ""
         return f"{subject}{error.strerror or error}."
@@ -101,13 +99,3 @@ def _describe(error: Exception) -> str:
             f"space and errors. {RESUME}"
         )
     return str(error)
-
-
-def _is_disk_full(error: BaseException | None) -> bool:
-    while error is not None:
-        if isinstance(error, OSError) and error.errno in (errno.ENOSPC, errno.EDQUOT):
-            return True
-        if isinstance(error, DatabaseError) and "disk is full" in str(error):
-            return True
-        error = error.__cause__ or error.__context__
-    return False
