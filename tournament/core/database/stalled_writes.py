@@ -16,9 +16,9 @@ from django.db import OperationalError, connection, transaction
 from .transactions import written_table
 
 STALLED_SECONDS = 20
-"""The wait of one write after which others are refused."""
+"""Once a write has waited this long, the web process refuses further writes."""
 SUSPICIOUS_SECONDS = 3
-"""The wait that is enough to explain why another write is overdue."""
+"""If a heartbeat is already missing, a write that has waited this long counts as the cause."""
 _REUSE_SECONDS = 5.0
 _DISK_FULL, _READ_ONLY = 1021, 1290  # the server's own error numbers for these conditions
 _LOCKED_STATE = re.compile(r"waiting for (global read|commit|backup) lock")
@@ -30,7 +30,7 @@ _latest: tuple[float, int] | None = None
 def try_write(write: Callable[[], object]) -> None:
     """Raise OperationalError if writes fail or wait. Call this only if a write is already overdue.
 
-    It never waits itself, so on a server the write is not committed.
+    On a server, the write is rolled back, because its commit could wait indefinitely too.
     """
     if connection.vendor != "mysql":
         write()
