@@ -14,6 +14,7 @@ FAILURES = (
     "lab_memory_limit",
     "full_store",
     "full_database_disk",
+    "restart_mysql",
     "restart_boinc_client",
 )
 

@@ -133,6 +133,19 @@ def test_a_damaged_database_and_damaged_files_are_replaced(original, backup, tmp
     assert [path.read_bytes()[:7] for path in site.var.glob("*.before-*")] == [b"damaged"]
 
 
+@pytest.mark.parametrize("users", [(), ("ada",)], ids=["no_files", "files"])
+def test_a_restore_ends_the_outage_of_a_lost_store(users, tmp_path):
+    upload = "from tournament.core.files import store; store.put(b'new')"
+    source, site = Site(tmp_path / "source").fill(*users), Site(tmp_path / "site").fill("bob")
+    source.manage("backup", backup := tmp_path / "backup.tar")
+    site.python("-c", "from tournament.core.files import store; store.note_usage()")
+    shutil.rmtree(site.var / "store")
+    assert "not mounted" in site.python("-c", upload, status=1)
+    site.manage("restore", backup, "--overwrite")
+    assert all(name in site.files() for name in source.files() if name.startswith("var/store"))
+    site.python("-c", upload)
+
+
 def test_single_sign_on_accounts_are_restored_without_its_settings(tmp_path):
     source = Site(tmp_path / "source").fill("ada", **SSO)
     source.sql(
