@@ -124,6 +124,8 @@ def test_the_run_command_plays_on_a_lab_worker_in_another_container(new_containe
         archive = builtin_team(name)
         save = f"mkdir -p teams/{name} && cat > teams/{name}/myTeam.py"
         instructor.run("sh", "-c", save, stdin=archive.files[archive.main].decode())
+    # `run` plays the only pairing itself if the worker is still compiling after 30 seconds.
+    lab.run("python", "-m", "pacman_engine", "image", "build")
     with running(Redis(tmp_path / "broker")) as broker:
         lab.settings["CELERY_BROKER_URL"] = instructor.settings["CELERY_BROKER_URL"] = broker.url
         with lab.running("manage.py", "worker", "--play", "--processes=1") as worker:
