@@ -16,14 +16,16 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from pymw_bridge.celery.worker_health import WorkerHealth
+from tournament.core.files import store
 
 from . import folders, self_test
-from .causes import Cause, SiteError, cause_of
+from .causes import NOT_MOUNTED, Cause, SiteError, cause_of, is_missing_file
 from .self_test import StillRunning
 
 __all__ = ["StillRunning", "lab_machines", "site_cause", "site_errors"]
 
 _WAIT_SECONDS = 3.0
+_LATE_ERROR_SECONDS = 60.0
 
 
 def _machine_cause(error: BaseException) -> str:
@@ -40,8 +42,16 @@ def site_cause(error: BaseException) -> Cause | None:
 
     Raises StillRunning if the self-test needs more than a moment. Ask again in the next step.
     """
-    # A task that was submitted before the store went away just finds its files missing.
-    return cause_of(error) or folders.absent_store() or self_test.failure(_WAIT_SECONDS)
+    return cause_of(error) or _store_cause(error) or self_test.failure(_WAIT_SECONDS)
+
+
+def _store_cause(error: BaseException) -> Cause | None:
+    """A task that was submitted before the store went away just finds its files missing.
+
+    The store may be back by the time that the task's error is read.
+    """
+    is_late = is_missing_file(error) and store.was_absent_within(_LATE_ERROR_SECONDS)
+    return folders.absent_store() or (NOT_MOUNTED if is_late else None)
 
 
 @contextmanager

@@ -106,6 +106,11 @@ def _cause(error: BaseException) -> Cause | None:
     return _BY_CODE.get(error_code(error)) if isinstance(error, OSError) else None
 
 
+def is_missing_file(error: BaseException) -> bool:
+    code = _task_error_code(error) if isinstance(error, TaskError) else error_code(error)
+    return code == "ENOENT"
+
+
 def database_outage(error: BaseException | None) -> str:
     """Describe why the database is out of service, or return "" if only one statement failed."""
     while error is not None:

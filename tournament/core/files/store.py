@@ -38,6 +38,8 @@ _DAMAGED = (gzip.BadGzipFile, EOFError, zlib.error)
 # The lock file is inside the store, so that machines that share the store share the lock too.
 _LOCK_FILE = "deletion.lock"
 
+_last_absent: dict[Path, float] = {}
+
 
 class Missing(Exception):
     """The store has no file with the requested digest."""
@@ -63,7 +65,13 @@ def note_usage() -> None:
 
 def require_mounted() -> None:
     if usage_marker().exists() and not any(root().glob("[0-9a-f][0-9a-f]")):
+        _last_absent[root()] = time.monotonic()
         raise OSError(errno.ENODEV, "The file store is empty or not mounted", str(root()))
+
+
+def was_absent_within(seconds: float) -> bool:
+    """Return True if this process has found the store not mounted in the last `seconds`."""
+    return root() in _last_absent and time.monotonic() - _last_absent[root()] <= seconds
 
 
 def put(data: bytes, *, compress: bool = False) -> str:

@@ -15,6 +15,7 @@ from django.db import OperationalError
 from django.utils import timezone
 
 from pymw_bridge import Master, get_interface
+from pymw_bridge.errors import TaskError
 from pymw_bridge.task import Worker, Workers
 from tests.tournament.pipeline.dispatch.test_auto_pause import status_of
 from tests.tournament.pipeline.dispatch.test_dispatcher import (
@@ -28,7 +29,7 @@ from tests.tournament.pipeline.real_tournament import (
     run_master,
     started_tournament,
 )
-from tournament.core.failures import blame, duty, outages, self_test
+from tournament.core.failures import blame, duty, folders, outages, self_test
 from tournament.core.files import store
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import HIDDEN, Failure, Job, Tournament
@@ -107,6 +108,27 @@ def test_a_job_whose_files_vanish_with_the_store_is_not_charged(service, cup, tm
     step_until(loop, lambda: outages.current() and not loop.in_flight)
     assert (status_of(cup)[0], Failure.objects.count()) == (TournamentState.RUNNING, 0)
     assert "mounted" in outages.current()[0].sentence
+
+
+@pytest.mark.parametrize(
+    ("seconds", "number", "is_the_sites"),
+    [(59, errno.ENOENT, True), (61, errno.ENOENT, False), (0, errno.EINVAL, False)],
+)
+def test_a_file_that_was_missing_just_before_the_store_returned_is_the_sites_error(
+    tmp_path, monkeypatch, seconds, number, is_the_sites
+):
+    monkeypatch.setattr(self_test, "failure", lambda wait: None)
+    store.put(b"code")
+    store.note_usage()
+    clock = SimpleNamespace(monotonic=lambda: 0.0)
+    monkeypatch.setattr(store, "time", clock)
+    away = store.root().rename(tmp_path / "away")
+    assert folders.absent_store()
+    away.rename(store.root())
+    clock.monotonic = lambda: seconds
+    code = errno.errorcode[number]
+    for error in (OSError(number, "Failed"), TaskError("Failed", code=code)):
+        assert bool(blame.site_cause(error)) is is_the_sites
 
 
 def test_a_full_store_stops_no_other_duty_and_is_named_and_logged_once(
