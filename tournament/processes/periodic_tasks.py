@@ -7,7 +7,7 @@ up after downtime. Every action is idempotent.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from django.utils import timezone
@@ -26,6 +26,7 @@ from tournament.pipeline.planning import accommodations, extensions, start
 from tournament.results.notices import deadline_reminders
 
 INTERVAL = 5.0
+_GRADES_SECONDS_PER_STEP = 0.5
 
 _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]] = {
     "creating runs": (series.due, series.create_due_tournaments),
@@ -34,7 +35,6 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
     "starting drafts": (start.drafts_due_to_start, start.request_auto_start),
     "resuming tournaments": (auto_pause.playable_again, auto_pause.resume),
     "ending extra time": (extensions.unsettled_extensions, extensions.settle),
-    "updating grades": (calculated.schemes_to_check, calculated.enqueue_if_outdated),
     "reminding of deadlines": (deadline_reminders.due, deadline_reminders.remind),
     "reminding of extensions": (
         deadline_reminders.due_extensions,
@@ -50,37 +50,62 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
 
 
 class PeriodicTasks:
-    """Runs the due actions every `INTERVAL` seconds. The master's main loop calls `step`."""
+    """Runs the due actions every `INTERVAL` seconds. The master's main loop calls `step`.
+
+    Every grading scheme is checked, not only due ones, which takes longer as the term goes on. That
+    is spread over several steps, so that it delays neither the heartbeat nor the other actions.
+    """
 
     activity = "running scheduled actions"
 
     def __init__(self) -> None:
-        self._next = 0.0
+        self._next = self._next_grades = 0.0
+        self._grades = _check_grades()
 
     def step(self) -> bool:
         if time.monotonic() >= self._next:
             self._next = time.monotonic() + INTERVAL
-            run_due_actions()
+            _run_actions()
+        if time.monotonic() < self._next_grades:
+            return False
+        deadline = time.monotonic() + _GRADES_SECONDS_PER_STEP
+        if any(time.monotonic() >= deadline for _ in self._grades):
+            return True
+        self._grades, self._next_grades = _check_grades(), time.monotonic() + INTERVAL
         return False
 
 
 def run_due_actions() -> None:
     """Run every due action. One that fails is logged and retried, and blocks no other."""
+    _run_actions()
+    list(_check_grades())
+
+
+def _run_actions() -> None:
     with outages.attempt("deleting expired imports"):
         staging.delete_expired()
     for activity, (find_due, action) in _ACTIONS.items():
-        with outages.attempt(activity):
-            _run_for_each(find_due(), action)
+        list(_run_for_each(activity, find_due, action))
 
 
-def _run_for_each(rows: Iterable[Any], action: Callable[[Any], object]) -> None:
-    """Raise the first error only after every row has had its turn."""
-    errors = []
-    for row in rows:
-        try:
-            action(row)
-        except Exception as error:
-            error.add_note(f"The action was for {row._meta.label} {row.pk}.")
-            errors.append(error)
-    if errors:
-        raise errors[0]
+def _check_grades() -> Iterator[None]:
+    return _run_for_each(
+        "updating grades", calculated.schemes_to_check, calculated.enqueue_if_outdated
+    )
+
+
+def _run_for_each(
+    activity: str, find_due: Callable[[], Iterable[Any]], action: Callable[[Any], object]
+) -> Iterator[None]:
+    """Yield after each row. The first error is reported only after every row has had its turn."""
+    with outages.attempt(activity):
+        errors = []
+        for row in find_due():
+            try:
+                action(row)
+            except Exception as error:
+                error.add_note(f"The action was for {row._meta.label} {row.pk}.")
+                errors.append(error)
+            yield
+        if errors:
+            raise errors[0]
