@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import time
 from collections import Counter
 from collections.abc import Iterator
 from itertools import count
 
 import requests
+from django.db import transaction
 from django.db.models import Count, F
 from django.utils import timezone
 
 from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
+from pymw_bridge.boinc.states import ServerState
 from tests import seed_site
 from tests.system.volunteers import play_locally
 from tournament.classroom.grades import calculated
@@ -27,6 +30,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
 from tournament.pipeline.submissions.trials import is_superseded
+from tournament.volunteers.models import Result
 
 PLAYERS = {"ada": "baseline", "bob": "greedy", "eve": "homebound"}
 UPLOADER = "kim"
@@ -69,9 +73,17 @@ class Course:
         return answer
 
     def keep_playing(self) -> None:
-        """Start a graded tournament unless one is still being played."""
-        if Tournament.objects.exclude(state=TournamentState.FINISHED).exists():
-            return
+        """Start a graded tournament unless one is still being played.
+
+        A start that has met an error is repeated, or its draft would look like a stopped site.
+        """
+        unfinished = Tournament.objects.exclude(state=TournamentState.FINISHED).first()
+        tournament = unfinished or self._graded_draft()
+        if tournament.state == TournamentState.DRAFT:
+            start_tournament(tournament=tournament, actor=None, wait=False)
+
+    @transaction.atomic
+    def _graded_draft(self) -> Tournament:
         name = f"Week {next(self._numbers)}"
         draft = create_tournament(
             name=name,
@@ -84,7 +96,7 @@ class Course:
             computed_by=self.computed_by,
         )
         Grading.objects.create(course_id=FIRST, tournament=draft, name=name, for_points=100)
-        start_tournament(tournament=draft, actor=None, wait=False)
+        return draft
 
     def schedule_release(self) -> None:
         latest = Tournament.objects.latest("pk")
@@ -121,6 +133,17 @@ class Course:
         ]
         graded = all(map(calculated.is_current, Grading.objects.all()))
         return [*kinds, *["tournaments"] * Course.is_playing(), *["grades"] * (not graded)]
+
+    @staticmethod
+    def open_work() -> Iterator[str]:
+        for tournament in Tournament.objects.exclude(state=TournamentState.FINISHED):
+            yield f"{tournament.name} is {tournament.state}"
+            for job in tournament.jobs.exclude(state=JobState.DONE):
+                yield f"Pairing {job.key} is {job.state}. {job.reason}"
+        for result in Result.objects.exclude(server_state=ServerState.OVER):
+            state = ServerState(result.server_state).name
+            due = f", due in {result.deadline - time.time():.0f} s" if result.deadline else ""
+            yield f"The BOINC result {result.name} is {state}{due}"
 
     @staticmethod
     def awaiting_a_person() -> Iterator[str]:

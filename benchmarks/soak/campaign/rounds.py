@@ -154,10 +154,19 @@ class Observer:
         }
         for what, condition in steps.items():
             left = max(2.0, ended + self._max_resume + _GIVE_UP_SECONDS - time.monotonic())
-            found.has_recovered = found.has_recovered and wait_until(condition, left)
-            found.expect(found.has_recovered, f"A person would have to act before {what}")
+            if not wait_until(condition, left):
+                found.has_recovered = False
+                found.problems.append(f"A person would have to act before {what}")
+                wait_until(lambda: self._note_state(found), 10)
+                break
         found.resume = time.monotonic() - ended
         found.expect(found.resume <= self._max_resume, f"Play resumed after {found.resume:.0f} s")
+
+    def _note_state(self, found: Round) -> bool:
+        """The database is in memory, so `--keep` cannot keep it."""
+        status = self._monitor.get(f"{self._on.site.url}/readyz", timeout=TIMEOUT)
+        found.problems += [f"/readyz: {status.text}", *self._course.open_work()]
+        return True
 
     def _is_ready(self) -> bool:
         return self._monitor.get(f"{self._on.site.url}/readyz", timeout=TIMEOUT).ok
