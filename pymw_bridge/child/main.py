@@ -34,7 +34,7 @@ from pymw_bridge.child.wire import (
     read_body,
     spill,
 )
-from pymw_bridge.child.workdir import FilesDirectory, ensure_directory
+from pymw_bridge.child.workdir import DIRECTORY_REMOVED, FilesDirectory, ensure_directory
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -165,6 +165,8 @@ class _Worker:
                 ensure_directory(os.path.dirname(directory))
             with FilesDirectory(files, directory):
                 result = perform(code, read_body(body), report)
+                if files and result[4:] == ("ENOENT",) and not os.path.isdir(directory):
+                    result = (*result[:4], DIRECTORY_REMOVED)
         except Exception as error:  # For example, a missing data file or a full disk.
             result = describe(error)
         if os.getpid() != self._pid:

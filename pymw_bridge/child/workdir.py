@@ -10,6 +10,9 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     Files = tuple[tuple[str, str], ...]
 
+DIRECTORY_REMOVED = "directory-removed"
+"""The `TaskError.code` of a task that missed a file after its working directory was removed."""
+
 
 def ensure_directory(path: str | os.PathLike[str]) -> None:
     """Create a private temporary directory unless it exists. Call this before every use.

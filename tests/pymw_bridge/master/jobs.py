@@ -53,6 +53,14 @@ def list_directory():
     return sorted(os.listdir())
 
 
+def read_after_removing(name, folder):
+    """Remove the data file `name`, with the working directory if `folder` is true, and read it."""
+    os.remove(name)
+    if folder:
+        os.rmdir(os.getcwd())
+    return Path(name).read_text()
+
+
 def overwrite(name):
     Path(name).write_text("spoiled")
     return Path(name).read_text()

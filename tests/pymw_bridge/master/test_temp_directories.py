@@ -58,6 +58,19 @@ def test_a_master_goes_on_after_its_temporary_folder_was_removed(
         assert submit().result(LONG_TIMEOUT) == before
 
 
+@pytest.mark.parametrize("interface", ["multicore", "generic"])
+@pytest.mark.parametrize(("folder", "code"), [(True, "directory-removed"), (False, "ENOENT")])
+def test_a_removed_working_directory_is_told_from_a_missing_file(
+    interface, folder, code, tmp_path, make_master
+):
+    data = tmp_path / "data"
+    data.write_text("text")
+    master = make_master(interface)
+    task = master.submit_task(jobs.read_after_removing, ("data", folder), data_files=[data])
+    error = task.exception(LONG_TIMEOUT)
+    assert (error.exc_type, error.code) == ("FileNotFoundError", code)
+
+
 def test_a_name_that_somebody_else_has_taken_meanwhile_is_not_used(tmp, tmp_path, make_master):
     master = make_master("multicore")
     master.submit(jobs.null).result(LONG_TIMEOUT)

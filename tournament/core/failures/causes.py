@@ -14,6 +14,7 @@ from typing import NamedTuple
 from django.db import InterfaceError, OperationalError
 
 from pymw_bridge.child.error_info import error_code
+from pymw_bridge.child.workdir import DIRECTORY_REMOVED
 from pymw_bridge.errors import TaskError
 
 
@@ -55,6 +56,7 @@ _BY_CODE = {
     "EIO": Cause(Kind.DISK, "The disk reported an I/O error."),
     "ESTALE": Cause(Kind.DISK, "The network file system is unavailable."),
     "ENODEV": NOT_MOUNTED,
+    DIRECTORY_REMOVED: Cause(Kind.DISK, "A temporary folder was removed while it was in use."),
     "EMFILE": _NO_DESCRIPTORS,
     "ENFILE": _NO_DESCRIPTORS,
     "EAGAIN": Cause(Kind.RESOURCES, "No more processes can be started."),

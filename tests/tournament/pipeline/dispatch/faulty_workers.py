@@ -26,6 +26,13 @@ def another_job(spec, *, progress=None):
     return {**play_job(spec, progress=progress), "job": "another"}
 
 
+def loses_its_folder(spec, *, progress=None):
+    folder = Path.cwd()
+    (folder / "team.zip").unlink()
+    folder.rmdir()
+    return Path("team.zip").read_bytes()
+
+
 def nonsense(spec, *, progress=None):
     return ["no", "result", 7]
 

@@ -110,6 +110,21 @@ def test_a_job_whose_files_vanish_with_the_store_is_not_charged(service, cup, tm
     assert "mounted" in outages.current()[0].sentence
 
 
+def test_a_job_whose_temporary_folder_is_removed_while_it_runs_is_not_charged(
+    service, cup, monkeypatch
+):
+    archive = str(store.path(store.put(b"code")))
+    loop = service()
+    with monkeypatch.context() as patch:
+        patch.setattr(job_tasks, "PLAY_JOB_TASK", f"{FAULTY_WORKERS}:loses_its_folder")
+        patch.setattr(job_tasks, "_data_files", lambda spec: [(archive, "team.zip")])
+        step_until(loop, lambda: errors() or Failure.objects.exists())
+    assert not Failure.objects.exists()
+    assert "temporary folder" in errors()[0]
+    step_until(loop, lambda: is_finished(cup))
+    assert not Failure.objects.exists()
+
+
 @pytest.mark.parametrize(
     ("seconds", "number", "is_the_sites"),
     [(59, errno.ENOENT, True), (61, errno.ENOENT, False), (0, errno.EINVAL, False)],
