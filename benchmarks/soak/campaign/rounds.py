@@ -20,6 +20,11 @@ MAX_STATUS_SECONDS, MAX_RESUME_SECONDS, MAX_LOG_LINES = 60, 120, 30
 _GIVE_UP_SECONDS = 120  # beyond the target
 _ROUTINE = re.compile(r"background\.work: Task .* finished|Unprocessable Entity: /my-team/upload/")
 """Lines about the course's own activity: finished tasks, and uploads that came too soon."""
+_BLAMED = re.compile(
+    r"(lab-\d) is failing[^:]*: "
+    r"(?!A temporary folder was removed|FileNotFoundError[^/]*\S*/\1/tmp/)"
+)
+"""A lab machine in the status, unless it lost a task when its own `/tmp` was cleaned."""
 
 
 @dataclass
@@ -134,7 +139,7 @@ class Observer:
             found.status = found.lasted
         if trouble.master_works:
             found.expect(status.json()["checks"]["master"] != "failed", "The master was reported")
-        blamed = set(re.findall(r"(lab-\d) is failing", status.text)) - self._has_rested
+        blamed = set(_BLAMED.findall(status.text)) - self._has_rested
         found.expect(not blamed, f"A healthy machine was reported: {blamed}")
         answers = [self._course.visit()]
         if found.status is not None if trouble.blocks_writes else round(found.lasted) % 5 == 0:
