@@ -20,7 +20,7 @@ export let forfeited;
 // the finished match as `played`.
 export async function watchMatch(side, options, start) {
   const team = workspace.versions.seal();
-  // The viewer keeps the previous match until this one has started, because it may never start.
+  // The viewer keeps the previous match for now, because this one may never start.
   let hasStarted = false, pending;
   const show = (update, isOver) => {
     if (!hasStarted) viewer.clear(side);
@@ -32,9 +32,9 @@ export async function watchMatch(side, options, start) {
     if (!pending) show(update, false);
     options.progress(update.film.moves / update.film.length);
   };
-  // The viewer is loaded while the match starts, and then catches up with the latest update.
+  // The viewer loads while the match starts, and then catches up.
   const viewerReady = viewer.prepare(options.signal).then(() => pending && show(pending, false));
-  const [played] = await Promise.all([start(team, { ...options, onUpdate }), viewerReady]).catch((error) => {
+  const [played] = await Promise.all([start(team, { ...options, onUpdate }).finally(() => options.progress(1)), viewerReady]).catch((error) => {
     if (hasStarted) viewer.markStopped();
     throw error;
   });

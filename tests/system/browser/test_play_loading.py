@@ -39,7 +39,7 @@ def test_a_match_starts_without_waiting_for_the_viewer(fresh_page: Page):
     write(visit(page), AGENT.format("print('early')"))
     press(page, "Run")
     expect(page.locator("#status")).to_have_text("Playing…")
-    expect(page.locator("#bar")).not_to_have_attribute("value", "0")
+    expect(page.locator("#bar")).to_have_attribute("value", "1")
     expect(page.locator(".viewer")).to_have_count(0)
     page.route("**/viewer/player.js", lambda route: route.continue_())
     held[0].continue_()
