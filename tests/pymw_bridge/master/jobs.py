@@ -61,6 +61,12 @@ def read_after_removing(name, folder):
     return Path(name).read_text()
 
 
+def fail_after_removing_directory(name):
+    os.remove(name)
+    os.rmdir(os.getcwd())
+    raise ValueError("the task's own error")
+
+
 def overwrite(name):
     Path(name).write_text("spoiled")
     return Path(name).read_text()

@@ -71,6 +71,15 @@ def test_a_removed_working_directory_is_told_from_a_missing_file(
     assert (error.exc_type, error.code) == ("FileNotFoundError", code)
 
 
+def test_a_tasks_own_error_is_not_put_down_to_a_missing_directory(tmp_path, make_master):
+    data = tmp_path / "data"
+    data.write_text("text")
+    master = make_master("multicore")
+    other = master.submit_task(jobs.fail_after_removing_directory, ("data",), data_files=[data])
+    without_files = master.submit(jobs.read_after_removing, str(tmp_path / "absent"), False)
+    assert [task.exception(LONG_TIMEOUT).code for task in (other, without_files)] == ["", "ENOENT"]
+
+
 def test_a_name_that_somebody_else_has_taken_meanwhile_is_not_used(tmp, tmp_path, make_master):
     master = make_master("multicore")
     master.submit(jobs.null).result(LONG_TIMEOUT)
