@@ -36,12 +36,14 @@ class Mounts:
     """The files to mount in the jail.
 
     `programs` are the paths of the code to run, and `packages` is an optional folder of extra
-    packages. `size` is the capacity of the writable folder in bytes.
+    packages. `size` is the capacity of the writable folder in bytes. `cpu_info` is a descriptor
+    from `open_cpu_info`.
     """
 
     programs: tuple[Path, ...]
     packages: Path | None
     size: int
+    cpu_info: int | None = None
 
 
 def find() -> str | None:
@@ -63,9 +65,21 @@ def command(mounts: Mounts, info: int) -> list[str]:
         *_hide_packages(),
         *_devices(),
         *_programs(mounts),
+        *_cpu_info(mounts.cpu_info),
         *_writable(HOME, mounts.size),
         *("--remount-ro", "/", "--chdir", HOME, "--", python),
     ]
+
+
+def open_cpu_info() -> int:
+    """Return a descriptor of a fixed description of one processor.
+
+    The real file would show how busy the machine's other processors are.
+    """
+    first = Path(limits.CPU_INFO).read_bytes().partition(b"\n\n")[0]
+    descriptor = os.memfd_create("cpuinfo")
+    os.pwrite(descriptor, first + b"\n\n", 0)
+    return descriptor
 
 
 def environment() -> dict[str, str]:
@@ -150,6 +164,13 @@ def _programs(mounts: Mounts) -> Iterator[str]:
         yield from ("--ro-bind", str(path), f"{PROGRAMS}/{path.name}")
     if mounts.packages is not None:
         yield from ("--ro-bind", str(mounts.packages), PACKAGES)
+
+
+def _cpu_info(descriptor: int | None) -> list[str]:
+    if descriptor is None:
+        return []
+    copy = ["--perms", "0444", "--file", str(descriptor), limits.CPU_INFO]
+    return [*_folders([limits.CPU_INFO]), *copy]
 
 
 def _writable(path: str, size: int) -> list[str]:

@@ -18,7 +18,7 @@ from pymw_bridge.interpreter.native.stopwatch import Stopwatch
 from pymw_bridge.interpreter.output_buffer import OutputBuffer
 
 _CHUNK_SIZE = 65_536
-_WATCH_INTERVAL = 0.5
+_WATCH_INTERVAL = 0.01
 _MIN_POLL_TIMEOUT = 0.001
 _GONE = select.POLLHUP | select.POLLERR | select.POLLNVAL
 
@@ -48,7 +48,7 @@ class Channel:
 
     The channel owns the file descriptors that it is given.
 
-    - `watch`: called about every half second during a wait. Its exceptions propagate.
+    - `watch`: called about every 10 ms during a wait. Its exceptions propagate.
     - `stopwatch`: measures the time that counts towards a call's time limit.
     - `wall_cap`: takes a call's time limit, and returns the maximum wall-clock seconds for that
       call. This maximum applies regardless of the stopwatch.
@@ -177,12 +177,16 @@ class Channel:
         self._outputs[descriptor].feed(piece)
         return bool(piece)
 
-    def close(self) -> None:
-        """Read the remaining output of the exited process and close all file descriptors."""
+    def read_remaining_output(self) -> None:
+        """Call this only after the process has exited."""
         for descriptor in self._outputs:
             before = -1
             while (size := self._outputs[descriptor].size) != before:
                 before = size
                 self._read_output(descriptor)
+
+    def close(self) -> None:
+        """Read the remaining output of the exited process and close all file descriptors."""
+        self.read_remaining_output()
         for descriptor in (self._requests, self._replies, *self._outputs):
             os.close(descriptor)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import os
 import signal
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -14,17 +14,28 @@ from pymw_bridge.interpreter.native.channel import Channel, Closed, Stalled, Too
 from pymw_bridge.interpreter.native.frames import BadFrame
 from pymw_bridge.interpreter.native.isolation_layers import LAYERS
 from pymw_bridge.interpreter.native.limits import ProcessLimits
+from pymw_bridge.interpreter.native.memory import MemoryWatch
 from pymw_bridge.interpreter.native.process import (
     BOOT_SECONDS,
     JailedProcess,
     NotIsolated,
     NotStarted,
     Program,
+    TooFull,
 )
 from pymw_bridge.interpreter.native.stopwatch import Stopwatch
 from pymw_bridge.interpreter.output_buffer import OutputBuffer, Outputs
 
 _STDERR_TAIL_LENGTH = 500
+_LAST_ERROR_LENGTH = 8_000  # An error message can be followed by a C stack trace.
+
+
+class ImportFailed(NotStarted):
+    """Importing `module` raised an exception, crashed or took too long. The process is closed."""
+
+    def __init__(self, module: str) -> None:
+        super().__init__(f"{module} could not be imported")
+        self.module = module
 
 
 class JailClient:
@@ -33,7 +44,8 @@ class JailClient:
     The constructor does not wait for the process, so several processes can start in parallel.
     `files` maps relative paths to the files to create in the process's folder. `packages` is an
     optional folder of packages that the process may import in addition to the standard library.
-    `outputs` receives the process's output.
+    The modules in `imports` are imported from it before the process receives `files`, so their time
+    and memory are not charged to untrusted code. `outputs` receives the process's output.
 
     `layers` names the isolation mechanisms to use, such as namespaces and seccomp. All of them are
     active before any untrusted code runs, or else `NotIsolated` is raised.
@@ -50,6 +62,7 @@ class JailClient:
         limits: ProcessLimits | None = None,
         *,
         packages: Path | None = None,
+        imports: Sequence[str] = (),
         exclude_cpu_wait: bool = True,
         outputs: Outputs | None = None,
         layers: tuple[str, ...] = LAYERS,
@@ -60,7 +73,9 @@ class JailClient:
         self.layers = layers
         self.outputs = outputs or Outputs(limits.output_bytes)
         self._files = files
-        self._reply_limit = limits.reply_bytes
+        self._limits = limits
+        self._has_packages, self._imports = packages is not None, imports
+        self._memory: MemoryWatch | None = None
         self._exclude_cpu_wait = exclude_cpu_wait
         self._open, self._ready = True, False
         self._stopwatch: Stopwatch | None = None
@@ -93,24 +108,50 @@ class JailClient:
     def ready(self) -> None:
         """Wait until the process has isolated itself.
 
-        Raises `NotStarted` if the process did not start, and `NotIsolated` if an isolation layer
-        failed.
+        Raises `NotStarted` if the process did not start, which includes `ImportFailed`, and
+        `NotIsolated` if an isolation layer failed.
         """
         if self._ready:
             return
         try:
-            channel = self._connect(
-                Stopwatch(self.process.find(), exclude_cpu_wait=self._exclude_cpu_wait)
-            )
+            number = self.process.find()
+            memory = MemoryWatch(number, self._limits, has_packages=self._has_packages)
+            self._memory = memory
+            channel = self._connect(Stopwatch(number, exclude_cpu_wait=self._exclude_cpu_wait))
+            _expect(channel.wait(BOOT_SECONDS), "isolated")
+            self.process.inspect()
+            if self._imports:
+                before = memory.read()
+                self._import_packages()
+                memory.exempt_growth_since(before)
             files = {name: base64.b64encode(data).decode() for name, data in self._files.items()}
-            channel.send(files)
-            greeting = channel.wait(BOOT_SECONDS)
+            channel.send({"files": files, "rlimits": memory.rlimits()})
+            _expect(channel.wait(self.seconds + BOOT_SECONDS), "ready")
+        except ImportFailed:
+            self.close()
+            raise
         except (NotStarted, TooSlow, Stalled, Closed, BadFrame) as error:
             raise NotStarted(self.close_and_get_stderr()) from error
-        if greeting != "ready":
-            raise NotIsolated(greeting["unavailable"])
-        self.process.inspect()
         self._ready = True
+
+    def _import_packages(self) -> None:
+        end = self.seconds + self._limits.import_seconds
+        for module in self._imports:
+            try:
+                self._channel.send({"import": module})
+                if self._channel.wait(end) is not True:
+                    raise ImportFailed(module)
+            except Closed as error:
+                if self.process.exit_code() == -signal.SIGKILL:  # The machine is out of memory.
+                    raise
+                raise ImportFailed(module) from error
+            except (TooSlow, BadFrame, TooFull) as error:
+                raise ImportFailed(module) from error
+
+    def _watch(self) -> None:
+        if self._ready and self._memory is not None and "limits" in self.layers:
+            self._memory.check()
+        self.process.watch()
 
     def _connect(self, stopwatch: Stopwatch) -> Channel:
         stdout, stderr = self.process.popen.stdout, self.process.popen.stderr
@@ -128,8 +169,8 @@ class JailClient:
             requests=self._to_process,
             replies=self._from_process,
             outputs=outputs,
-            reply_limit=self._reply_limit,
-            watch=self.process.watch,
+            reply_limit=self._limits.reply_bytes,
+            watch=self._watch,
             stopwatch=stopwatch,
             wall_cap=self._wall_cap,
         )
@@ -140,6 +181,15 @@ class JailClient:
         self.close()
         return self.stderr.text()[-_STDERR_TAIL_LENGTH:] or "no reason given"
 
+    def last_stderr(self) -> str:
+        """Return what the process wrote to standard error just before it exited."""
+        self._channel.read_remaining_output()
+        return self.outputs.stderr.part.text()[-_LAST_ERROR_LENGTH:]
+
+    @property
+    def memory_was_nearly_full(self) -> bool:
+        return self._memory is not None and self._memory.was_nearly_full
+
     @property
     def seconds(self) -> float:
         """The seconds that the current or most recent request has taken."""
@@ -149,8 +199,8 @@ class JailClient:
         """Resume the process, send a request and return `(reply, seconds taken)`.
 
         The process is paused again afterwards, so that it cannot compute during another process's
-        time. Raises `TooSlow`, `Stalled`, `Closed`, `BadFrame` or `TooFull`, or an exception from
-        `ready`.
+        time. Raises `TooSlow`, `Stalled`, `Closed`, `BadFrame`, `TooFull` or `TooMuchMemory`, or an
+        exception from `ready`.
         """
         self.ready()
         self.process.signal(signal.SIGCONT)
@@ -170,3 +220,10 @@ class JailClient:
         self._channel.close()
         if self._stopwatch is not None:
             self._stopwatch.close()
+        if self._memory is not None:
+            self._memory.close()
+
+
+def _expect(message: Any, expected: str) -> None:
+    if message != expected:
+        raise NotIsolated(message["unavailable"])

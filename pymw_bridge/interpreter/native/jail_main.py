@@ -24,7 +24,7 @@ from typing import Any
 
 from pymw_bridge.interpreter.native.frames import pack, read_frame, write_all
 from pymw_bridge.interpreter.native.limits import ProcessLimits
-from pymw_bridge.interpreter.native.lockdown import JailError, Lockdown, enter
+from pymw_bridge.interpreter.native.lockdown import JailError, Lockdown, enter, finish
 
 
 def main() -> None:
@@ -36,7 +36,11 @@ def main() -> None:
         answer = program.prepare(lockdown.folder, lambda text: write_all(notes, text.encode()))
         _reset_environment(lockdown.packages)
         enter(lockdown)
-        _write_files(read_frame(requests))
+        write_all(replies, pack("isolated"))
+        while "import" in (message := read_frame(requests)):
+            write_all(replies, pack(_import(message["import"])))
+        finish(lockdown, message["rlimits"])
+        _write_files(message.pop("files"))
     except (JailError, OSError) as error:
         write_all(replies, pack({"unavailable": str(error)}))
         os._exit(1)
@@ -55,6 +59,20 @@ def _reset_environment(packages: str | None) -> None:
         stream.reconfigure(line_buffering=True, errors="backslashreplace")  # type: ignore[union-attr]
 
 
+def _import(module: str) -> bool:
+    """Return False if the import failed, because the package may then be half initialised.
+
+    A name that is not a module is no failure, since `from a import b` can also mean a function.
+    """
+    try:
+        import_module(module)
+    except ModuleNotFoundError as error:
+        return f"{module}.".startswith(f"{error.name}.")
+    except BaseException:
+        return False
+    return True
+
+
 def _serve(
     answer: Callable[[Any], Any], out_of_memory: object, requests: int, replies: int
 ) -> None:
@@ -71,7 +89,7 @@ def _serve(
 
 
 def _write_files(files: dict[str, str]) -> None:
-    """Write the Base64-encoded files from the parent's first message to the working directory."""
+    """Write the Base64-encoded files from the parent to the working directory."""
     for name, content in files.items():
         folder = os.path.dirname(name)
         if folder:

@@ -11,7 +11,11 @@ MEGABYTE = 1_000_000
 
 @dataclass(frozen=True)
 class ProcessLimits:
-    """Resource limits of one jailed process, which also cannot start processes or threads."""
+    """Resource limits of one jailed process, which also cannot start processes or threads.
+
+    Packages that are imported before any untrusted code runs may take `package_memory` on top of
+    `memory`, and `import_seconds`. Later imports may map `library_bytes` of shared libraries.
+    """
 
     memory: int = 512 * MEGABYTE
     cpu_seconds: int = 2_000
@@ -23,10 +27,15 @@ class ProcessLimits:
     open_files: int = 32
     output_bytes: int = 64_000
     reply_bytes: int = 64_000
+    package_memory: int = 1_200 * MEGABYTE
+    library_bytes: int = 1_000 * MEGABYTE
+    import_seconds: int = 300
 
 
 SHARED = ("/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/share/zoneinfo", "/etc/ld.so.cache")
 DEVICES = ("/dev/null", "/dev/zero", "/dev/urandom", "/dev/random")
+CPU_INFO = "/proc/cpuinfo"
+"""Packages may read this. Without it, torch uses no vector instructions and prints errors."""
 
 
 def standard_folders() -> list[str]:

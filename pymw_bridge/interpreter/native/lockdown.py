@@ -3,6 +3,9 @@
 If namespaces were requested, bubblewrap has already hidden the rest of the machine. This module
 adds resource limits, an unprivileged user, Landlock and a seccomp filter. If any requested layer
 cannot be applied, no untrusted code runs.
+
+Installed packages are imported between `enter` and `finish`. They are isolated like untrusted code,
+except that the process can still lower its memory limits, which depend on what they take.
 """
 
 from __future__ import annotations
@@ -13,7 +16,7 @@ import platform
 import resource
 import signal
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -45,7 +48,7 @@ class Lockdown:
 
 
 def enter(lockdown: Lockdown) -> None:
-    """Apply all requested isolation layers to the current process, or raise `JailError`."""
+    """Apply the requested isolation layers, or raise `JailError`. `finish` must follow."""
     if "namespaces" in lockdown.layers and os.getpid() != 1:
         raise JailError("the process is not in its own PID namespace")
     try:
@@ -54,10 +57,18 @@ def enter(lockdown: Lockdown) -> None:
         raise JailError(f"{error.strerror or error}") from error
 
 
+def finish(lockdown: Lockdown, memory_rlimits: Mapping[str, int]) -> None:
+    """Apply the final memory limits, and forbid the system calls that only the set-up needs."""
+    if "limits" in lockdown.layers:
+        _set_rlimits(memory_rlimits)
+    if "seccomp" in lockdown.layers:
+        seccomp.restrict(syscalls.program(platform.machine()))
+
+
 def _enter(lockdown: Lockdown) -> None:
     ruleset = _ruleset(lockdown) if "landlock" in lockdown.layers else None
     if "limits" in lockdown.layers:
-        _set_rlimits(lockdown.limits)
+        _set_rlimits(_first_rlimits(lockdown))
     if lockdown.user is not None:
         if "namespaces" not in lockdown.layers:
             _import_via_descriptors(filter(None, [*limits.standard_folders(), lockdown.packages]))
@@ -69,7 +80,7 @@ def _enter(lockdown: Lockdown) -> None:
     if ruleset is not None:
         landlock.restrict(ruleset)
     if "seccomp" in lockdown.layers:
-        seccomp.restrict(syscalls.program(platform.machine()))
+        seccomp.restrict(syscalls.program(platform.machine(), setting_up=True))
 
 
 def _ruleset(lockdown: Lockdown) -> int:
@@ -80,23 +91,31 @@ def _ruleset(lockdown: Lockdown) -> int:
 
 def _allowed(lockdown: Lockdown) -> Iterator[landlock.Allowed]:
     yield landlock.Allowed(lockdown.folder, landlock.PRIVATE)
-    readable = (*limits.standard_folders(), *limits.SHARED, *filter(None, [lockdown.packages]))
-    for path in readable:
+    for_packages = (lockdown.packages, limits.CPU_INFO) if lockdown.packages else ()
+    for path in (*limits.standard_folders(), *limits.SHARED, *for_packages):
         yield landlock.Allowed(path, landlock.READ)
     for path in limits.DEVICES:
-        yield landlock.Allowed(path, landlock.READ | landlock.WRITE_FILE)
+        # Mapping a writable /dev/zero would create shared memory; see `syscalls._mapping_rules`.
+        write = 0 if path == "/dev/zero" else landlock.WRITE_FILE
+        yield landlock.Allowed(path, landlock.READ | write)
 
 
-def _set_rlimits(limits: ProcessLimits) -> None:
+def _first_rlimits(lockdown: Lockdown) -> dict[str, int]:
+    limits = lockdown.limits
+    memory = {"RLIMIT_DATA": limits.memory + limits.package_memory} if lockdown.packages else {}
+    return {
+        **memory,
+        "RLIMIT_CPU": limits.cpu_seconds + (limits.import_seconds if lockdown.packages else 0),
+        "RLIMIT_FSIZE": limits.file_bytes,
+        "RLIMIT_NOFILE": limits.open_files,
+        "RLIMIT_NPROC": 0,
+        "RLIMIT_CORE": 0,
+    }
+
+
+def _set_rlimits(values: Mapping[str, int]) -> None:
     """Lower this process's resource limits. Hard limits that are already lower are kept."""
-    for name, value in (
-        ("RLIMIT_AS", limits.memory),
-        ("RLIMIT_CPU", limits.cpu_seconds),
-        ("RLIMIT_FSIZE", limits.file_bytes),
-        ("RLIMIT_NOFILE", limits.open_files),
-        ("RLIMIT_NPROC", 0),
-        ("RLIMIT_CORE", 0),
-    ):
+    for name, value in values.items():
         try:
             kind = getattr(resource, name)
             _, hard = resource.getrlimit(kind)

@@ -45,6 +45,16 @@ _ENVIRONMENT = {
     "OMP_NUM_THREADS": "1",
     "MKL_NUM_THREADS": "1",
 }
+_PACKAGE_ENVIRONMENT = {
+    # Code that asks for more threads, as with `n_jobs=-1`, then runs on one instead of failing.
+    "OMP_THREAD_LIMIT": "1",
+    "JOBLIB_MULTIPROCESSING": "0",
+    # Keras's default backend, TensorFlow, needs threads.
+    "KERAS_BACKEND": "torch",
+    # The jail has no /etc/passwd in which `getpass.getuser` could look up the name.
+    "USER": "agent",
+}
+_FOLDER_CHECK_SECONDS = 0.5
 
 
 class NotStarted(Exception):
@@ -110,23 +120,31 @@ class JailedProcess:
             folder_entries=limits.folder_entries + len(names),
         )
         self._handle = self._mounted = -1
+        self._folder_checked = monotonic()
         self.folder = None if "namespaces" in layers else workdir.make()
         self._info, info = os.pipe()
+        cpu_info = None
         try:
-            self.popen = self._start(pipes, info)
+            if packages is not None and self.folder is None:
+                cpu_info = bubblewrap.open_cpu_info()
+            self.popen = self._start(pipes, info, cpu_info)
         except BaseException:
             self._release()
             raise
         finally:
             os.close(info)
+            if cpu_info is not None:
+                os.close(cpu_info)
         self.number = self.popen.pid
 
-    def _start(self, pipes: tuple[int, int, int], info: int) -> subprocess.Popen[bytes]:
+    def _start(
+        self, pipes: tuple[int, int, int], info: int, cpu_info: int | None
+    ) -> subprocess.Popen[bytes]:
         home = str(self.folder or bubblewrap.HOME)
         user = FIRST_USER + secrets.randbelow(USERS) if self._switches_user() else None
         if self.folder is None:
             mounts = bubblewrap.Mounts(
-                self._program.roots, self._packages, self._allowed.folder_bytes
+                self._program.roots, self._packages, self._allowed.folder_bytes, cpu_info
             )
             python = bubblewrap.command(mounts, info)
             programs, packages, parent = bubblewrap.PROGRAMS, bubblewrap.PACKAGES, 0
@@ -146,6 +164,8 @@ class JailedProcess:
             self._program.module,
             programs,
         ]
+        environment = {**_ENVIRONMENT, **(_PACKAGE_ENVIRONMENT if self._packages else {})}
+        for_bubblewrap = [info] if cpu_info is None else [info, cpu_info]
         return subprocess.Popen(  # noqa: S603 - our own program and arguments
             [*python, *_OPTIONS, *arguments, notes],
             stdin=subprocess.DEVNULL,
@@ -153,8 +173,8 @@ class JailedProcess:
             stderr=subprocess.PIPE,
             bufsize=0,
             cwd=self.folder or "/",
-            env={**bubblewrap.environment(), **_ENVIRONMENT, "HOME": home, "TMPDIR": home},
-            pass_fds=(*pipes, info) if self.folder is None else pipes,
+            env={**bubblewrap.environment(), **environment, "HOME": home, "TMPDIR": home},
+            pass_fds=(*pipes, *for_bubblewrap) if self.folder is None else pipes,
             start_new_session=True,
         )
 
@@ -216,6 +236,9 @@ class JailedProcess:
 
     def watch(self) -> None:
         """Raise `TooFull` if the process's working directory exceeds its limits."""
+        if monotonic() - self._folder_checked < _FOLDER_CHECK_SECONDS:
+            return
+        self._folder_checked = monotonic()
         if self.folder is not None:
             full = workdir.too_full(self.folder, self._allowed)
         # The tmpfs limits the bytes, but not the memory used by directory entries.

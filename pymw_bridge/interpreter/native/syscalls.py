@@ -71,7 +71,6 @@ ALLOWED: dict[str, tuple[int | None, int | None]] = {
     "madvise": (28, 233),
     "mkdir": (83, None),
     "mkdirat": (258, 34),
-    "mmap": (9, 222),
     "mprotect": (10, 226),
     "mremap": (25, 216),
     "msync": (26, 227),
@@ -136,14 +135,21 @@ _COMMANDS: dict[str, tuple[tuple[int, int], tuple[int, ...]]] = {
 }
 _EXIT_CALLS: dict[str, tuple[int, int]] = {"exit": (60, 93), "exit_group": (231, 94)}
 _SIGNAL_BIT = 0x80
+_MAPPING_CALLS: dict[str, tuple[int, int]] = {"mmap": (9, 222)}
+_MAP_SHARED, _MAP_ANONYMOUS = 0x1, 0x20
+_SET_UP_CALLS: dict[str, tuple[int, int]] = {"prctl": (157, 167), "prlimit64": (302, 261)}
 
 
-def program(machine: str) -> bytes:
-    """Return the seccomp filter for this architecture as BPF code, eight bytes per instruction."""
+def program(machine: str, *, setting_up: bool = False) -> bytes:
+    """Return the seccomp filter for this architecture as BPF code, eight bytes per instruction.
+
+    With `setting_up`, the process can still lower its limits and install the final filter.
+    """
     column = seccomp.MACHINES.index(machine)
-    known = (numbers[column] for numbers in ALLOWED.values())
+    calls = {**ALLOWED, **_SET_UP_CALLS} if setting_up else ALLOWED
+    known = (numbers[column] for numbers in calls.values())
     numbers = sorted(number for number in known if number is not None)
-    special = _command_rules(column) + _exit_rules(column)
+    special = _command_rules(column) + _exit_rules(column) + _mapping_rules(column)
     body = [
         # On a match, jump to the final ALLOW, over the remaining numbers, the special calls and the
         # rejection.
@@ -192,3 +198,18 @@ def _exit_rules(column: int) -> list[bytes]:
             step(seccomp.RETURN, seccomp.ALLOW),
         ]
     return steps
+
+
+def _mapping_rules(column: int) -> list[bytes]:
+    """Return BPF instructions that refuse anonymous shared mappings.
+
+    Such memory stays allocated as long as one page of it is mapped, so no limit would count it.
+    """
+    return [
+        step(seccomp.JUMP_IF_EQUAL, _MAPPING_CALLS["mmap"][column], 0, 5),
+        step(seccomp.LOAD, seccomp.argument(3)),
+        step(seccomp.JUMP_IF_ANY_BIT, _MAP_SHARED, 0, 2),
+        step(seccomp.JUMP_IF_ANY_BIT, _MAP_ANONYMOUS, 0, 1),
+        step(seccomp.RETURN, seccomp.REFUSE),
+        step(seccomp.RETURN, seccomp.ALLOW),
+    ]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import mmap
 import re
 import struct
 from functools import cache
@@ -18,7 +19,8 @@ HEADERS = {
     "aarch64": Path("/usr/include/asm-generic/unistd.h"),
 }
 COMMANDS = {name: numbers for name, (numbers, _) in syscalls._COMMANDS.items()}
-TABLE = {**syscalls.ALLOWED, **COMMANDS, **syscalls._EXIT_CALLS}
+SPECIAL = {**COMMANDS, **syscalls._EXIT_CALLS, **syscalls._MAPPING_CALLS}
+TABLE = {**syscalls.ALLOWED, **SPECIAL, **syscalls._SET_UP_CALLS}
 ALLOWED, REFUSED = seccomp.ALLOW, seccomp.REFUSE
 
 
@@ -65,7 +67,7 @@ def test_system_call_numbers_match_the_kernel_headers(machine):
 def test_exactly_the_listed_calls_are_allowed(machine):
     column = seccomp.MACHINES.index(machine)
     listed = {numbers[column] for numbers in syscalls.ALLOWED.values()} - {None}
-    special = {numbers[column] for numbers in (*COMMANDS.values(), *syscalls._EXIT_CALLS.values())}
+    special = {numbers[column] for numbers in SPECIAL.values()}
     for number in {*range(600), 0x40000000, 0x40000001, 2**32 - 1} - special:
         expected = ALLOWED if number in listed else REFUSED
         assert run(machine, number) == expected, number
@@ -87,6 +89,14 @@ def test_an_exit_code_that_looks_like_a_signal_is_rejected(machine):
         for code in range(512):
             expected = REFUSED if code & 0xFF >= 128 else ALLOWED
             assert run(machine, numbers[column], code) == expected
+
+
+@pytest.mark.parametrize("machine", seccomp.MACHINES)
+def test_only_mappings_that_are_both_shared_and_anonymous_are_refused(machine):
+    number = syscalls._MAPPING_CALLS["mmap"][seccomp.MACHINES.index(machine)]
+    for flags in range(512):
+        expected = REFUSED if flags & mmap.MAP_SHARED and flags & mmap.MAP_ANONYMOUS else ALLOWED
+        assert run(machine, number, 0, 4096, 3, flags) == expected
 
 
 def test_calls_of_another_architecture_are_refused():
