@@ -12,6 +12,7 @@ from pacman_engine.rules import MODERN, Rules
 from pacman_engine.state import State
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.library import Library
+from pacman_engine.teams.limits import Resource, ResourceLimits
 
 MAX_VARIABLES = 8
 MAX_VARIABLE_NAME, MAX_VARIABLE_VALUE = 60, 100  # characters
@@ -82,6 +83,8 @@ class TeamFault(Exception):
     - `python` is the Python version that ran the team, or None if the team ran in the WebAssembly
       sandbox.
     - `rules` and `library` are those of the match.
+    - `limits` are those of the backend, or None if it has none.
+    - `exhausted` is the resource for which the backend ended the team, if it knows.
     """
 
     def __init__(
@@ -108,6 +111,8 @@ class TeamFault(Exception):
         self.python: tuple[int, int] | None = None
         self.rules: Rules = MODERN
         self.library: Library | None = None
+        self.limits: ResourceLimits | None = None
+        self.exhausted: Resource | None = None
 
     @property
     def library_modules(self) -> list[str]:

@@ -1,9 +1,11 @@
-"""The time limits that apply to a team's agents during a match."""
+"""The limits on time and other resources that apply to a team's agents during a match."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, fields
+from enum import Enum, auto
+from typing import NamedTuple
 
 MAX_SECONDS = 36_000.0
 
@@ -56,3 +58,22 @@ class TimeLimits:
         if unknown:
             raise ValueError(f"Unknown limit: {', '.join(sorted(map(str, unknown)))}.")
         return cls(**document)  # type: ignore[arg-type]
+
+
+class Resource(Enum):
+    MEMORY = auto()
+    THREADS = auto()
+    FILES = auto()
+    OPEN_FILES = auto()
+
+
+class ResourceLimits(NamedTuple):
+    """A backend's limits as hints show them. `memory` and `written` include their unit."""
+
+    memory: str
+    written: str
+    files: int
+    open_files: int
+    depth: int | None = None
+    recursion: int | None = None
+    is_native: bool = False

@@ -8,3 +8,5 @@ COMMON_PACKAGES = frozenset(
     | {"torch", "torchvision", "tensorflow", "keras", "jax", "xgboost", "lightgbm", "gym"}
     | {"gymnasium", "cv2", "PIL", "matplotlib", "statsmodels", "cython"}
 )
+NEED_THREADS = frozenset({"tensorflow", "tf_keras", "jax", "jaxlib"})
+"""Packages that crash without threads, whatever their settings. No isolated backend offers them."""

@@ -81,6 +81,7 @@ class HintCode(StrEnum):
     # Imports
     MISSING_MODULE = "missing-module"
     MISSING_NUMPY = "missing-numpy"
+    UNSUPPORTED_PACKAGE = "unsupported-package"
     MISSING_NAME = "missing-name"
     STANDARD_LIBRARY_NAME = "standard-library-name"
     RELATIVE_IMPORT = "relative-import"
@@ -88,6 +89,7 @@ class HintCode(StrEnum):
     # Data files
     FILE_NOT_FOUND = "file-not-found"
     FILE_NOT_ALLOWED = "file-not-allowed"
+    FILE_LIMIT = "file-limit"
     FILES_NOT_SAVED = "files-not-saved"
     WINDOWS_PATH = "windows-path"
     GIT_LFS_POINTER = "git-lfs-pointer"

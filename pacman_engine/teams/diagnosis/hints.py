@@ -10,6 +10,7 @@ from pacman_engine.teams.diagnosis.error_hints import BREAKPOINT, DAMAGED_PICKLE
 from pacman_engine.teams.diagnosis.game_hints import readings_hint, sight_hint
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode, format_hint
 from pacman_engine.teams.diagnosis.illegal_action import action_hint
+from pacman_engine.teams.diagnosis.limit_hints import LESS_DATA, limit_hint, with_limit
 from pacman_engine.teams.diagnosis.missing_modules import missing_hint
 from pacman_engine.teams.diagnosis.newer_python import newer_python_hint
 from pacman_engine.teams.diagnosis.other_frameworks import other_framework_hint
@@ -46,11 +47,7 @@ _BY_KIND = {
         "Spend less time on each move. Besides the limit for a single move, there is a limit on "
         "the total time that an agent can use in a match.",
     ),
-    FaultKind.MEMORY: Hint(
-        HintCode.OUT_OF_MEMORY,
-        "Store less data. The usual causes are saving every game state, a cache without a size "
-        "limit, and a list or string that keeps growing.",
-    ),
+    FaultKind.MEMORY: LESS_DATA,
     FaultKind.EXIT: Hint(
         HintCode.PROCESS_EXITED,
         "An agent must not end its own process. Look for a call to os._exit, or for infinite "
@@ -108,7 +105,7 @@ def hint_for(fault: TeamFault) -> str:
     """Return the advice for a fault, ending with its hint code, or "" if there is none."""
     for rule in _RULES:
         if hint := rule(fault):
-            return format_hint(hint)
+            return format_hint(with_limit(hint, fault))
     return ""
 
 
@@ -222,6 +219,6 @@ def _by_kind(fault: TeamFault) -> Hint | None:
 _RULES = (
     *(action_hint, _debugger, other_framework_hint, newer_python_hint, pasted_hint),
     *(_mixed_indentation, removed_hint, python2_hint, _memory, _pickle_hint, missing_hint),
-    *(_parameters, readings_hint, sight_hint, error_hint, _stdlib_name_clash, _missing_name),
-    *(_by_time, _by_kind),
+    *(limit_hint, _parameters, readings_hint, sight_hint, error_hint, _stdlib_name_clash),
+    *(_missing_name, _by_time, _by_kind),
 )

@@ -6,7 +6,7 @@ import sys
 from collections.abc import Iterable
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
-from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
+from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES, NEED_THREADS
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
 from pacman_engine.teams.diagnosis.python2 import renamed_module_advice
 from pacman_engine.teams.interface import MissingModule, TeamFault
@@ -25,6 +25,16 @@ _TRAINING_ONLY = (
     "uses it. Save trained weights and tables in files that json or numpy can read. You can also "
     "ask your instructor whether your course runs native tournaments, which can have more "
     "packages."
+)
+_NOT_INSTALLED = (
+    "It is not among the packages that are installed for native matches. On a site, ask your "
+    "instructor. On your own computer, set NATIVE_PACKAGES to the folder that contains it."
+)
+_NEEDS_THREADS = (
+    "This package is not supported, even in native tournaments, because it needs threads, which "
+    "agents cannot start. Save your weights as numpy arrays. If your course's native tournaments "
+    "have torch and Keras, `import keras` also works, and loads your .keras file without "
+    "TensorFlow."
 )
 _NUMPY = (
     "This runtime image was built without numpy. To add numpy on your own computer, run "
@@ -70,12 +80,23 @@ def missing_hint(fault: TeamFault) -> Hint | None:
     advice: dict[str, list[str]] = {}
     library = fault.library_modules
     for each in found:
-        text = _library_advice(each["module"], fault) or _advice(each["module"], library)
-        advice.setdefault(text, []).append(each["module"])
+        module = each["module"]
+        text = _native_advice(module, fault) or _library_advice(module, fault)
+        advice.setdefault(text or _advice(module, library), []).append(module)
     for text, modules in advice.items():
         sentences.append(text if len(advice) == 1 else f"For {_join_with_and(modules)}: {text}")
+    if _NEEDS_THREADS in advice:
+        return Hint(HintCode.UNSUPPORTED_PACKAGE, " ".join(sentences))
     code = HintCode.MISSING_NUMPY if _NUMPY in advice else HintCode.MISSING_MODULE
     return Hint(code, " ".join([*sentences, _AVAILABLE, *_library_note(library)]))
+
+
+def _native_advice(module: str, fault: TeamFault) -> str:
+    if fault.limits is None:  # The agent runs in the student's own Python.
+        return ""
+    if module.partition(".")[0] in NEED_THREADS:
+        return _NEEDS_THREADS
+    return _NOT_INSTALLED if fault.limits.is_native and module in COMMON_PACKAGES else ""
 
 
 def _library_advice(module: str, fault: TeamFault) -> str:

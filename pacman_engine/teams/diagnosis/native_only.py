@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 import sys
+from collections.abc import Iterable
 from importlib.machinery import PathFinder
 
-from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
+from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES, NEED_THREADS
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.loader.team_folders import INSTALLED
@@ -22,7 +23,7 @@ def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
 
     - `fault` is a `ModuleNotFoundError`.
     - Every missing package is in the standard library, installed on this machine, or in
-      `COMMON_PACKAGES`.
+      `COMMON_PACKAGES`, and none is in `NEED_THREADS`.
     - No missing package has the name of a Python file or folder in `archive`, or of a module
       in the course's library.
     """
@@ -36,7 +37,7 @@ def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
 
 
 def _exists_natively(name: str, archive: TeamArchive) -> bool:
-    if not name.isidentifier() or _is_own(name, archive):
+    if not name.isidentifier() or name in NEED_THREADS or is_own(name, archive.files):
         return False
     return name in COMMON_PACKAGES or name in sys.stdlib_module_names or _is_installed(name)
 
@@ -69,8 +70,8 @@ def may_use(archive: TeamArchive, package: str, library: Library | None = None) 
     return any(package.encode() in data or b"\0" in data for data in files)
 
 
-def _is_own(name: str, archive: TeamArchive) -> bool:
-    paths = [f"/{path}" for path in archive.files]
+def is_own(name: str, files: Iterable[str]) -> bool:
+    paths = [f"/{path}" for path in files]
     return any(f"/{name}/" in path or path.endswith(f"/{name}.py") for path in paths)
 
 

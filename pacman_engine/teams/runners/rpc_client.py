@@ -25,6 +25,7 @@ from pacman_engine.teams.interface import (
     TeamSetup,
     Variable,
 )
+from pacman_engine.teams.limits import ResourceLimits
 from pacman_engine.teams.runners.output import OutputByCall
 from pacman_engine.teams.runners.wire import observation_message, state_message
 
@@ -170,6 +171,7 @@ class RpcTeam(ABC):
     """
 
     _python: tuple[int, int] | None = sys.version_info[:2]
+    _limits: ResourceLimits | None = None
 
     def __init__(
         self, setup: TeamSetup, main: str, files: Mapping[str, bytes] | None = None
@@ -260,6 +262,7 @@ class RpcTeam(ABC):
         if fault is not None:
             fault.files, fault.main, fault.python = self._files, self._main, self._python
             fault.rules, fault.library = self._setup.rules, self._setup.library
+            fault.limits = self._limits
             for frame in fault.traceback:
                 if frame["file"] in self.files and frame["file"] not in self._files:
                     frame["own"] = False  # the student cannot change the library

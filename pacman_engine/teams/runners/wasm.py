@@ -16,6 +16,7 @@ from pacman_engine.runtime.versions import VERSIONS, version_of
 from pacman_engine.state import DIRECTIONS
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
+from pacman_engine.teams.limits import ResourceLimits
 from pacman_engine.teams.runners.rpc_client import (
     KIND_OF_CALL,
     RpcTeam,
@@ -67,6 +68,7 @@ class WasmTeam(RpcTeam):
         if version is None:
             raise _incompatible_image(image)
         self._version = version
+        self._limits = sandbox_limits(version.memory)
         guest = Guest(
             image,
             seed=f"guest:{self._setup.random_key}".encode(),
@@ -137,7 +139,9 @@ class WasmTeam(RpcTeam):
         try:
             reply = self._guest.call(request, round(seconds * FUEL_PER_SECOND))
         except Interrupted as error:
-            raise self._fault(call, error, seconds) from error
+            fault = self._fault(call, error, seconds)
+            fault.limits = self._limits
+            raise fault from error
         except InterpreterError as error:
             raise HostFault(f"The sandbox failed while running a team: {error}") from error
         return reply, (self._guest.fuel - before) / FUEL_PER_SECOND
@@ -154,6 +158,13 @@ class WasmTeam(RpcTeam):
 
     def close(self) -> None:
         self._guest.close()
+
+
+def sandbox_limits(memory: int) -> ResourceLimits:
+    """Repeat the limits in `pymw_bridge.interpreter.guest`, which only a guest can import."""
+    return ResourceLimits(
+        f"{memory >> 20} MiB", "16 MB", files=5_000, depth=60, open_files=64, recursion=50_000
+    )
 
 
 def _parsed(call: str, reply: str, seconds: float) -> Any:

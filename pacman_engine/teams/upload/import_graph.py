@@ -45,7 +45,7 @@ def imported_files(files: Mapping[str, bytes], main: str) -> list[str]:
     found, waiting = {main: None}, deque([main])
     while waiting:
         importer = waiting.popleft()
-        for module in _requested_modules(source_text(files[importer])):
+        for module in requested_modules(source_text(files[importer])):
             for path in modules.find(module, importer):
                 if path not in found:
                     found[path] = None
@@ -73,7 +73,7 @@ def imported_modules(text: str) -> Iterator[str]:
                 yield f"{source}.{words[0]}".strip(".*")
 
 
-def _requested_modules(text: str) -> Iterator[str]:
+def requested_modules(text: str) -> Iterator[str]:
     """Yield each imported module and its parent packages, as paths without `.py`."""
     names = list(imported_modules(text))
     if _LOADS_BY_NAME.search(text):

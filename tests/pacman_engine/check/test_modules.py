@@ -8,7 +8,7 @@ from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.diagnosis.native_only import native_modules
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, MissingModule, TeamFault
-from tests.pacman_engine.teams.conftest import archive_of
+from tests.pacman_engine.teams.conftest import archive_of, assert_hint
 
 from .check_helpers import SLOW_AND_GOOD, checked, states
 
@@ -32,6 +32,7 @@ def lacks(*modules, error="ModuleNotFoundError"):
         (lacks("scipy", "numpy"), ["scipy", "numpy"]),
         (lacks("scipy", "nunpy"), []),
         (lacks("nunpy"), []),
+        (lacks("scipy", "tensorflow"), []),
         (lacks("helper"), []),
         (lacks("numpy", error="ImportError"), []),
         (lacks("../../etc"), []),
@@ -62,6 +63,14 @@ def test_a_team_that_needs_a_native_module_is_native_only(runtime_image):
     (warning,) = report["warnings"]
     assert "native" in warning
     assert "scipy" in warning
+
+
+@pytest.mark.parametrize("line", ["import tensorflow as x", "from jax import numpy as x"])
+def test_a_package_that_needs_threads_is_rejected_at_once_with_the_reason(runtime_image, line):
+    report, _ = checked(archive_of(f"{line}\nx.e\n{SLOW_AND_GOOD}"), "wasm", native=True)
+    assert (report["verdict"], report["backend"]) == ("rejected", "wasm")
+    assert (report["native_only"], report["warnings"]) == (False, [])
+    assert_hint(report["fault"]["hint"], "unsupported-package threads")
 
 
 def test_a_team_that_lacks_only_numpy_is_not_sent_to_native_tournaments(runtime_image):

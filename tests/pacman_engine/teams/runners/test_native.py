@@ -15,7 +15,7 @@ from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener, require_backend
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault
-from pacman_engine.teams.runners import native
+from pacman_engine.teams.runners import native_packages
 from pacman_engine.teams.runners.native import JailedTeam
 from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge.interpreter.native import bubblewrap, landlock, seccomp
@@ -313,7 +313,7 @@ def test_packages_that_the_operator_installed_can_be_imported(play, monkeypatch,
     (tmp_path / "fastmath").mkdir()
     (tmp_path / "fastmath" / "__init__.py").write_text("word = 'North'")
     (tmp_path / "random.py").write_text("1 / 0")  # the standard library takes precedence
-    monkeypatch.setenv(native.PACKAGES, str(tmp_path))
+    monkeypatch.setenv(native_packages.PACKAGES, str(tmp_path))
     tmp_path.chmod(0o755)
     body = """
     import fastmath, random
@@ -327,7 +327,7 @@ def test_packages_that_the_operator_installed_can_be_imported(play, monkeypatch,
 
 
 def test_a_missing_packages_folder_is_reported(monkeypatch, tmp_path):
-    monkeypatch.setenv(native.PACKAGES, str(tmp_path / "gone"))
+    monkeypatch.setenv(native_packages.PACKAGES, str(tmp_path / "gone"))
     with pytest.raises(BackendUnavailable, match=r"NATIVE_PACKAGES.*gone"):
         require_backend("native")
 
