@@ -319,6 +319,18 @@ def test_a_trusted_server_checks_a_native_only_agent_natively(
         assert "can play only in native tournaments" in client_of(bob).get(path).text
 
 
+@pytest.mark.system
+def test_a_failed_native_check_does_not_claim_that_the_site_has_no_native_tournaments(
+    bob: User, bobs_team: Any, client_of: Any, settings: Any
+) -> None:
+    settings.NATIVE_TRUSTED = True
+    agent = upload_agent(bobs_team, bob, b"import curses.ascii\ncurses.typo\n" + SOURCE)
+    work.run(KIND, agent.check_row.pk)
+    agent.refresh_from_db()
+    assert (agent.state, agent.native_only) == ("rejected", True)
+    assert "this site does not offer" not in client_of(bob).get("/my-team/").text
+
+
 def test_a_slow_startup_is_shown_as_still_checking(
     agent: Agent, client_of: Any, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -16,7 +16,7 @@ from tournament.core.plurals import counted
 from tournament.domain.tournaments.master_lease import Outage
 from tournament.pipeline.submissions.checks import regenerate_gif
 from tournament.processes import doctor
-from tournament.processes.doctor import backups
+from tournament.processes.doctor import backups, native_packages
 from tournament.processes.doctor.lost_files import checks_without_gif, lost_files, regenerate
 from tournament.processes.doctor.prerequisites import missing_tools
 from tournament.web.stalls import outages, report
@@ -50,14 +50,16 @@ class Command(BaseCommand):
         if options["make_again"]:
             self._regenerate()
             return
+        packages = native_packages.trial()
         findings = [*checks.run_checks(databases=["default"]), *doctor.findings()]
+        findings += packages.findings
         findings = [finding for finding in findings if not finding.is_silenced()]
         for finding in findings:
             style = self.style.ERROR if finding.is_serious() else self.style.WARNING
             self.stdout.write(style(f"{finding.id}: {finding.msg}"))
             if finding.hint:
                 self.stdout.write(f"    {finding.hint}")
-        for line in sandbox_backends.status_report():
+        for line in [*sandbox_backends.status_report(), *packages.lines]:
             self.stdout.write(line)
         pending = pending_migrations()
         lost = {} if pending else lost_files()
