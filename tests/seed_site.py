@@ -3,7 +3,7 @@
     python -m tests.seed_site people
     python -m tests.seed_site teams (USER NAME TEAM)...
     python -m tests.seed_site upload USER TEAM
-    python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS]]
+    python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS [BACKEND]]]
     python -m tests.seed_site add-scheme NAME
     python -m tests.seed_site remove-scheme NAME
 
@@ -104,7 +104,9 @@ def archive(sample: str) -> bytes:
     return TeamArchive(files, "myTeam.py").to_zip()
 
 
-def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "1") -> None:
+def start(
+    name: str, length: str, computed_by: str = "deadline", rounds: str = "1", backend: str = ""
+) -> None:
     from pacman_engine.layout import layout_names
     from tournament.domain.accounts.models import User
     from tournament.domain.courses.models import FIRST
@@ -120,6 +122,7 @@ def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "
         computed_by=computed_by,
         rounds=int(rounds),
         course=FIRST,
+        **({"backend": backend} if backend else {}),
     )
     start_tournament(tournament=draft, actor=ada)
 
