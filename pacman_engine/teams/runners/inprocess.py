@@ -20,6 +20,7 @@ from pacman_engine.teams.interface import TeamSetup
 from pacman_engine.teams.runners.local_server import LocalServer
 from pacman_engine.teams.runners.process_state import ProcessState
 from pacman_engine.teams.runners.rpc_client import RpcTeam, timeout_fault
+from pacman_engine.teams.runners.text_files import AS_IN_SANDBOX
 from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest.streams import text_stream
 from pymw_bridge.interpreter.native import workdir
@@ -57,8 +58,12 @@ _open_teams = _OpenTeams()
 def _import_numpy_early(archive: TeamArchive, setup: TeamSetup) -> None:
     """Import numpy before a team that needs it is loaded, or its first match would be unseeded."""
     if "numpy.random" not in sys.modules and imports(archive, "numpy", setup.library):
-        with contextlib.suppress(Exception):  # the team's own import reports the error
-            import_module("numpy.random")
+        text = AS_IN_SANDBOX.install()  # `loadtxt` keeps the `open` that it finds now
+        try:
+            with contextlib.suppress(Exception):  # the team's own import reports the error
+                import_module("numpy.random")
+        finally:
+            text.install()
 
 
 class InProcessTeam(RpcTeam):

@@ -11,9 +11,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from types import ModuleType
 
+from pacman_engine.teams.runners.text_files import AS_IN_SANDBOX
+
 
 class ProcessState:
-    """The working directory, import path, import hooks and modules of one team in a shared process.
+    """The working directory, import path and hooks, modules and `open` of one team in a process.
 
     If both teams have identical files, they share one instance, so their helper modules are loaded
     only once. This matches the original Berkeley engine, which loads both teams from one folder.
@@ -28,6 +30,7 @@ class ProcessState:
         self._modules: dict[str, ModuleType] = {}
         self._import = builtins.__import__
         self._main = sys.modules["__main__"]
+        self._text = AS_IN_SANDBOX
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
@@ -39,9 +42,11 @@ class ProcessState:
         builtins.__import__ = self._import
         sys.modules.update(self._modules, __main__=self._main)
         known = len(sys.modules)
+        text = self._text.install()
         try:
             yield
         finally:
+            self._text = text.install()
             with contextlib.suppress(FileNotFoundError):
                 self._here = os.getcwd()
             os.chdir(outside)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import errno
 import io
 import os
@@ -10,6 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 from pymw_bridge.interpreter.guest.files import File, Folder, MemoryFiles, Sink, os_error, status_of
+from pymw_bridge.interpreter.guest.text_encoding import guess_encoding, is_guessed
 
 MAX_OPEN = 64
 _MODES = {"r": os.O_RDONLY, "w": os.O_WRONLY, "a": os.O_WRONLY, "x": os.O_WRONLY}
@@ -19,11 +19,6 @@ _FLAGS = {
     "a": os.O_CREAT | os.O_APPEND,
     "x": os.O_CREAT | os.O_EXCL,
 }
-_BYTE_ORDER_MARKS = (
-    (codecs.BOM_UTF8, "utf-8-sig"),
-    (codecs.BOM_UTF16_LE, "utf-16"),
-    (codecs.BOM_UTF16_BE, "utf-16"),
-)
 _ACCESS = os.O_RDONLY | os.O_WRONLY | os.O_RDWR
 
 
@@ -62,16 +57,7 @@ class OpenFile(io.RawIOBase):
         return status_of(self._file)
 
     def encoding(self) -> str:
-        """Guess the text encoding from a byte order mark, or else choose UTF-8 or Windows-1252."""
-        data = self._file.data
-        for mark, name in _BYTE_ORDER_MARKS:
-            if data.startswith(mark):
-                return name
-        try:
-            _ = data.isascii() or str(data, "utf-8")
-        except UnicodeDecodeError:
-            return "cp1252"
-        return "utf-8"
+        return guess_encoding(self._file.data)
 
     def _check_open(self) -> None:
         if self.closed:
@@ -213,7 +199,7 @@ class OpenFiles:
             return raw if buffering == 0 else _buffered(raw)
         if buffering == 0:
             raise ValueError("can't have unbuffered text I/O")
-        if encoding is errors is None and mode.strip("t") == "r":
+        if is_guessed(mode, encoding, errors):
             encoding = raw.encoding()
         text = io.TextIOWrapper(_buffered(raw), encoding, errors, newline, buffering == 1)
         text.mode = mode  # type: ignore[misc]

@@ -54,3 +54,37 @@ if len(self.observationHistory) == SMALL:  # later than the check looks
     raise ValueError("fix me")
 actions = [coursekit.last(actions)]""",
 )
+
+
+TEXT_FILES = {
+    f"{encoding}.txt": "Zoë\r\n".encode(encoding)
+    for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252")
+}
+USES_TEXT_FILES = r"""
+import gzip, io, os, pathlib, sys
+LINE, WRITTEN, new = "Zo\xeb\n", b"Zo\xc3\xab\n", pathlib.Path("new.txt")
+for name in ("utf-8.txt", "utf-8-sig.txt", "utf-16.txt", "cp1252.txt"):
+    with open(name) as file:
+        assert file.read() == LINE, name
+for opened in (
+    open("utf-8.txt", "r+"),
+    open("utf-8.txt", errors="replace"),
+    os.fdopen(os.open("utf-8.txt", os.O_RDONLY)),
+    io.TextIOWrapper(open("utf-8.txt", "rb")),
+    pathlib.Path("utf-8.txt").open(),
+):
+    with opened as file:
+        assert file.read() == LINE and isinstance(file, io.TextIOWrapper), file
+assert pathlib.Path("utf-8-sig.txt").read_text() == "\ufeff" + LINE
+with open("utf-8.txt", encoding="latin-1", newline="") as file:
+    assert file.read() == "Zo\xc3\xab\r\n"
+new.write_text(LINE)
+with open(new, "a") as file:
+    file.write(LINE)
+assert new.read_bytes() == 2 * WRITTEN
+with gzip.open(new, "wt") as file:
+    file.write(LINE)
+assert gzip.decompress(new.read_bytes()) == WRITTEN
+new.unlink()
+"""
+"""Code that fails unless text files behave as in the sandbox. It needs `TEXT_FILES`."""

@@ -1,0 +1,90 @@
+"""Text files that behave as in the sandbox, for teams that run in the user's own process.
+
+Python's UTF-8 mode would not do. It cannot be turned on in a running process, it does not guess
+encodings as the sandbox's `open` does, and Windows would still write CRLF.
+"""
+
+from __future__ import annotations
+
+import builtins
+import io
+import os
+import stat
+from abc import ABCMeta
+from typing import Any, NamedTuple
+
+from pymw_bridge.interpreter.guest.text_encoding import guess_encoding, is_guessed
+
+_open, _Wrapper = io.open, io.TextIOWrapper
+
+
+class TextFunctions(NamedTuple):
+    """The functions through which `pathlib`, `gzip` and all other modules open text."""
+
+    builtin_open: Any
+    io_open: Any
+    wrapper: Any
+
+    def install(self) -> TextFunctions:
+        """Return the functions that were installed before."""
+        previous = TextFunctions(builtins.open, io.open, io.TextIOWrapper)
+        builtins.open, io.open, io.TextIOWrapper = self  # type: ignore[misc]
+        return previous
+
+
+def _open_as_in_sandbox(
+    file: Any,
+    mode: str = "r",
+    buffering: int = -1,
+    encoding: str | None = None,
+    errors: str | None = None,
+    newline: str | None = None,
+    closefd: bool = True,
+    opener: Any = None,
+) -> Any:
+    if "b" in mode:
+        return _open(file, mode, buffering, encoding, errors, newline, closefd, opener)
+    newline = _newline(newline, is_readable="r" in mode or "+" in mode)
+    text: Any = _open(file, mode, buffering, _encoding(encoding), errors, newline, closefd, opener)
+    if is_guessed(mode, encoding, errors) and stat.S_ISREG(os.fstat(text.fileno()).st_mode):
+        raw = text.buffer.raw
+        position = raw.tell()  # not 0 for a descriptor that has been read from
+        raw.seek(0)
+        text.reconfigure(encoding=guess_encoding(raw.readall()))
+        raw.seek(position)
+    return text
+
+
+def _encoding(given: str | None) -> str:
+    return "utf-8" if given in (None, "locale") else str(given)
+
+
+def _newline(given: str | None, *, is_readable: bool) -> str | None:
+    """A file that is also read keeps the default, the only value that translates CRLF on input."""
+    return "\n" if given is None and not is_readable else given
+
+
+class _WrapperType(ABCMeta):
+    def __instancecheck__(cls, instance: object) -> bool:
+        """Count the files from `open`, and `sys.stdout`, which have the original class."""
+        return type.__instancecheck__(_Wrapper if cls is _SandboxWrapper else cls, instance)
+
+
+class _SandboxWrapper(io.TextIOWrapper, metaclass=_WrapperType):
+    def __init__(
+        self,
+        buffer: Any,
+        encoding: str | None = None,
+        errors: str | None = None,
+        newline: str | None = None,
+        line_buffering: bool = False,
+        write_through: bool = False,
+    ) -> None:
+        newline = _newline(newline, is_readable=buffer.readable())
+        super().__init__(
+            buffer, _encoding(encoding), errors, newline, line_buffering, write_through
+        )
+
+
+_unbound_open = staticmethod(_open_as_in_sandbox)  # Like `open`, it is no method of a class.
+AS_IN_SANDBOX = TextFunctions(_unbound_open, _unbound_open, _SandboxWrapper)
