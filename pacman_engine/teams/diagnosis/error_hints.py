@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from pacman_engine.teams.diagnosis.file_names import capitals_hint
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
 from pacman_engine.teams.interface import TeamFault
 
@@ -210,4 +211,5 @@ _BY_MESSAGE = (
 
 def error_hint(fault: TeamFault) -> Hint | None:
     """Return the hint for a well-known exception message, or None."""
-    return next((hint for pattern, hint in _BY_MESSAGE if re.search(pattern, fault.message)), None)
+    matching = (hint for pattern, hint in _BY_MESSAGE if re.search(pattern, fault.message))
+    return capitals_hint(fault) or next(matching, None)
