@@ -6,6 +6,8 @@ import sys
 from time import monotonic
 from typing import TextIO
 
+from pacman_engine.cli.terminal import is_terminal
+
 STARTING = "(starting the teams)"
 _DEFAULT_DELAY = 0.7
 _REDRAW_INTERVAL = 0.1
@@ -46,7 +48,7 @@ class Progress:
         if now - self._started_at < self._delay:
             return
         line = self._format(share, note)
-        if (self._log or sys.stderr).isatty():
+        if is_terminal(self._log or sys.stderr):
             if now - self._drawn_at >= min(_REDRAW_INTERVAL, self._delay):
                 self._drawn_at = now
                 self._width = max(self._width, len(line))

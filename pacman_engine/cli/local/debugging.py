@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TextIO
 
+from pacman_engine.cli.terminal import is_terminal
 from pacman_engine.teams.backends import Opener, opener
 from pacman_engine.teams.runners.debugger import (
     DebugSession,
@@ -61,7 +62,7 @@ def debuggable_opener(
 
 
 def _note(stream: TextIO, text: str) -> None:
-    print("\r" * stream.isatty() + text, file=stream, flush=True)  # overwrites a progress line
+    print("\r" * is_terminal(stream) + text, file=stream, flush=True)  # overwrites a progress line
 
 
 def _stop(session: DebugSession, /, *arguments: Any, **options: Any) -> None:

@@ -14,6 +14,7 @@ from time import monotonic, sleep
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.local.board_text import EXTRA_LINES, BoardText
 from pacman_engine.cli.shared_options import DEFAULT_FPS
+from pacman_engine.cli.terminal import is_terminal
 from pacman_engine.layout import Layout
 from pacman_engine.state import State
 
@@ -32,7 +33,7 @@ class Screen:
     def __init__(
         self, layout: Layout, names: tuple[str, str], length: int, fps: float | None = None
     ) -> None:
-        self._terminal = sys.stdout.isatty()
+        self._terminal = is_terminal(sys.stdout)
         self._animated = self._terminal and os.environ.get("TERM") != "dumb"
         columns = shutil.get_terminal_size().columns if self._terminal else _PLAIN_COLUMNS
         if self._animated:

@@ -14,6 +14,7 @@ from pacman_engine.cli.course_game import update_course
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.system_errors import describe_system_error, discard_output_if_closed
+from pacman_engine.cli.terminal import is_terminal
 from pacman_engine.client.connection import Connection
 from pacman_engine.client.course_settings import CourseSettings
 from pacman_engine.client.courses import Course, find_course
@@ -98,7 +99,7 @@ def say(text: str = "") -> None:
 
 
 def is_interactive() -> bool:
-    return sys.stdin is not None and sys.stdin.isatty()
+    return is_terminal(sys.stdin)
 
 
 def warn(text: str) -> None:

@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 import os
 import re
+import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
 from .teams import COURSE_TEAM
-from .terminal import engine, paste, result_of, run, save
+from .terminal import ENGINE, engine, paste, result_of, run, save
 
 GUIDE = (Path(__file__).parents[4] / "docs" / "getting-started.md").read_text("utf-8")
 (GUIDE_TEST,) = re.findall(r"```python\n(# test_myTeam.py.*?)```", GUIDE, flags=re.DOTALL)
@@ -35,6 +36,12 @@ def _with_team(_logged_in, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     engine("new", TEAM)
     save(f"{TEAM}/myTeam.py", FIXED)
+
+
+def test_login_ends_if_its_input_is_the_null_device():
+    login = [ENGINE, "login", os.environ["COURSE_URL"]]
+    done = subprocess.run(login, stdin=subprocess.DEVNULL, capture_output=True, timeout=180)
+    assert (done.returncode, b"No token was given" in done.stderr) == (2, True), done.stderr
 
 
 def test_local_matches_play_the_courses_game():

@@ -16,7 +16,7 @@ from pacman_engine.runtime import expected
 from pymw_bridge.interpreter.file_lock import try_lock
 from tests.pacman_engine.cli.local.editor_debugger import launch
 
-from .teams import RECURSION, team
+from .teams import RECURSION, TEXT_FILES, USES_TEXT_FILES, team
 from .terminal import (
     ENGINE,
     IS_WINDOWS,
@@ -119,6 +119,25 @@ assert open("data\\w.txt").read() == open("project/data/w.txt").read() == "1"
     assert "helpers/moves.py" in printed
     assert sorted(Path("mine").rglob("*")) == before
     assert not Path("C:\\no such folder").exists()
+
+
+@pytest.mark.parametrize("options", [(), NONE, (*NONE, "--games", 2, "--cores", 1)])
+def test_text_files_are_read_and_written_as_on_the_site(options):
+    save("mine/myTeam.py", team(top=USES_TEXT_FILES))
+    for name, data in TEXT_FILES.items():
+        Path("mine", name).write_bytes(data)
+    result = result_of("play", "--red", "mine", *SHORT, *options)
+    assert not result["first_forfeit" if "--games" in options else "faults"], result
+
+
+def test_the_null_device_is_not_taken_for_a_terminal():
+    with open(os.devnull, "r+") as null:
+        late = subprocess.run([ENGINE, "submit", "--late"], stdin=null, capture_output=True)
+        watch = [ENGINE, "play", "--red", "baseline", *map(str, SHORT), *NONE, "--watch"]
+        tiny = os.environ | {"COLUMNS": "5", "LINES": "5"}
+        watched = subprocess.run(watch, input=b"", stdout=null, stderr=subprocess.PIPE, env=tiny)
+    assert b"no terminal" in late.stderr
+    assert watched.returncode == 0, watched.stderr
 
 
 def test_f5_stops_at_a_breakpoint_although_the_team_hides_standard_modules(monkeypatch):
