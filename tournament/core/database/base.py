@@ -6,10 +6,20 @@ import time
 from functools import cached_property
 from typing import Any
 
-from django.db.backends.mysql import base, operations
+from django.db.backends.mysql import base, features, operations
 
 from tournament.core.database import json_columns, request_scope, stalled_writes
 from tournament.core.database.pool import connect_with_retry
+
+
+class DatabaseFeatures(features.DatabaseFeatures):
+    """From MariaDB 10.7, Django would write UUIDs with hyphens.
+
+    They do not fit the columns that were created before an upgrade of the server. MariaDB's own
+    UUID type, which some sites have, accepts them without hyphens too.
+    """
+
+    has_native_uuid_field = False
 
 
 class DatabaseOperations(operations.DatabaseOperations):
@@ -27,6 +37,7 @@ class DatabaseWrapper(base.DatabaseWrapper):
     there is one.
     """
 
+    features_class = DatabaseFeatures
     ops_class = DatabaseOperations
     _is_new = True
 
