@@ -10,16 +10,16 @@ from pathlib import Path
 
 from tests import isolation
 
-FOLDER = Path(__file__).resolve().parents[1] / "var" / "conda" / "bin"
+_VAR = Path(__file__).resolve().parents[1] / "var"
 
 
-def find(name: str) -> str:
+def find(name: str, environment: str = "conda") -> str:
     """Return the path of `mysqld`, `docker-compose`, `caddy`, `actionlint` or `shellcheck`.
 
     Raise `SystemExit` if the program is not installed.
     """
     assert not isolation.programs_are_hidden(), "Mark this test with @pytest.mark.conda."
-    path = FOLDER / name
+    path = _VAR / environment / "bin" / name
     if not path.exists():
         raise SystemExit(f"{name} is missing: run scripts/conda-programs.sh")
     return str(path)

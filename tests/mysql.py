@@ -3,10 +3,13 @@
 To run a command with `DATABASE_URL` pointing to such a server:
 
     python -m tests.mysql COMMAND...
+
+The variable `MYSQLD` can name the program of another version.
 """
 
 from __future__ import annotations
 
+import os
 import secrets
 import sys
 import tempfile
@@ -22,19 +25,19 @@ _OPTIONS = (
     # The defaults of Oracle's builds. conda-forge's build defaults to utf8mb3.
     "--character-set-server=utf8mb4",
     "--collation-server=utf8mb4_0900_ai_ci",
-    "--innodb-redo-log-capacity=48M",
+    "--loose-innodb-redo-log-capacity=48M",  # unknown before 8.0.30
     "--innodb-flush-method=nosync",
 )
 
 
 @contextmanager
-def server(*, tcp: bool = False) -> Iterator[str]:
+def server(*, tcp: bool = False, program: str = "") -> Iterator[str]:
     """Start an empty MySQL server and yield its `DATABASE_URL`.
 
     By default, the URL connects as root through a private Unix socket. With `tcp`, it connects as
     in `compose.yaml`: over TCP (on loopback), with a password, and without global privileges.
     """
-    program = conda_programs.find("mysqld")
+    program = program or os.environ.get("MYSQLD") or conda_programs.find("mysqld")
     with tempfile.TemporaryDirectory(prefix="mysql-", dir=memory_folder()) as name:
         directory = Path(name)
         folders = database_server.folder_options(directory)

@@ -19,6 +19,7 @@ _QUOTED_VARIABLE = re.compile(rb"""["']([A-Z][A-Z0-9_]+)["']""")
 _LIBRARIES_VARIABLE = re.compile(r"(PYTHON|PYTEST|HYPOTHESIS|DJANGO|LANG|LC_|LD_|TZ$|PATH$)")
 _INSTALLED = (
     "conda/installed",
+    "mysql/*/installed",
     "pythons/*/installed",
     "biome/installed.json",
     "identity-providers/*/installed.json",

@@ -73,8 +73,8 @@ def test_the_programs_are_installed_once_and_only_from_conda_forge(
 def test_another_version_of_mysql_replaces_the_installed_one(checkout: Checkout) -> None:
     checkout.add_installer()
     checkout.run(*INSTALL)
-    assert checkout.run(*INSTALL, MYSQL_VERSION="9.6.0").returncode == 0
-    assert checkout.calls("mysql-server=9.6.0")
+    assert checkout.run(*INSTALL, MYSQL_VERSION="9.1.0").returncode == 0
+    assert checkout.calls("mysql-server=9.1.0")
 
 
 def test_mysql_can_be_installed_without_the_students_pythons(checkout: Checkout) -> None:

@@ -19,6 +19,9 @@ from tournament.volunteers.services.devices import revoke_device
 
 pytestmark = pytest.mark.database
 
+# MySQL 9 has another default format.
+EXPLAIN = "EXPLAIN QUERY PLAN" if connection.vendor == "sqlite" else "EXPLAIN FORMAT=TRADITIONAL"
+
 
 class InDjango:
     @pytest.fixture
@@ -73,10 +76,9 @@ def test_each_queue_query_uses_its_own_index(index, ask):
     with CaptureQueriesContext(connection) as captured:
         ask(DjangoStore(), limit=10)
         ask(DjangoStore(), limit=10, after=(3, 1.0, 7))
-    explain = "EXPLAIN QUERY PLAN" if connection.vendor == "sqlite" else "EXPLAIN"
     for query in captured:
         with connection.cursor() as cursor:
-            cursor.execute(f"{explain} {query['sql']}")
+            cursor.execute(f"{EXPLAIN} {query['sql']}")
             plan = str(cursor.fetchall())
         assert f"{index} " in plan or f"'{index}'" in plan
         assert "TEMP B-TREE" not in plan
@@ -88,9 +90,8 @@ def test_the_assignees_of_results_are_read_from_an_index():
     with CaptureQueriesContext(connection) as captured:
         DjangoStore().recipients([1, 2])
     (query,) = captured
-    explain = "EXPLAIN QUERY PLAN" if connection.vendor == "sqlite" else "EXPLAIN"
     with connection.cursor() as cursor:
-        cursor.execute(f"{explain} {query['sql']}")
+        cursor.execute(f"{EXPLAIN} {query['sql']}")
         plan = str(cursor.fetchall())
     assert "volunteers_result_workunit_id" in plan
     assert "SCAN" not in plan

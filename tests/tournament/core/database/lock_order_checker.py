@@ -89,8 +89,9 @@ def lock_order_violations(monkeypatch: Any) -> Iterator[list[str]]:
         enter(block)
 
     monkeypatch.setattr(transaction.Atomic, "__enter__", entering)
-    for feature in ("has_select_for_update", "has_select_for_update_skip_locked"):
-        monkeypatch.setattr(connection.features, feature, True)
+    if connection.vendor == "sqlite":
+        for feature in ("has_select_for_update", "has_select_for_update_skip_locked"):
+            monkeypatch.setattr(connection.features, feature, True)
     with connection.execute_wrapper(checker):
         yield checker.violations
 
