@@ -6,7 +6,7 @@ import sys
 from time import monotonic
 from typing import TextIO
 
-from pacman_engine.cli.terminal import is_terminal
+from pacman_engine.client.terminal import is_terminal
 
 STARTING = "(starting the teams)"
 _DEFAULT_DELAY = 0.7

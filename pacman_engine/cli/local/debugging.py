@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TextIO
 
-from pacman_engine.cli.terminal import is_terminal
+from pacman_engine.client.terminal import is_terminal
 from pacman_engine.teams.backends import Opener, opener
 from pacman_engine.teams.runners.debugger import (
     DebugSession,

@@ -14,7 +14,7 @@ from time import monotonic, sleep
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.local.board_text import EXTRA_LINES, BoardText
 from pacman_engine.cli.shared_options import DEFAULT_FPS
-from pacman_engine.cli.terminal import is_terminal
+from pacman_engine.client.terminal import is_terminal
 from pacman_engine.layout import Layout
 from pacman_engine.state import State
 

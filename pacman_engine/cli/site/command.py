@@ -14,13 +14,13 @@ from pacman_engine.cli.course_game import update_course
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.system_errors import describe_system_error, discard_output_if_closed
-from pacman_engine.cli.terminal import is_terminal
 from pacman_engine.client.connection import Connection
 from pacman_engine.client.course_settings import CourseSettings
 from pacman_engine.client.courses import Course, find_course
 from pacman_engine.client.errors import ClientError
 from pacman_engine.client.login import Login, require_login
 from pacman_engine.client.site_info import describe_site, discover_site, upgrade_advice
+from pacman_engine.client.terminal import is_terminal
 from pacman_engine.match.text import escape_controls
 from pacman_engine.teams.upload.archive import ArchiveError
 
