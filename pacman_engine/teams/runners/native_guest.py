@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import mmap
 import os
 import sys
@@ -14,6 +15,7 @@ from pacman_engine.agent_api import debug_draw, importing
 from pacman_engine.teams.diagnosis import tracebacks
 from pacman_engine.teams.diagnosis.common_packages import NEED_THREADS
 from pacman_engine.teams.runners.rpc_server import TeamServer
+from pacman_engine.teams.runners.text_files import AS_IN_SANDBOX
 
 OUT_OF_MEMORY = {"fault": tracebacks.OUT_OF_MEMORY}
 
@@ -30,6 +32,7 @@ def prepare(folder: str, note: Callable[[str], None]) -> Callable[[list[Any]], d
         import_module(module)
     _hide_unsupported_packages(folder)
     mmap.mmap = _Mapping  # type: ignore[misc]
+    AS_IN_SANDBOX._replace(wrapper=io.TextIOWrapper).install()  # The jail's locale is UTF-8.
     server = TeamServer(folder)
 
     def reply(request: list[Any]) -> dict[str, Any]:

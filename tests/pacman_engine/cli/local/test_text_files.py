@@ -33,8 +33,9 @@ def _with_team(tmp_path, monkeypatch):
         Path("mine", name).write_bytes(data)
 
 
-def test_the_sandbox_does_what_the_team_expects(capsys):
-    assert run("play", *SHORT.split()) == 0
+@pytest.mark.parametrize("backend", ["wasm", pytest.param("native", marks=pytest.mark.system)])
+def test_an_isolated_backend_does_what_the_team_expects(capsys, backend):
+    assert run("play", *SHORT.split(), "--sandbox", backend) == 0
     assert "after 4 moves" in capsys.readouterr().out
 
 
