@@ -82,7 +82,9 @@ if [ "$mode" = test-all ]; then
         need firefox-esr has_command firefox-esr
         need wine has_command wine
         need nginx has_command nginx
-        need buildah has_command buildah
+        need iptables has_command iptables
+        need libdevmapper1.02.1 has_library libdevmapper.so.1.02.1
+        need libseccomp2 has_library libseccomp.so.2
         need mmdebstrap has_command mmdebstrap
         need redis-server has_command redis-server
         need rabbitmq-server test -x /usr/lib/rabbitmq/bin/rabbitmq-server
@@ -96,6 +98,7 @@ if [ "$mode" = test-all ]; then
     scripts/identity-providers.sh
     # Without these programs, scripts/test.sh lists the tests that it could not run.
     scripts/conda-programs.sh || [ "${REQUIRE_ALL:-}" != 1 ]
+    [ "$(id -u)" != 0 ] || scripts/docker-engine.sh || [ "${REQUIRE_ALL:-}" != 1 ]
 fi
 
 # --- Python packages --------------------------------------------------------------------------------

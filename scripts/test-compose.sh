@@ -1,8 +1,9 @@
 #!/bin/sh
-# Installs, backs up, restores and upgrades a site with Docker Compose, as docs/installation.md and
-# docs/upgrading.md describe. Tests the last commit, in a temporary clone with its own Compose project,
-# so your own site's volumes and .env are not touched. Needs Linux, Docker (not rootless), Git and
-# curl, and ports 80, 443 and 18000 must be free.
+# Checks that a site starts on this machine's Docker, with the official images of Debian, MySQL and
+# Caddy. tests/system/container tests the rest of the guide, but with stand-ins for these images.
+# Tests the last commit, in a temporary clone with its own Compose project, so your own site's volumes
+# and .env are not touched. Needs Linux, Docker (not rootless), Git and curl, and ports 80, 443 and
+# 18000 must be free.
 #
 # Usage: scripts/test-compose.sh
 set -eu
@@ -54,7 +55,6 @@ check_pages() {
 }
 
 check_sign_in() {
-    rm -f "$folder/cookies"
     browse --output "$folder/page" "$url/accounts/sign-in/"
     token=$(sed -n 's/.*name="csrfmiddlewaretoken" value="\([^"]*\)".*/\1/p' "$folder/page" | head -n 1)
     code=$(browse --output /dev/null --write-out '%{http_code}' --header "Origin: $url" \
@@ -91,9 +91,8 @@ step "Install"
 folder=$(mktemp -d)
 COMPOSE_PROJECT_NAME=contest-test-$(od -An -N4 -tx4 /dev/urandom | tr -d ' ')
 export COMPOSE_PROJECT_NAME
-git init --quiet --initial-branch=main "$folder/origin"
-git -C "$folder/origin" pull --quiet --depth=1 "$repository" HEAD
-git clone --quiet "$folder/origin" "$folder/contest"
+git init --quiet --initial-branch=main "$folder/contest"
+git -C "$folder/contest" pull --quiet --depth=1 "$repository" HEAD
 cd "$folder/contest"
 install -m 600 /dev/stdin .env <<SETTINGS
 SITE_URL=$url
@@ -109,33 +108,5 @@ check_pages
 check_sign_in
 manage doctor
 docker compose exec -T site getent hosts host.docker.internal
-
-step "Back up"
-manage backup --nightly
-docker compose exec -T site find /backups -name '*.tar' | grep . || fail "/backups has no backup."
-manage backup - >"$folder/contest.tar"
-
-step "Restore into empty volumes"
-docker compose down --volumes
-docker compose build
-docker compose run --rm -T site manage.py restore - <"$folder/contest.tar"
-docker compose up --wait
-check_pages
-check_sign_in
-
-step "Upgrade to a version that changes only the proxy's configuration"
-printf '\nhttp://upgraded.test {\n\trespond upgraded\n}\n' \
-    >>"$folder/origin/packaging/container/proxy/Caddyfile"
-git -C "$folder/origin" -c user.name=Test -c user.email=test@uni.example -c commit.gpgsign=false \
-    commit --quiet --all --message "Change the proxy"
-git pull --quiet --ff-only
-docker compose pull --ignore-buildable
-docker compose build --pull
-docker compose up --wait
-check_pages
-[ "$(request --header 'Host: upgraded.test' http://127.0.0.1/)" = upgraded ] ||
-    fail "The proxy still has its old configuration."
-check_sign_in
-manage doctor
 
 step "All checks passed"

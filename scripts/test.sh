@@ -47,11 +47,18 @@ everything() {
     if ! scripts/conda-programs.sh --check; then
         omit "All tests on MySQL and on students' computers, and the checks of the container set-up and the GitHub workflows." \
             "They need micromamba, mamba or conda. Run scripts/conda-programs.sh for details."
-    elif [ "$(id -u)" = 0 ] || { command -v newuidmap && grep "^$(id -un):" /etc/subuid; } >/dev/null; then
-        set -- "$@" mysql conda container
     else
         set -- "$@" mysql conda
-        omit "The tests of the container image." "They need root, or the uidmap package and an entry in /etc/subuid."
+        on_docker="The tests of the container image and of Docker Compose."
+        if [ "$(id -u)" != 0 ]; then
+            omit "$on_docker" "They need root."
+        elif ! scripts/docker-engine.sh --check; then
+            omit "$on_docker" "They need Debian's Docker engine. Run scripts/docker-engine.sh for details."
+        elif ! git cat-file -e 6106fa79 2>/dev/null; then # see tests/system/container/test_upgrade.py
+            omit "$on_docker" "They upgrade an earlier release, so they need a clone with the whole history."
+        else
+            set -- "$@" container
+        fi
     fi
     [ "$(id -u)" = 0 ] || omit "The tests marked 'root'." "They need root."
     suites "$@"

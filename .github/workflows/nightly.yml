@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 240
     container:
       image: debian:12
-      # bubblewrap, buildah and the network tests create namespaces and mounts.
+      # bubblewrap, the tests' Docker engine and the network tests create namespaces and mounts.
       options: --init --shm-size=1g --privileged
       volumes:
         - /usr/share/miniconda:/usr/share/miniconda:ro # the runner's conda, which installs MySQL
@@ -36,6 +36,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 0 # a test upgrades an earlier release
       - run: make test-all
       - name: Keep the screenshots of failed browser tests
         if: failure()
@@ -46,7 +47,7 @@ jobs:
           if-no-files-found: ignore
           retention-days: 7
 
-  compose:
+  compose: # with the official images, for which test-all has stand-ins
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:

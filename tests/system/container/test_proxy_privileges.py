@@ -14,9 +14,8 @@ import pytest
 from tests import conda_programs
 from tests.certificate import certificate
 from tests.live_site import ROOT
-from tests.subprocesses import Program, find_program
+from tests.subprocesses import Program, command_of, descendants, find_program
 from tests.system.container import compose
-from tests.system.container.containers import process_in
 
 pytestmark = [
     pytest.mark.conda,
@@ -75,7 +74,8 @@ def test_the_proxy_serves_an_ordinary_users_certificate_from_their_clone(
     proxy = compose.services(tmp_path, SETTINGS)["proxy"]
     with Program(as_in_compose(proxy, *proxy["command"])) as caddy:
         caddy.await_line("serving initial configuration")
-        enter = ["nsenter", f"--target={process_in(caddy, 'caddy ')}", "--net"]
+        (pid,) = (p for p in descendants(caddy.process.pid) if command_of(p).startswith("caddy "))
+        enter = ["nsenter", f"--target={pid}", "--net"]
         subprocess.run([*enter, sys.executable, "-c", HANDSHAKE, trusted], check=True)
 
 
