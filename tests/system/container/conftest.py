@@ -43,7 +43,7 @@ def repository(tmp_path_factory: pytest.TempPathFactory) -> Repository:
 def image(docker: Engine, repository: Repository, tmp_path_factory: pytest.TempPathFactory) -> str:
     """Build the image in a clone that has an operator's private files, and return its name."""
     clone = tmp_path_factory.mktemp("clone")
-    private = "mkdir var .venv; echo secret | tee .env var/key .venv/key"
+    private = "rm -f var .venv; mkdir var .venv; echo secret | tee .env var/key .venv/key"
     docker.run(f"{UMASK}; git clone {repository.url} .; {private}", cwd=clone)
     build = guide.command("installation", "docker build")
     docker.run(f"DOCKER_BUILDKIT=1 {build}", cwd=clone)  # the default from Docker 23 on

@@ -63,9 +63,11 @@ class Installation:
 
         Compose finds them in the cache. Without a name, `docker image prune` would remove them.
         """
-        build = f"docker build --force-rm --target application --tag build-cache:{name} {name}"
-        script = f"{UMASK}; git clone {repository.url} {name}; {build}"
-        self.engine.run(script, cwd=self.clone.parent)
+        # `docker build` would send other file attributes than Compose, and fill another cache.
+        build = {"context": name, "target": "application"}
+        file = {"services": {"site": {"image": f"build-cache:{name}", "build": build}}}
+        script = f"{UMASK}; git clone {repository.url} {name}; docker compose -p cache -f - build"
+        self.engine.run(script, cwd=self.clone.parent, stdin=json.dumps(file))
 
     def run(self, script: str, *arguments: str, stdin: str = "") -> str:
         """Run shell commands in the clone, and return their output."""
@@ -137,7 +139,7 @@ class Installation:
     def instructor(self) -> HttpsVisitor:
         visitor = self.visitor()
         visitor.sign_in(INSTRUCTOR)
-        assert "/accounts/sign-out/" in visitor.get("/")
+        assert "Sign out" in visitor.get("/accounts/")
         return visitor
 
     def enter_teams(self) -> None:
