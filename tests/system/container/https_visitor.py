@@ -42,7 +42,8 @@ class HttpsVisitor(Visitor):
     def api(self, path: str, body: dict[str, Any] | None = None) -> Any:
         """Send a request to the REST API as a staff member. With a `body`, it is a POST."""
         if not self._token:
-            page = self.post("/accounts/tokens/", name="Test", days="7", has_staff_rights="on")
+            name = secrets.token_hex(8)
+            page = self.post("/accounts/tokens/", name=name, days="7", has_staff_rights="on")
             self._token = max(re.findall(r"pacman_pat_\w+", page), key=len)
         data = None if body is None else json.dumps(body).encode()
         headers = {"Authorization": f"Bearer {self._token}", "Content_Type": "application/json"}
