@@ -59,15 +59,16 @@ class Installation:
         self.await_ready()
 
     def cache_build(self, repository: Repository, name: str) -> None:
-        """Build the slow stages of the latest commit, and keep them under `name` for later runs.
+        """Build the image of the latest commit, and keep its stages under `name` for later runs.
 
         Compose finds them in the cache. Without a name, `docker image prune` would remove them.
         """
         # `docker build` would send other file attributes than Compose, and fill another cache.
-        build = {"context": name, "target": "application"}
-        file = {"services": {"site": {"image": f"build-cache:{name}", "build": build}}}
-        script = f"{UMASK}; git clone {repository.url} {name}; docker compose -p cache -f - build"
-        self.engine.run(script, cwd=self.clone.parent, stdin=json.dumps(file))
+        self.engine.run(f"{UMASK}; git clone {repository.url} {name}", cwd=self.clone.parent)
+        for stage, target in (("application", {"target": "application"}), ("final", {})):
+            service = {"image": f"{name}:{stage}", "build": {"context": name, **target}}
+            file = json.dumps({"services": {"site": service}})
+            self.engine.run("docker compose -p cache -f - build", cwd=self.clone.parent, stdin=file)
 
     def run(self, script: str, *arguments: str, stdin: str = "") -> str:
         """Run shell commands in the clone, and return their output."""

@@ -109,14 +109,14 @@ def test_a_boinc_client_runs_the_app_that_the_container_builds(
         page = volunteer.post("/volunteer/keys/", name="Laptop")
         ((url, key),) = set(re.findall(r"--project_attach (\S+) ([0-9a-f]{40})", page))
         assert url.startswith(URL)
-        ((person,),) = site.rows("SELECT id FROM volunteers_volunteer")
+        ((person,),) = site.rows("SELECT MAX(id) FROM volunteers_volunteer")
         instructor.post(f"/instructor/volunteers/people/{person}/admit/")
 
         client = RealClient(tmp_path / "client")
         shutil.copy(site.certificate, client.folder / "ca-bundle.crt")
         with client:
             attach(client, url, key, runtime_image)
-            hosts = "SELECT id FROM volunteers_host WHERE user_id IS NOT NULL"
+            hosts = f"SELECT id FROM volunteers_host WHERE device_id = {int(key[:8], 16)}"
             ((host,),) = client.wait_for(lambda: site.rows(hosts), "the site knows the host")
             instructor.post(f"/volunteer/hosts/{host}/trust/")
             tournament = site.start_tournament("Volunteers", computed_by="trusted")
