@@ -29,7 +29,7 @@ def publish(engine: Engine, folder: Path) -> None:
     """Build the stand-ins in `folder` and push them, unless their inputs are unchanged."""
     system = Path(os.environ.get("CONTAINER_BASE") or _minimal_debian()).resolve()
     settings, names = mirrors.client_settings(), _names()
-    files = [*sorted(_SOURCES.iterdir()), conda_programs.FOLDER.parent / "installed"]
+    files = [*sorted(_SOURCES.iterdir()), ROOT / "var" / "conda" / "installed"]
     inputs = [system.name, system.stat().st_mtime, settings, names, *map(Path.read_bytes, files)]
     version = hashlib.sha256(repr(inputs).encode()).hexdigest()
     if _PUBLISHED.exists() and _PUBLISHED.read_text() == version:
