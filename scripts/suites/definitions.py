@@ -26,6 +26,7 @@ class Suite:
     stages: Sequence[str] = TEST_STAGES
     site: bool = True
     on_disk: bool = False
+    timeout: int = 0
 
     def __post_init__(self) -> None:
         if unknown := set(self.stages) - set(STAGES):

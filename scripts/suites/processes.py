@@ -107,6 +107,8 @@ class _Process:
         ]
         options = [f"--suite={suite.name}", f"--stages={','.join(stages)}"]
         options += [f"--suite-report={self._report}", *(() if suite.site else _WITHOUT_SITE)]
+        if suite.timeout:
+            options.append(f"--override-ini=faulthandler_timeout={suite.timeout}")
         return [*server, *python, "pytest", "-q", *options, *self.work.files]
 
     def finish(self) -> Outcome:
