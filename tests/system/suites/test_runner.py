@@ -56,6 +56,13 @@ def test_a_test_that_did_not_finish_is_not_remembered(checkout, body, code):
     assert checkout.run(code=code) == ["site"]
 
 
+def test_a_suite_can_have_its_own_time_limit(checkout):
+    checkout.write("tests/suites.toml", f"{SUITES}timeout = 77\n")
+    body = 'assert float(request.config.getini("faulthandler_timeout")) == 77'
+    checkout.write("tests/site/test_limit.py", f"def test_it(request):\n    {body}\n")
+    assert checkout.run() == BOTH
+
+
 def test_a_file_that_cannot_be_imported_fails_its_suite(checkout):
     checkout.write("tests/site/test_broken.py", "import no_such_module")
     checkout.run(code=1)
