@@ -154,6 +154,19 @@ def test_packages_see_one_processor_and_nothing_else_in_proc(with_package):
     assert ask(with_package, "open('/proc/cpuinfo', 'a')").refused
 
 
+def test_the_jail_inherits_no_file_in_memory_from_the_set_up(with_package):
+    source = """
+    import os, stat
+    result = []
+    for descriptor in range(3, 1000):
+        try:
+            result.append(stat.S_ISFIFO(os.fstat(descriptor).st_mode))
+        except OSError:
+            pass
+    """
+    assert ask(with_package, source).result == "[True, True, True]"
+
+
 @pytest.mark.parametrize("module", ["greedy", "crashing", "endless"])
 def test_an_import_that_fails_or_exceeds_a_limit_is_named(prober, packages, module):
     seconds = 1 if module == "endless" else 300
