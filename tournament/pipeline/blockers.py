@@ -13,17 +13,22 @@ from pacman_engine.rules import RULES_VERSION
 from pacman_engine.runtime.pinned import ImageMissing, RuntimeMissing, image_for
 from pacman_engine.runtime.versions import is_supported
 from tournament.core.files.runtime_images import MISSING_IMAGE_ADVICE
+from tournament.core.native_packages import known_import_error
 from tournament.core.sandbox_backends import disallowed_reason
+from tournament.domain.agents.models import Check
+from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Backend, Job, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import move
+from tournament.pipeline.submissions.checks import PACKAGES
 
 
 def blocking_reason(spec: Mapping[str, Any]) -> str:
     """Return why this server cannot play jobs with this spec, or "" if no problem is known."""
-    return _version_mismatch(spec) or disallowed_reason(spec["backend"]) or _missing_runtime(spec)
+    reason = _version_mismatch(spec) or disallowed_reason(spec["backend"])
+    return reason or _missing_runtime(spec) or _missing_package(spec)
 
 
 def is_reproducible(job: Job) -> bool:
@@ -58,6 +63,23 @@ def _missing_runtime(spec: Mapping[str, Any]) -> str:
         )
     except RuntimeMissing as error:
         return str(error)
+    return ""
+
+
+def _missing_package(spec: Mapping[str, Any]) -> str:
+    """A team must not forfeit because a package that its check had is now gone or broken."""
+    if spec["backend"] != Backend.NATIVE:
+        return ""
+    for team in spec["teams"]:
+        passed = Check.objects.filter(agent__sha256=team["sha256"], agent__state=AgentState.READY)
+        report = passed.order_by("-pk").values_list("report", flat=True).first() or {}
+        for package in report.get(PACKAGES, report.get("lacks", [])):  # 0.27.0 has only `lacks`.
+            if error := known_import_error(package):
+                return (
+                    f"{team['name']} passed its check with the package {package}, which agents can"
+                    f" no longer import ({error}). Tell the site's operator to run"
+                    " `manage.py doctor`."
+                )
     return ""
 
 

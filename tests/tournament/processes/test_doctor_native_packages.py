@@ -59,6 +59,15 @@ def test_a_folder_that_only_its_owner_can_read_is_reported(doctor, tmp_path):
     assert re.search(r"W062: .*scipy", doctor(None))
 
 
+def test_an_empty_folder_is_reported(doctor, tmp_path):
+    (tmp_path / "packages").mkdir()
+    assert "W064" in doctor({})
+
+
+def test_keras_without_torch_is_explained(doctor):
+    assert "install torch" in doctor(installed("keras", "import torch"))
+
+
 def test_a_native_backend_without_packages_is_pointed_out(doctor):
     assert "NATIVE_PACKAGES is not set" in doctor(None)
 

@@ -22,7 +22,7 @@ from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from tournament import __version__
-from tournament.core import lab_workers
+from tournament.core import lab_workers, native_packages
 from tournament.core.background import work
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
@@ -55,6 +55,9 @@ WITHOUT_NUMPY = "without_numpy"
 Its value is true if the submission does not use numpy, even where numpy is available. It says
 nothing about the course's library, which can change.
 """
+PACKAGES = "native_packages"
+"""Key in a native check's report. Its value lists the installed packages that the code imports."""
+PACKAGES_FOLDER = "native_packages_digest"
 WAITS_FOR_NUMPY = "waits_for_numpy"
 """Key in the check's report.
 
@@ -138,6 +141,7 @@ class CheckInputs:
             CONDITIONS: conditions_digest(self.game.document(), self.layouts),
             GAME: self.game.document(),
             LAYOUTS: layouts_digest(self.layouts),
+            PACKAGES_FOLDER: native_packages.folder_digest(),
             "warnings": warnings,
             HAD_NUMPY: self.uses_numpy and not missing_numpy(),
             WITHOUT_NUMPY: not may_use(self.archive, "numpy"),
@@ -145,7 +149,10 @@ class CheckInputs:
 
     def run(self, on_step: Callable[[Report], None]) -> Report:
         with blame.site_errors(ignore=(work.LeaseLost, work.Preempted)):
-            return _run_engine_check(self.archive, self.agent, on_step, self.layouts, self.game)
+            report = _run_engine_check(self.archive, self.agent, on_step, self.layouts, self.game)
+            if report.get("plays_in") == ["native"]:
+                report[PACKAGES] = native_packages.packages_of(self.archive, self.game.library)
+            return report
 
 
 def layouts_digest(layouts: Sequence[Layout]) -> str:

@@ -1,29 +1,22 @@
-"""The `doctor` command's trial of the packages in `NATIVE_PACKAGES`.
-
-Each package is imported by a team in the jail. That finds what an import outside would miss, such
-as files that the jail's user cannot read.
-"""
+"""The `doctor` command's trial of the packages in `NATIVE_PACKAGES`."""
 
 from __future__ import annotations
 
-from contextlib import closing
 from importlib import metadata
 from pathlib import Path
 from typing import NamedTuple
 
 from django.core.checks import CheckMessage, Warning
 
-from pacman_engine.check.layout_selection import layouts_to_try
-from pacman_engine.match.game import DEFAULT_GAME
-from pacman_engine.teams.backends import opener
 from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES, NEED_THREADS
-from pacman_engine.teams.diagnosis.fault_messages import readable_message
-from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
 from pacman_engine.teams.runners.native_packages import PACKAGES, is_installed, packages_folder
-from pacman_engine.teams.upload.archive import TeamArchive
+from tournament.core.native_packages import import_error
 from tournament.core.sandbox_backends import offers_native
 
-_MAX_REASON_LENGTH = 400
+_REINSTALL = (
+    "Check that all users may read the folder and its files. Otherwise, install the packages again "
+    "into an empty folder, with the site's own pip."
+)
 
 
 class Trial(NamedTuple):
@@ -37,13 +30,13 @@ def trial() -> Trial:
     folder = packages_folder()
     if folder is None:
         return Trial([], [f"native packages: none, not even numpy, because {PACKAGES} is not set"])
-    findings: list[CheckMessage] = []
-    working = []
-    for package in _packages(folder):
+    packages, working = _packages(folder), []
+    findings = [] if packages else [_empty()]
+    for package in packages:
         if package in NEED_THREADS:
             findings.append(_unsupported(package))
-        elif reason := _import_error(package):
-            findings.append(_broken(package, reason))
+        elif reason := import_error(package):
+            findings.append(_broken(package, reason, folder))
         else:
             working.append(package)
     return Trial(
@@ -70,23 +63,12 @@ def _top_level_names(distribution: metadata.Distribution) -> set[str]:
     return {name for name in names if name.isidentifier() and not name.startswith("_")}
 
 
-def _import_error(package: str) -> str:
-    # The name is used, because a team's unused import may fail.
-    archive = TeamArchive({"myTeam.py": f"import {package}\nrepr({package})".encode()}, "myTeam.py")
-    setup = TeamSetup(True, layouts_to_try(())[0], DEFAULT_GAME.rules, DEFAULT_GAME.length, "")
-    try:
-        with closing(opener("native", archive)(setup)) as team:
-            team.load(DEFAULT_GAME.limits.startup)
-    except (TeamFault, HostFault, BackendUnavailable) as error:
-        return " ".join(readable_message(str(error)).split())[:_MAX_REASON_LENGTH]
-    return ""
-
-
-def _broken(package: str, reason: str) -> CheckMessage:
+def _broken(package: str, reason: str, folder: Path) -> CheckMessage:
+    lacks_backend = package == "keras" and not is_installed("torch", folder)
+    advice = "Keras runs on torch here, so install torch too." if lacks_backend else _REINSTALL
     return Warning(
         f"Agents cannot import {package} from {PACKAGES}. {reason}",
-        hint="Check that all users may read the folder and its files. Otherwise, install the "
-        "packages again into an empty folder, with the site's own pip. See docs/installation.md.",
+        hint=f"{advice} See docs/installation.md.",
         id="tournament.W062",
     )
 
@@ -97,4 +79,12 @@ def _unsupported(package: str) -> CheckMessage:
         hint="Tell your students, and remove the package. Keras works with torch instead. See "
         "docs/installation.md.",
         id="tournament.W063",
+    )
+
+
+def _empty() -> CheckMessage:
+    return Warning(
+        f"The folder in {PACKAGES} has no packages, or the site cannot read it.",
+        hint=f"{_REINSTALL} See docs/installation.md.",
+        id="tournament.W064",
     )

@@ -24,6 +24,7 @@ from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.library_process import read_and_try
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.classroom.teams.membership import create_empty_teams
+from tournament.core import native_packages
 from tournament.core.files import store
 from tournament.core.sandbox_backends import packages_elsewhere
 from tournament.domain.accounts.names import same_name_key
@@ -113,7 +114,7 @@ def _store_submissions(found: Sequence[FoundTeam], game: CourseGame) -> list[int
 
 
 def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) -> bool:
-    """Return True if the check had other settings, or failed only because numpy was missing."""
+    """Return True if the check had other settings, or may have failed for lack of a package."""
     if agent.state == AgentState.CHECKING:
         return False
     report = agent.check_row.report
@@ -121,6 +122,8 @@ def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) ->
     # Release 0.11.0 and earlier stored the game as `match`, and only if it was not the default.
     played = report.get(checks.GAME) or report.get("match") or DEFAULT_GAME.document()
     is_same = (report["backend"], played) == (settings.SANDBOX, game.document())
+    if agent.state == AgentState.REJECTED and settings.SANDBOX == "native":
+        is_same &= report.get(checks.PACKAGES_FOLDER) == native_packages.folder_digest()
     if checks.LAYOUTS in report:
         is_same &= report[checks.LAYOUTS] == checks.layouts_digest(layouts)
     elif agent.state == AgentState.READY:  # The check is from release 0.20.0 or earlier.
