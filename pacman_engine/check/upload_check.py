@@ -179,10 +179,11 @@ class _Check:
         lacks = native_modules(account.fault, self.archive) if self.backend == "wasm" else []
         if lacks:
             self.report.write(native_only=True, lacks=lacks)
-            self.report.warn(missing_in_sandbox_note(lacks))
             if self.native:
                 self.backend, self.image = "native", None
-                self._try_layouts()
+                account = self._try_layouts()
+            if not (self.native and native_modules(account.fault, self.archive)):
+                self.report.warn(missing_in_sandbox_note(lacks))
         self.warn_about_times()
         self.report.skip_remaining_steps()
         if self.report["fault"] is None:

@@ -93,9 +93,11 @@ def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
 
         return InProcessTeam
     from pacman_engine.teams.runners.native import JailedTeam
-    from pymw_bridge.interpreter.native.isolation_layers import LAYERS, available_layers
+    from pymw_bridge.interpreter.native.isolation_layers import available_layers
 
-    return partial(JailedTeam, layers=LAYERS if backend == "native" else available_layers())
+    if backend == "native":
+        return JailedTeam
+    return partial(JailedTeam, layers=available_layers(), is_native=False)
 
 
 def resolve_image(backend: str, image: Image | None) -> Image | None:

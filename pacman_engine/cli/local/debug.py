@@ -55,7 +55,7 @@ _OTHER_IMAGE = (
 )
 _WITHOUT_IMAGE = "To debug without the match's runtime image, add --image or --sandbox none."
 _NO_SANDBOX = (
-    "Note: The match was recorded with another --sandbox. Code that depends on the time or on the "
+    "Note: The match was recorded with --sandbox {}. Code that depends on the time or on the "
     "order of a set may choose other moves here."
 )
 
@@ -182,7 +182,7 @@ def _image(
     """Return the image named by `--image`, or else the match's image, or else the default one."""
     runtime = match.replay.get("evidence", {}).get("runtime", {})
     if options.sandbox != runtime.get("backend", options.sandbox):
-        print(_NO_SANDBOX, file=sys.stderr)
+        print(_NO_SANDBOX.format(escape_controls(str(runtime["backend"]))), file=sys.stderr)
     if options.sandbox != METERED_BACKEND or options.image is not None:
         return chosen_image(options.sandbox, options.image)
     is_pinned = runtime.get("backend") == METERED_BACKEND and is_sha256(runtime["image"])

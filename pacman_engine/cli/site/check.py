@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -96,6 +97,13 @@ def error_lines(error: Mapping[str, Any], context: str, team: Sequence[str]) -> 
     else:
         debug = command("check", *team)
     return failure_lines({**error, "message": error["message"] or error["title"]}, context, debug)
+
+
+def sandbox_arguments(submission: Mapping[str, Any] | None) -> list[str]:
+    """Return the option with which this computer can run a submission that needs packages."""
+    if not (submission and submission.get("is_native_only")):
+        return []
+    return ["--sandbox", "native" if os.environ.get("NATIVE_PACKAGES") else "none"]
 
 
 def _title(error: Mapping[str, Any]) -> str:

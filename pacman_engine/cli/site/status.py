@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from pacman_engine.cli.course_game import describe_game, library_folder
-from pacman_engine.cli.site.check import error_lines
+from pacman_engine.cli.site.check import error_lines, sandbox_arguments
 from pacman_engine.cli.site.command import Outcome, open_session, site_command, warn
 from pacman_engine.cli.site.text import (
     describe_level,
@@ -54,13 +54,16 @@ def run(options: argparse.Namespace) -> Outcome:
         if warning := expiry_warning(account, connection.site_url):
             warn(warning)
     lines = [f"{label and f'{label}:':11}{text}" for label, text in rows]
-    return Outcome(document, [*_failure(error), *lines] if error else lines)
+    return Outcome(document, [*_failure(error, own or {}), *lines] if error else lines)
 
 
-def _failure(error: Document) -> list[str]:
+def _failure(error: Document, own: Document) -> list[str]:
     is_team_folder = any(Path(name).is_file() for name in ("myTeam.py", "my_team.py"))
     context = f"{error['context'].removesuffix('.')}. Report: {error['url']}"
-    return [*error_lines(error, context, ["." if is_team_folder else "myteam"]), ""]
+    submissions = filter(None, (own["active_submission"], own["latest_submission"]))
+    failed = next((one for one in submissions if one["version"] == error.get("version")), None)
+    team = ["." if is_team_folder else "myteam", *sandbox_arguments(failed)]
+    return [*error_lines(error, context, team), ""]
 
 
 def _game_rows(settings: CourseSettings | None) -> list[tuple[str, str]]:

@@ -9,7 +9,7 @@ from typing import Any
 
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.site import late
-from pacman_engine.cli.site.check import CheckPrinter, result_lines, trial_lines
+from pacman_engine.cli.site.check import CheckPrinter, result_lines, sandbox_arguments, trial_lines
 from pacman_engine.cli.site.command import (
     BAD_INPUT,
     EXPECTED_ERRORS,
@@ -141,6 +141,7 @@ def _result(
             "check-failed",
         )
     team = [options.team, *(["--main", options.main] if options.main else [])]
+    team += sandbox_arguments(submission)
     for line in result_lines(submission, check, package.archive.remarks, session.course, team):
         say(line)
     if submitter.awaits_trial and not options.quick:

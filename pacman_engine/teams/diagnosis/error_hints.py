@@ -113,6 +113,10 @@ _BY_MESSAGE = (
      Hint(HintCode.NO_CONCURRENCY,
           "Agents cannot run threads in the background, start other programs or use the network. "
           "Do all the work directly in your agent's methods.")),
+    (r"Torch not compiled with CUDA|Found no NVIDIA driver|deserialize object on a CUDA device",
+     Hint(HintCode.NO_GPU,
+          "Agents run without a GPU. Use the device 'cpu', and load weights with "
+          "torch.load(name, map_location='cpu').")),
     (r"^TclError",
      Hint(HintCode.NO_SCREEN,
           "Agents run without a screen. Remove the code that opens windows or draws graphics.")),

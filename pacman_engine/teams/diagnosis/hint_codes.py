@@ -104,6 +104,7 @@ class HintCode(StrEnum):
 
     # The sandbox
     NO_CONCURRENCY = "no-concurrency"
+    NO_GPU = "no-gpu"
     NO_SCREEN = "no-screen"
     NO_INPUT = "no-input"
     UNHANDLED_ALARM = "unhandled-alarm"

@@ -15,7 +15,7 @@ from pacman_engine.teams.limits import Resource, ResourceLimits
 # Packages and C libraries report an exhausted resource only as text.
 _SIGNS = {
     Resource.THREADS: r"can't start new thread|pthread_create|[Tt]hread creation failed"
-    r"|std::system_error",
+    r"|std::system_error|unable to open shared memory",
     Resource.MEMORY: r"MemoryError|std::bad_alloc|[Cc]an(no|')t allocate memory"
     r"|Memory allocation (still )?failed|failed to map segment|cannot map zero-fill pages",
     Resource.OPEN_FILES: r"Too many open files|No file descriptors available",
@@ -29,7 +29,7 @@ LESS_DATA = Hint(
 _NO_THREADS = Hint(
     HintCode.NO_CONCURRENCY,
     "Agents in native tournaments cannot start threads or processes, not even through a package. "
-    "Do all the work directly in your agent's methods, and remove options such as num_workers.",
+    "Do all the work directly in your agent's methods, and remove num_workers and share_memory().",
 )
 _ABOUT_MEMORY = (HintCode.OUT_OF_MEMORY, HintCode.SOURCE_TOO_LARGE, HintCode.VALUE_TOO_LARGE)
 

@@ -24,7 +24,8 @@ _TRAINING_ONLY = (
     "If you need the module only for training or plotting, import it inside the function that "
     "uses it. Save trained weights and tables in files that json or numpy can read. You can also "
     "ask your instructor whether your course runs native tournaments, which can have more "
-    "packages."
+    "packages. To use your own computer's packages, add --sandbox none, or --sandbox native on "
+    "Linux."
 )
 _NOT_INSTALLED = (
     "It is not among the packages that are installed for native matches. On a site, ask your "
@@ -96,7 +97,10 @@ def _native_advice(module: str, fault: TeamFault) -> str:
         return ""
     if module.partition(".")[0] in NEED_THREADS:
         return _NEEDS_THREADS
-    return _NOT_INSTALLED if fault.limits.is_native and module in COMMON_PACKAGES else ""
+    if not fault.limits.is_native or module not in COMMON_PACKAGES:
+        return ""
+    is_for_keras = module == "torch" and any("keras" in frame["code"] for frame in fault.traceback)
+    return f"Keras runs on torch here. {_NOT_INSTALLED}" if is_for_keras else _NOT_INSTALLED
 
 
 def _library_advice(module: str, fault: TeamFault) -> str:

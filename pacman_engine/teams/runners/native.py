@@ -46,7 +46,8 @@ class JailedTeam(RpcTeam):
 
     The constructor does not wait for the process, so both teams can start in parallel. A failure to
     start (`HostFault`) or to isolate (`BackendUnavailable`) is raised by the first call. The
-    constructor raises `BackendUnavailable` if `NATIVE_PACKAGES` is not a folder.
+    constructor raises `BackendUnavailable` if `NATIVE_PACKAGES` is not a folder. Without
+    `is_native`, hints are the sandbox's, which the `process` backend replaces in development.
     """
 
     _limits: ResourceLimits
@@ -58,13 +59,14 @@ class JailedTeam(RpcTeam):
         limits: ProcessLimits | None = None,
         *,
         layers: tuple[str, ...] = LAYERS,
+        is_native: bool = True,
     ) -> None:
         super().__init__(setup, archive.main, archive.files)
         self._late = False
         limits = replace(
             limits or ProcessLimits(), cpu_seconds=ceil(setup.seconds) + _SPARE_SECONDS
         )
-        self._limits = _as_shown(limits)
+        self._limits = _as_shown(limits, is_native=is_native)
         packages = packages_folder()
         self._imports = modules_to_import(self.files, archive.main, packages) if packages else []
         self._new_client = partial(
@@ -129,6 +131,15 @@ class JailedTeam(RpcTeam):
             fault.limits = self._limits
             raise fault from error
 
+    def _raise_any_fault(self, call: str, reply: Any, seconds: float) -> None:
+        try:
+            super()._raise_any_fault(call, reply, seconds)
+        except TeamFault as fault:
+            # torch and numpy report a full folder without its cause.
+            if fault.error in ("OSError", "RuntimeError") and self.cell.process.is_folder_full():
+                fault.exhausted = Resource.FILES
+            raise
+
     def _fault(self, call: str, error: Exception, taken: float) -> TeamFault:
         """Return the `TeamFault`, or raise `HostFault` if the team is not to blame."""
         if isinstance(error, TooFull):
@@ -166,13 +177,13 @@ class JailedTeam(RpcTeam):
         self.cell.close()
 
 
-def _as_shown(limits: ProcessLimits) -> ResourceLimits:
+def _as_shown(limits: ProcessLimits, *, is_native: bool) -> ResourceLimits:
     return ResourceLimits(
         memory=f"{limits.memory // MEGABYTE} MB",
         written=f"{limits.folder_bytes // MEGABYTE} MB",
         files=limits.folder_entries,
         open_files=limits.open_files,
-        is_native=True,
+        is_native=is_native,
     )
 
 

@@ -253,6 +253,10 @@ class JailedProcess:
                 f"than {self._limits.folder_bytes // MEGABYTE} MB."
             )
 
+    def is_folder_full(self) -> bool:
+        """A single file reaches its own limit a few pages before the tmpfs is full."""
+        return self._mounted >= 0 and os.fstatvfs(self._mounted).f_bavail * _PAGE < MEGABYTE
+
     def signal(self, number: signal.Signals) -> None:
         """Send a signal to the jailed process, unless it has already exited."""
         if self._handle < 0:

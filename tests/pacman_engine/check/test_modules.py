@@ -90,6 +90,12 @@ def test_the_check_falls_back_to_the_native_backend_if_offered(runtime_image):
     assert report["fault"] is None
 
 
+@pytest.mark.system
+def test_a_team_is_not_sent_to_native_tournaments_that_lack_its_package(runtime_image):
+    report, _ = checked(archive_of("import scipy\nscipy.e\n" + SLOW_AND_GOOD), "wasm", native=True)
+    assert (report["verdict"], report["backend"], report["warnings"]) == ("rejected", "native", [])
+
+
 def require_native():
     try:
         require_backend("native")

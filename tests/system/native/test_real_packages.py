@@ -50,11 +50,21 @@ def test_a_trained_team_plays_without_errors(teams, name, tmp_path):
     assert (log["fault"], log["stderr"]) == (None, "")
 
 
-def test_a_torch_team_that_really_uses_too_much_is_told_the_limit(teams, tmp_path):
+@pytest.mark.parametrize(
+    ("line", "named"),
+    [
+        ("more = torch.ones(300_000_000, dtype=torch.uint8)", "512 MB"),
+        ("torch.save(torch.ones(8_000_000), 'large.pt')", "16 MB"),
+        ("import numpy; numpy.save('large.npy', numpy.ones(4_000_000))", "16 MB"),
+        ("net.share_memory()", "processes"),
+        ("net.cuda()", "GPU"),
+    ],
+)
+def test_a_torch_team_that_reaches_a_limit_is_told_which(teams, tmp_path, line, named):
     team = shutil.copytree(teams["torch"], tmp_path / "greedy")
-    source = (team / "myTeam.py").read_text().replace("300_000_000", "600_000_000")
-    (team / "myTeam.py").write_text(source)
-    assert "512 MB" in played(team, tmp_path)["logs"]["red"]["fault"]["hint"]
+    with (team / "myTeam.py").open("a") as file:
+        file.write(line)
+    assert named in played(team, tmp_path)["logs"]["red"]["fault"]["hint"]
 
 
 def test_a_torch_team_passes_the_check(teams):

@@ -16,6 +16,7 @@ from typing import Any
 
 from pacman_engine.rules import CLASSIC, Rules
 from pacman_engine.rules.options import PRESETS
+from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES, NEED_THREADS
 from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.engine_copies.signs import EngineCopy, find_engine
 from pacman_engine.teams.engine_copies.summary import rules_notice
@@ -28,6 +29,11 @@ from tournament.processes.run.options import Options
 
 Report = Mapping[str, Any]
 _MISSING_MODULE = re.compile(r"No module named '(\w+)")
+_USE_LIBRARY = "Put your course's pure-Python modules in a folder, and use --library FOLDER."
+_USE_NATIVE = (
+    "Install such packages with `pip install --target FOLDER`, set NATIVE_PACKAGES=FOLDER, and use "
+    "--sandbox native."
+)
 _HIDDEN_OPPONENT = (HintCode.ENEMY_OUT_OF_SIGHT, HintCode.NONE_VALUE)
 _CRASHES = (
     (_HIDDEN_OPPONENT, "an opponent was hidden", "shows all agents", {"sight": "all"}),
@@ -104,16 +110,15 @@ def layout_notes(reports: Mapping[str, Report], tried: Sequence[str]) -> list[st
 
 
 def library_notes(reports: Sequence[Report]) -> list[str]:
-    """Suggest a library if several teams were rejected for lack of the same module."""
+    """Suggest a remedy if several teams were rejected for lack of the same module."""
     found = (_MISSING_MODULE.search(one["fault"]["message"]) for one in reports if one.get("fault"))
     names = Counter(one[1] for one in found if one)
-    needs = [
-        f"{counted(count, 'team')} need the module {name}"
-        for name, count in names.most_common()
-        if count > 1 and name != "numpy" and name not in sys.stdlib_module_names
-    ]
-    advice = "Put your course's pure-Python modules in a folder, and use --library FOLDER."
-    return [f"{listed(needs)}. {advice}"] if needs else []
+    needs: dict[str, list[str]] = {}
+    for name, count in names.most_common():
+        if count > 1 and name != "numpy" and name not in {*sys.stdlib_module_names, *NEED_THREADS}:
+            advice = _USE_NATIVE if name in COMMON_PACKAGES else _USE_LIBRARY
+            needs.setdefault(advice, []).append(f"{counted(count, 'team')} need the module {name}")
+    return [f"{listed(modules)}. {advice}" for advice, modules in needs.items()]
 
 
 def supplied_engine(options: Options) -> EngineCopy | None:

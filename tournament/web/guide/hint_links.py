@@ -33,6 +33,7 @@ LINKS_BY_CODE = {
     HintCode.VALUE_TOO_LARGE: "rules.md#limits",
     HintCode.NO_CONCURRENCY: "rules.md#threads-timers-and-alarms",
     HintCode.UNHANDLED_ALARM: "rules.md#threads-timers-and-alarms",
+    HintCode.NO_GPU: "rules.md#native-tournaments",
     HintCode.NO_SCREEN: "rules.md#processes-and-network-access",
     HintCode.NO_INPUT: "rules.md#processes-and-network-access",
     HintCode.PROCESS_EXITED: "rules.md#processes-and-network-access",

@@ -75,6 +75,7 @@ def test_the_named_limits_are_those_of_the_guest():
         ("import threading; threading.Thread(target=print).start()", "no-concurrency threads"),
         ("import multiprocessing; multiprocessing.Pool(2)", "no-concurrency processes"),
         (CRASH, "process-exited 512 MB"),
+        ("raise RuntimeError('Torch not compiled with CUDA enabled')", "no-gpu cpu"),
     ],
 )
 def test_the_native_limit_is_named(play, body, hint):

@@ -86,6 +86,15 @@ def test_an_engine_as_the_library_is_refused_with_its_rules(files):
         game.read_library(options("--library", "engine"))
 
 
+def test_a_compiled_package_is_not_sent_to_the_library():
+    names = ["torch", "torch", "tensorflow", "tensorflow"]
+    (note,) = advice.library_notes(
+        [{"fault": {"message": f"No module named '{n}'"}} for n in names]
+    )
+    assert all(word in note for word in ("torch", "--sandbox native", "NATIVE_PACKAGES"))
+    assert "--library" not in note
+
+
 def test_all_missing_modules_share_a_note():
     reports = [{"fault": {"message": f"No module named '{name}'"}} for name in "aabbc"]
     (note,) = advice.library_notes(reports)
