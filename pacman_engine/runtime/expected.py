@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "25fcaa7d3827bde563cd006fbb2241048f536bd0db0f8f727f58014f25dbba40"
+IMAGE = "f5dbb5fdaf60fe0a154a1620af44ad5f736b0c13be1677f17f80c0cb635ad42b"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "78e2cab699e641a87033510ae04e6568423fa03ae9a4d3824ad6e2430a16f5a4"
+DEMO_FINGERPRINT = "2bc07607f48003c207d696c9d163dbe1e93b1f1877f4c3d21205c238f123abc6"
 """The fingerprint that `make demo` prints."""

@@ -23,9 +23,8 @@ _MAX_NAMED_MODULES = 8
 _TRAINING_ONLY = (
     "If you need the module only for training or plotting, import it inside the function that "
     "uses it. Save trained weights and tables in files that json or numpy can read. You can also "
-    "ask your instructor whether your course runs native tournaments, which can have more "
-    "packages. To use your own computer's packages, add --sandbox none, or --sandbox native on "
-    "Linux."
+    "ask your instructor about native tournaments (--sandbox native), which can have more "
+    "packages."
 )
 _NOT_INSTALLED = (
     "It is not among the packages that are installed for native matches. On a site, ask your "
