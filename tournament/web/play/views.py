@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from django.core.serializers.json import DjangoJSONEncoder
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import get_object_or_404, render
 from django.urls import reverse
 from django.utils.cache import patch_cache_control
+from django.utils.html import json_script
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
@@ -140,4 +142,9 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
             "hintPlaces": hint_urls(),
         },
     }
+    context["given_script"] = json_script(context["given"], "play-given", _CompactEncoder)
     return render(request, "play/page.html", context)
+
+
+class _CompactEncoder(DjangoJSONEncoder):
+    item_separator, key_separator = ",", ":"
