@@ -86,5 +86,13 @@ class _SandboxWrapper(io.TextIOWrapper, metaclass=_WrapperType):
         )
 
 
-_unbound_open = staticmethod(_open_as_in_sandbox)  # Like `open`, it is no method of a class.
+class _BuiltinOpen(staticmethod):  # type: ignore[type-arg]
+    """Like the real `open`, it never becomes a method of a class, and is pickled by its name."""
+
+    def __reduce__(self) -> str:
+        return "open"
+
+
+_unbound_open = _BuiltinOpen(_open_as_in_sandbox)
+_unbound_open.__module__ = "builtins"
 AS_IN_SANDBOX = TextFunctions(_unbound_open, _unbound_open, _SandboxWrapper)
