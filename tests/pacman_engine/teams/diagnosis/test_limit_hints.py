@@ -84,6 +84,23 @@ def test_the_native_limit_is_named(play, body, hint):
 
 @pytest.mark.system
 @pytest.mark.parametrize(
+    ("written", "error", "is_named"),
+    [
+        (14_950_000, "RuntimeError", False),
+        (15_050_000, "RuntimeError", True),
+        (15_050_000, "OSError", True),
+        (15_050_000, "KeyError", False),
+    ],
+)
+def test_an_unexplained_error_names_the_file_limit_within_1_mb_of_it(
+    play, written, error, is_named
+):
+    body = f"with open('f', 'wb') as file: file.write(bytes({written}))\nraise {error}('failed')"
+    assert ("16 MB" in hint_for(move_fault(play, body))) is is_named
+
+
+@pytest.mark.system
+@pytest.mark.parametrize(
     ("body", "kind", "named"),
     [
         (

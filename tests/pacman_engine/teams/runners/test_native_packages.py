@@ -25,6 +25,7 @@ FILES = {
     "slow/layers.py": SLOW.format(3),
     "quick/__init__.py": "word = 'North'",
     **{f"quick/broken{n}.py": "import absent" for n in range(9)},
+    "later.py": "word = 'North'",
     "crashing.py": "import os; os._exit(3)",
     "tensorflow/__init__.py": "import os; os.abort()",
 }
@@ -65,6 +66,13 @@ def test_the_package_of_a_pickled_model_is_imported_too(packages, name):
     assert modules_to_import(files, "myTeam.py", packages) == ["sklearn", "sklearn.tree"]
 
 
+@pytest.mark.parametrize("named", [199, 200, 201])
+def test_at_most_200_modules_are_imported_for_a_team(packages, named):
+    modules = ["quick", *(f"quick.part{n}" for n in range(1, named))]
+    files = {"myTeam.py": "".join(f"import {module}\n" for module in modules).encode()}
+    assert modules_to_import(files, "myTeam.py", packages) == modules[:200]
+
+
 def test_importing_a_package_uses_no_start_up_time(play):
     team = play.open(team_with("from slow import layers\nlayers.word"))
     assert team.load(1.0) < 1.0
@@ -93,6 +101,19 @@ def test_a_package_that_fails_costs_nothing_if_the_team_does_without_it(play, im
 def test_the_imports_after_a_failed_one_are_still_free(play):
     team = play.open(team_with("def train():\n    import crashing\nimport slow\nslow.word"))
     assert team.load(1.0) < 1.0
+
+
+@pytest.mark.parametrize(("failures", "imported"), [(3, "quick later"), (4, "quick")])
+def test_the_fourth_failed_import_leaves_the_later_ones_to_the_team(play, failures, imported):
+    broken = ", ".join(f"quick.broken{n}" for n in range(failures))
+    source = f"""
+import sys
+def train():
+    import {broken}, later
+assert [name for name in ('quick', 'later') if name in sys.modules] == {imported.split()}
+"""
+    team = play.ready(team_with(source, "__import__('later').word"))
+    assert team.act(0, observation(), LONG_TIMEOUT)[0] == "North"
 
 
 def test_a_team_cannot_void_a_match_by_importing_a_package_that_crashes(play):

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+from dataclasses import replace
+from textwrap import dedent
+
 import pytest
 
 from pymw_bridge.interpreter.native.client import ImportFailed
 from pymw_bridge.interpreter.native.limits import MEGABYTE, ProcessLimits
-from pymw_bridge.interpreter.native.memory import TooMuchMemory
+from pymw_bridge.interpreter.native.memory import MemoryWatch, TooMuchMemory
 from tests.native_packages import write_packages
 
 from .probing import ask
@@ -14,6 +18,7 @@ from .probing import ask
 pytestmark = pytest.mark.system
 
 LIMITS = ProcessLimits(memory=100 * MEGABYTE, package_memory=150 * MEGABYTE)
+MARGIN, STEP = 64 * MEGABYTE, 3 * MEGABYTE
 LIBC = """
 import ctypes, mmap, os, time
 from mmap import MAP_ANONYMOUS, MAP_PRIVATE, MAP_SHARED, PROT_READ, PROT_WRITE
@@ -134,6 +139,41 @@ def test_memory_that_grows_over_many_short_calls_is_noticed(with_package):
 
     with pytest.raises(TooMuchMemory):
         grow()
+
+
+def usage(cell):
+    with closing(MemoryWatch(cell.process.number, LIMITS, has_packages=False)) as watch:
+        return watch.read()
+
+
+def allocate(cell, size, flags):
+    """The call then computes for longer than the interval between two readings."""
+    source = f"""
+    ctypes.memset(mapped({size}, MAP_PRIVATE | MAP_ANONYMOUS | {flags}), 1, {size})
+    end = time.process_time() + 0.05
+    while time.process_time() < end: pass
+    result = 'done'
+    """
+    assert ask(cell, LIBC + dedent(source)).result == "done"
+
+
+def test_real_use_may_exceed_the_limit_by_the_margin_and_no_more(prober, packages):
+    cell = prober.open(limits=LIMITS, packages=packages)
+    allocate(cell, 1, "0")
+    allocate(cell, LIMITS.memory + MARGIN - STEP - usage(cell).used, "MAP_GROWSDOWN")
+    with pytest.raises(TooMuchMemory):
+        allocate(cell, 2 * STEP, "MAP_GROWSDOWN")
+
+
+@pytest.mark.parametrize("size", ["mapped", "writable"])
+def test_memory_is_nearly_full_within_the_margin_of_its_limit(prober, packages, size):
+    limits = replace(LIMITS, memory=200 * MEGABYTE)
+    cell = prober.open(limits=limits, packages=packages if size == "writable" else None)
+    allocate(cell, 1, "0")
+    allocate(cell, limits.memory - MARGIN - STEP - getattr(usage(cell), size), "0")
+    assert not cell.memory_was_nearly_full
+    allocate(cell, 2 * STEP, "0")
+    assert cell.memory_was_nearly_full
 
 
 def test_the_address_space_is_bounded_too(with_package):
