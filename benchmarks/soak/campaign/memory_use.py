@@ -26,7 +26,7 @@ from .volumes import Volume, enter_own_namespace
 SECONDS, UPLOAD_INTERVAL = 150, 10
 STUDENTS = ("ada", "bob", "eve", "kim")
 _USABLE = 0.95  # The kernel keeps the rest.
-_TEAM = """\
+FILLING_TEAM = """\
 from captureAgents import CaptureAgent
 
 filled = []
@@ -63,7 +63,7 @@ def main(gigabytes: float) -> None:
         stack.callback(site.stop)
         site.start(PYMW_INTERFACE="multicore")
         site.people()
-        (folder / "myTeam.py").write_text(_TEAM)
+        (folder / "myTeam.py").write_text(FILLING_TEAM)
         site.enter(*((name, f"Team {name}", str(folder / "myTeam.py")) for name in STUDENTS))
         print(json.dumps(_peaks(site, database, folder / "myTeam.py")))
 
@@ -83,7 +83,7 @@ def _peaks(site: ProjectSite, database: Database, team: Path) -> dict[str, float
     while (now := time.monotonic()) < began + SECONDS:
         if now > uploaded + UPLOAD_INTERVAL and not site.value(_CHECKS):
             uploaded = now
-            team.write_text(f"{_TEAM}# {now}\n")
+            team.write_text(f"{FILLING_TEAM}# {now}\n")
             for name in STUDENTS[:2]:
                 site.run("-m", "tests.seed_site", "upload", name, str(team))
         for name, pid in (("site", site.pid), ("mysql", database.process.pid)):
