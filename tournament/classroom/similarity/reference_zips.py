@@ -14,7 +14,7 @@ import zipfile
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import BinaryIO, NamedTuple
+from typing import Any, BinaryIO, NamedTuple
 
 from pacman_engine.teams.upload.canonical_zip import parse_archive
 from pacman_engine.teams.upload.unzip import megabytes
@@ -52,13 +52,24 @@ class SolutionZip:
     locate: Callable[[], Path | BinaryIO]
 
     def names(self) -> dict[int, str]:
-        with zipfile.ZipFile(self.locate()) as archive:
-            return dict(json.loads(archive.read(_INDEX))["names"])
+        return dict(self._index()["names"])
+
+    def paths(self) -> dict[int, list[str]]:
+        """Return every path at which each solution was found. Earlier releases stored none."""
+        return dict(self._index().get("paths", []))
+
+    def left_out(self) -> list[tuple[str, str]]:
+        """Return the path of each file or folder that is not compared in full, with the reason."""
+        return [(path, reason) for path, reason in self._index().get("left_out", [])]
 
     def code(self, numbers: Collection[int] | None = None) -> Iterator[tuple[int, Files]]:
         with zipfile.ZipFile(self.locate()) as archive:
             for number in self.names() if numbers is None else numbers:
                 yield number, json.loads(archive.read(f"{number}.json"))
+
+    def _index(self) -> dict[str, Any]:
+        with zipfile.ZipFile(self.locate()) as archive:
+            return dict(json.loads(archive.read(_INDEX)))
 
 
 def pack_solutions(path: Path, exclude: Sequence[Path] = ()) -> Packed:
