@@ -74,7 +74,9 @@ def open_archive(file: Entry, usage: Usage, max_file: int) -> Iterator[Entry]:
             stream.seek(0)
             if head.startswith(_GZIP) or head[257:262] == b"ustar":
                 if head.startswith(_GZIP):
-                    stream = cast("IO[bytes]", stack.enter_context(gzip.GzipFile(fileobj=stream)))
+                    # The default mode is the stream's, and a temporary copy is open for writing.
+                    unpacked = stack.enter_context(gzip.GzipFile(fileobj=stream, mode="rb"))
+                    stream = cast("IO[bytes]", unpacked)
                 _list_tar(root, stream, stack, usage, file.size)
             elif head.startswith(b"PK") or (file.is_archive and zipfile.is_zipfile(stream)):
                 _list_zip(root, stream, stack, usage, max_file)

@@ -81,10 +81,10 @@ class _Unpacker:
 
     def layers(self, files: list[Member], depth: int = 0) -> list[list[Member]]:
         """Return the loose files, followed by the files of each archive if the agent is in one."""
-        archives = [file for file in files if _is_archive(file)]
+        archives = [file for file in files if is_archive(file)]
         if not archives or own_agents(files):
             return [files]
-        layers = [[file for file in files if not _is_archive(file)]]
+        layers = [[file for file in files if not is_archive(file)]]
         errors, with_agent = [], []
         for archive in archives:
             try:
@@ -125,7 +125,7 @@ class _Unpacker:
         return files
 
 
-def _is_archive(file: Member) -> bool:
+def is_archive(file: Member) -> bool:
     return bool(ARCHIVE_SUFFIX.search(file.path) or UNSUPPORTED_ARCHIVE_SUFFIX.search(file.path))
 
 

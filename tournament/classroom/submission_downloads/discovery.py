@@ -45,7 +45,8 @@ class Discovery:
     """A search for submissions, with the formats, warnings and leftover files found so far.
 
     A submission's files can be read only until the next submission is requested, because a nested
-    archive is closed after its last submission.
+    archive is closed after its last submission. Without `newest_only`, entries whose names differ
+    only in a timestamp are separate submissions.
     """
 
     usage: Usage
@@ -53,6 +54,7 @@ class Discovery:
     formats: dict[str, None] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
     leftovers: Leftovers = field(default_factory=Leftovers)
+    newest_only: bool = True
 
     def search(self, entry: Entry, depth: int = 0) -> Iterator[Submission]:
         """Yield the submissions in a folder, archive or Python file inside `depth` archives."""
@@ -107,7 +109,8 @@ class Discovery:
                 yield from self._folder(entry, shapes, depth)
             else:
                 yield from self.search(entry, depth)
-        yield from teams.newest(self._teams(plain, shapes))
+        found = self._teams(plain, shapes)
+        yield from teams.newest(found) if self.newest_only else found
 
     def _teams(self, entries: list[Entry], shapes: Shapes) -> Iterator[Submission]:
         others = [entry for entry in entries if shapes.of(entry) is Shape.NO_AGENT]
@@ -117,7 +120,7 @@ class Discovery:
         shared = SharedFiles([file for entry in pool for file in entry.members(entry.name)])
         used: set[str] = set()
         for entry in agents:
-            team = self._team(entry, entry)
+            team = replace(self._team(entry, entry), unsearched=shapes.unsearched.get(entry, ""))
             if entry.is_source and (helpers := shared.used_by(entry.name)):
                 used.update(file.path.partition("/")[0] for file in helpers)
                 team = replace(team, attempts=[[*entry.members(), *helpers]], main=entry.name)

@@ -51,14 +51,13 @@ def summarise(
     ]
     name_of = {id(one): name for one, name in zip(named, names, strict=True)}
     skipped += [
-        _skipped(one, f"{one.reason} {one.submission.advice}", name_of.get(id(one), ""))
-        for one in current
-        if one.reason
+        _skipped(one, _full_reason(one), name_of.get(id(one), "")) for one in current if one.reason
     ]
     messages = [
         *warnings,
         _several_agents_warning([one.submission for one in named if not one.reason]),
     ]
+    messages += [_unsearched_note(one) for one in named if not one.reason]
     messages.append(_starter_warning({name_of[id(one)]: one for one in named if one.is_starter}))
     messages += copy_warnings(one.submission for one in named if not one.reason)
     for group in namesakes:
@@ -81,6 +80,23 @@ def summarise(
         own_engine=next(
             (one.engine for one in current if one.submission.baseline and one.engine), None
         ),
+    )
+
+
+def _full_reason(outcome: Outcome) -> str:
+    return " ".join(
+        filter(None, (outcome.reason, _unsearched_note(outcome), outcome.submission.advice))
+    )
+
+
+def _unsearched_note(outcome: Outcome) -> str:
+    """The upload reader may read an archive that discovery could not, and find several agents."""
+    found = outcome.submission
+    if not (found.unsearched and outcome.other_agents):
+        return ""
+    return (
+        f"{found.path} was read as one team, because it could not be searched for teams. "
+        f"{found.unsearched}"
     )
 
 

@@ -89,7 +89,10 @@ def without_versions(entries: list[Entry]) -> list[Entry]:
 
 
 class Shapes:
-    """Cached classification of the entries of one tree, which is inside `depth` archives."""
+    """Cached classification of the entries of one tree, which is inside `depth` archives.
+
+    An archive that cannot be searched counts as one team, and `unsearched` has the reason.
+    """
 
     def __init__(
         self, limits: DownloadLimits, max_file: int, depth: int, is_probe: bool = False
@@ -98,6 +101,7 @@ class Shapes:
         self._is_probe = is_probe
         self.of = cache(self._classify)
         self._names_in_archives: dict[Entry, list[str]] = {}
+        self.unsearched: dict[Entry, str] = {}
 
     def agents_in(self, folder: Entry) -> list[Entry]:
         return [child for child in folder.children if self.of(child) is not Shape.NO_AGENT]
@@ -126,7 +130,12 @@ class Shapes:
     def _of_archive(self, file: Entry) -> Shape:
         siblings = file.parent.children if file.parent and self._is_probe else []
         is_crowded = sum(one.is_archive for one in siblings) > _MAX_NESTED_PROBES
-        if is_crowded or self._depth >= self._limits.archive_depth:
+        if is_crowded:
+            return Shape.TEAM
+        if self._depth >= self._limits.archive_depth:
+            self.unsearched[file] = (
+                f"It is inside {self._depth} other archives, which is the limit."
+            )
             return Shape.TEAM
         usage = Usage(replace(self._limits, ratio_floor=self._max_file))
         try:
@@ -136,8 +145,9 @@ class Shapes:
                 return inner.of(root)
         except TemporarySpaceError:
             raise
-        except DownloadError:
-            return Shape.TEAM  # Reading it as a team reports the problem.
+        except DownloadError as error:
+            self.unsearched[file] = str(error)
+            return Shape.TEAM
 
     def _of_folder(self, folder: Entry) -> Shape:
         is_class = is_class_name(folder)

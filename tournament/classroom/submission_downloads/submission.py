@@ -23,6 +23,7 @@ class Submission:
     - `problem` is a reason to skip the submission without reading it.
     - `advice` is appended to the reason if the submission is skipped.
     - `warning` is shown to the instructor if the submission is accepted.
+    - `unsearched` says why an archive was taken for one team without looking inside it.
     """
 
     key: str
@@ -42,6 +43,7 @@ class Submission:
     problem: str = ""
     advice: str = ""
     warning: str = ""
+    unsearched: str = ""
 
 
 def newest_attempt_advice(attempts: int) -> str:

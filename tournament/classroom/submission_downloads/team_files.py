@@ -17,10 +17,12 @@ from pacman_engine.teams.upload.file_selection import FileReferences, cleaned
 from pacman_engine.teams.upload.junk import is_attachment
 from pacman_engine.teams.upload.main_file import FRAMEWORK
 from pacman_engine.teams.upload.source_encoding import normalise_source
+from pacman_engine.teams.upload.untar import is_tar
 from pacman_engine.teams.upload.unzip import MAX_ENTRIES_FACTOR, Limits, Member, too_many
 from tournament.classroom.submission_downloads.agent_files import base_name, is_agent, is_main_name
 from tournament.classroom.submission_downloads.attempts import (
     Merged,
+    is_archive,
     merge,
     read_whole,
     too_large_error,
@@ -80,12 +82,20 @@ def _read_single(
         team = read_upload(data, file.path, limits, main)
     except ArchiveError as error:
         is_unrelated = error.code == "kind" and not is_agent(data)
-        if error.code == "nested" or is_unrelated:
+        if error.code == "nested" or is_unrelated or _may_be_nested(error, data, limits):
             return None
         raise
     if SOURCE_SUFFIX.search(file.path) and not data.startswith((b"PK\x03", b"\x1f\x8b")):
         return team, [Member(team.main, len(data), lambda: data)]
     return team, unpack(data, limits)
+
+
+def _may_be_nested(error: ArchiveError, data: bytes, limits: Limits) -> bool:
+    """The upload reader overlooks an inner .tar file, and any archive next to a Python file."""
+    if error.code not in ("no_python", "no_factory"):
+        return False
+    is_packed = data.startswith(b"PK\x03") or is_tar(data)
+    return is_packed and any(map(is_archive, unpack(data, limits)))
 
 
 def _read_merged(

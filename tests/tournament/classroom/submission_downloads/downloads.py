@@ -4,6 +4,7 @@ import hashlib
 import io
 import tarfile
 import zipfile
+from functools import partial
 from pathlib import Path
 
 from pacman_engine.teams.upload.canonical_zip import parse_archive
@@ -37,14 +38,22 @@ def zipped(files, method=zipfile.ZIP_DEFLATED):
     return buffer.getvalue()
 
 
-def tarred(files):
+def tarred(files, mode="w:gz"):
     buffer = io.BytesIO()
-    with tarfile.open(fileobj=buffer, mode="w:gz") as archive:
+    with tarfile.open(fileobj=buffer, mode=mode) as archive:
         for name, data in files.items():
             info = tarfile.TarInfo(name)
             info.size = len(data)
             archive.addfile(info, io.BytesIO(data))
     return buffer.getvalue()
+
+
+PACKERS = {".zip": zipped, ".tar": partial(tarred, mode="w"), ".tar.gz": tarred, ".tgz": tarred}
+
+
+def packed(name, suffix, files):
+    """Return the files in an archive of that name, or in a folder if there is no suffix."""
+    return {name + suffix: PACKERS[suffix](files)} if suffix else inside(name, files)
 
 
 def write(path, files):
