@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from importlib import import_module
 from pathlib import PurePosixPath
@@ -12,12 +12,17 @@ from pacman_engine.agent_api.importing import FLAT_NAMES
 from pacman_engine.teams.loader.local_imports import names_used_from
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.import_graph import imported_files, is_framework_file
+from pacman_engine.teams.upload.main_file import has_star_import
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
-from tournament.classroom.submission_downloads.main_files import other_agents
+from tournament.classroom.submission_downloads.agent_files import base_name, is_agent, is_main_name
 
 MAX_CHARACTERS = 200_000
 """Maximum characters compared from the main file, and separately from all other files together."""
-_MAX_OTHER_AGENTS = 20
+MAX_SOLUTION_CHARACTERS, MAX_AGENTS = 2_000_000, 21
+"""Limits for one reference solution."""
+UNUSED = "No agent imports it."
+_TOO_MANY = f"Only {MAX_AGENTS} agents are compared in each solution."
+_SAMPLE_TEAM = re.compile(r"baseline[-_]?team\.py", re.IGNORECASE)
 _DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
 
 
@@ -47,9 +52,7 @@ def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
     main_text = source_text(files[main])
     if framework:
         own_code = "\n".join(_within_limit(main, main_text, _by_size(helpers)).files.values())
-        for path in framework:
-            if added := _additions(PurePosixPath(path).stem, source_text(files[path]), own_code):
-                helpers[path] = added
+        helpers |= _framework_additions(framework, files, own_code)
     unused = {
         path: source_text(files[path])
         for path in (sorted(files.keys() - {main, *imported}) if unused_too else ())
@@ -58,17 +61,85 @@ def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
     return _within_limit(main, main_text, [*_by_size(helpers), *_by_size(unused)])
 
 
-def select_agents(archive: TeamArchive) -> Selection:
-    """Select the code of every agent in a reference solution, since any of them may be copied."""
-    mains = (archive.main, *other_agents(archive)[:_MAX_OTHER_AGENTS])
-    used = {path for main in mains for path in imported_files(archive.files, main)}
-    # Framework files stay, because they are recognised by their neighbours.
-    files = {
-        path: data
-        for path, data in archive.files.items()
-        if path in used or (path.endswith(".py") and is_framework_file(path, archive.files))
+def select_agents(sources: Mapping[str, bytes]) -> tuple[dict[str, str], dict[str, str]]:
+    """Select the code of every agent in a reference solution, since any of them may be copied.
+
+    Return the texts by path, and the reason for each file that is not compared in full. Each agent
+    has the allowance of a submission, as far as `MAX_SOLUTION_CHARACTERS` allows.
+    """
+    agents, surplus = _agents(sources)
+    if not agents:
+        return {}, {}
+    allowance = _Allowance()
+    for agent in agents:
+        allowance.add([(agent, source_text(sources[agent]))])
+    framework: dict[str, None] = {}
+    for agent in agents:
+        new = [path for path in imported_files(sources, agent) if path not in allowance.files]
+        framework |= {path: None for path in new if is_framework_file(path, sources)}
+        helpers = {path: source_text(sources[path]) for path in new if path not in framework}
+        allowance.add(_by_size(helpers))
+    own_code = "\n".join(allowance.files.values())
+    allowance.add(_by_size(_framework_additions(framework, sources, own_code)))
+    files = {path: text for path, text in allowance.files.items() if text}
+    reasons = {path: _TOO_MANY for path in surplus if path not in files} | allowance.reasons
+    for path, data in sources.items():
+        if path not in files and data.strip() and not is_framework_file(path, sources):
+            reasons.setdefault(path, UNUSED)
+    return files, reasons
+
+
+def _agents(sources: Mapping[str, bytes]) -> tuple[list[str], list[str]]:
+    """Return the agents to compare, beginning with the likeliest main file, and the remaining ones.
+
+    Sample teams are counted separately, so that other agents never displace them.
+    """
+    paths = sorted(sources, key=lambda path: (not is_main_name(path), path.count("/"), path))
+    samples = [path for path in paths if _SAMPLE_TEAM.fullmatch(base_name(path))]
+    own = [
+        path
+        for path in paths
+        if not _SAMPLE_TEAM.fullmatch(base_name(path))
+        if is_agent(sources[path]) or (is_main_name(path) and has_star_import(sources[path]))
+    ]
+    if not own and not any(is_agent(sources[path]) for path in samples):
+        return [], []
+    agents = [*own[:1], *samples[:MAX_AGENTS], *own[1:MAX_AGENTS]]
+    return agents, [*own[MAX_AGENTS:], *samples[MAX_AGENTS:]]
+
+
+class _Allowance:
+    """The texts selected from one reference solution, and the reasons for those that were cut."""
+
+    def __init__(self) -> None:
+        self.files: dict[str, str] = {}
+        self.reasons: dict[str, str] = {}
+        self._left = MAX_SOLUTION_CHARACTERS
+
+    def add(self, texts: Iterable[tuple[str, str]]) -> None:
+        """Add files that share `MAX_CHARACTERS`."""
+        if self._left < MAX_CHARACTERS:
+            left, limit = self._left, f"{MAX_SOLUTION_CHARACTERS:,} characters for a solution"
+        else:
+            left = MAX_CHARACTERS
+            limit = f"{MAX_CHARACTERS:,} characters for an agent's file or for its imports"
+        for path, text in texts:
+            self.files[path] = kept = text[:left]
+            if len(kept) < len(text):
+                extent = "Only its beginning is compared" if kept else "It is not compared"
+                self.reasons[path] = f"{extent}, because of the limit of {limit}."
+            left -= len(kept)
+            self._left -= len(kept)
+
+
+def _framework_additions(
+    paths: Iterable[str], files: Mapping[str, bytes], own_code: str
+) -> dict[str, str]:
+    return {
+        path: added
+        for path in paths
+        if (added := _additions(PurePosixPath(path).stem, source_text(files[path]), own_code))
     }
-    return select(TeamArchive(files, archive.main), unused_too=True)
 
 
 def _by_size(texts: dict[str, str]) -> list[tuple[str, str]]:

@@ -1,8 +1,9 @@
-"""Reading reference solutions from a download, and the zip in which their code is stored.
+"""The zip in which the code of reference solutions is stored.
 
-The stored zip has `index.json` with the format and the names, and `NUMBER.json` with the texts of
-each solution's files. It is no team's archive, so nothing can play it. This module does not use the
-database.
+It has `index.json` with the format, names and paths, `NUMBER.json` with the texts of each
+solution's files, and `left_out.json` with the paths that are not compared in full. Earlier releases
+stored no paths of either kind. The zip is no team's archive, so nothing can play it. This module
+does not use the database.
 """
 
 from __future__ import annotations
@@ -11,28 +12,24 @@ import hashlib
 import io
 import json
 import zipfile
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple
 
-from pacman_engine.teams.upload.canonical_zip import parse_archive
 from pacman_engine.teams.upload.unzip import megabytes
-from tournament.classroom.submission_downloads.contents import (
-    Download,
-    DownloadError,
-    TooManySubmissions,
-)
+from tournament.classroom.submission_downloads.contents import DownloadError, TooManySubmissions
 from tournament.classroom.submission_downloads.limits import DownloadLimits
-from tournament.classroom.submission_downloads.reader import read_downloads
 from tournament.core.plurals import counted, listed
 
-from .code_selection import select_agents
+from .code_selection import UNUSED
 from .fingerprints import Files
+from .reference_reader import ReferenceReader, Solution
 
 FORMAT = "pacman-references/1"
-MAX_SOLUTIONS, MAX_CODE = 2_000, 100_000_000
-_INDEX = "index.json"
+MAX_SOLUTIONS, MAX_CODE = 2_000, 200_000_000
+_INDEX, _LEFT_OUT = "index.json", "left_out.json"
+_MAX_EXAMPLES = 3
 _SPLIT = "Split it into several files."
 
 
@@ -60,7 +57,15 @@ class SolutionZip:
 
     def left_out(self) -> list[tuple[str, str]]:
         """Return the path of each file or folder that is not compared in full, with the reason."""
-        return [(path, reason) for path, reason in self._index().get("left_out", [])]
+        with zipfile.ZipFile(self.locate()) as archive:
+            rows = json.loads(archive.read(_LEFT_OUT)) if _LEFT_OUT in archive.namelist() else []
+        return [(path, reason) for path, reason in rows]
+
+    def checksums(self) -> set[tuple[int, int]]:
+        """Return a value that is equal for zips with the same code, whatever its names or paths."""
+        with zipfile.ZipFile(self.locate()) as archive:
+            code = (one for one in archive.infolist() if one.filename not in (_INDEX, _LEFT_OUT))
+            return {(one.CRC, one.file_size) for one in code}
 
     def code(self, numbers: Collection[int] | None = None) -> Iterator[tuple[int, Files]]:
         with zipfile.ZipFile(self.locate()) as archive:
@@ -77,54 +82,58 @@ def pack_solutions(path: Path, exclude: Sequence[Path] = ()) -> Packed:
 
     Identical solutions are kept once.
     """
-    buffer, numbers, cut = io.BytesIO(), dict[str, int](), set[int]()
-    distinct, size = dict[bytes, int](), 0
+    reader = ReferenceReader(path, exclude, DownloadLimits(submissions=MAX_SOLUTIONS))
+    buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
+        try:
+            names, paths = _write_solutions(archive, reader.solutions(), path.name)
+        except TooManySubmissions as error:
+            raise DownloadError(
+                f"{path.name} has over {MAX_SOLUTIONS:,} solutions. {_SPLIT}"
+            ) from error
+        left_out = reader.left_out()
+        if not names:
+            reasons = "".join(f" {where}: {reason}" for where, reason in left_out[:_MAX_EXAMPLES])
+            raise DownloadError(f"{path.name} contains no solution with an agent.{reasons}")
+        index = {"format": FORMAT, "names": list(names.items()), "paths": list(paths.items())}
+        _write(archive, _INDEX, json.dumps(index))
+        _write(archive, _LEFT_OUT, json.dumps(left_out))
+    return Packed(buffer.getvalue(), len(names), _notes(path.name, left_out))
 
-        def save(data: bytes) -> None:
-            nonlocal size
-            selection = select_agents(parse_archive(data))
-            text, new = json.dumps(selection.files).encode(), len(distinct)
-            number = distinct.setdefault(hashlib.sha256(text).digest(), new)
-            numbers[hashlib.sha256(data).hexdigest()] = number
-            if number == new:
-                if (size := size + len(text)) > MAX_CODE:
-                    raise DownloadError(
-                        f"{path.name} has over {megabytes(MAX_CODE)} of code. {_SPLIT}"
-                    )
-                _write(archive, f"{number}.json", text)
-                cut.update([number] if selection.cut else [])
 
-        download = _read(path, exclude, save)
-        names = {numbers[team.sha256]: team.name for team in reversed(download.teams)}
-        _write(archive, _INDEX, json.dumps({"format": FORMAT, "names": sorted(names.items())}))
+def _write_solutions(
+    archive: zipfile.ZipFile, solutions: Iterable[Solution], title: str
+) -> tuple[dict[int, str], dict[int, list[str]]]:
+    """Return the name and the paths of each distinct solution."""
+    names, paths = dict[int, str](), dict[int, list[str]]()
+    numbers, size = dict[bytes, int](), 0
+    for solution in solutions:
+        text = json.dumps(solution.files).encode()
+        number = numbers.setdefault(hashlib.sha256(text).digest(), len(numbers))
+        paths.setdefault(number, []).append(solution.path)
+        if number not in names:
+            if (size := size + len(text)) > MAX_CODE:
+                raise DownloadError(f"{title} has over {megabytes(MAX_CODE)} of code. {_SPLIT}")
+            names[number] = solution.name
+            _write(archive, f"{number}.json", text)
+    return names, paths
+
+
+def _notes(title: str, left_out: Sequence[tuple[str, str]]) -> list[str]:
     notes = []
-    if skipped := [one.path for one in download.skipped]:
+    if rows := [row for row in left_out if row[1] != UNUSED]:
         notes.append(
-            f"Skipped {counted(len(skipped), 'item')} in {path.name}: {listed(skipped)}. The first "
-            f"one's reason is: {download.skipped[0].reason}"
+            f"Left out all or part of {counted(len(rows), 'item')} in {title}: "
+            f"{listed([path for path, _ in rows])}. The reason for {rows[0][0]}: {rows[0][1]}"
         )
-    if long := [name for number, name in sorted(names.items()) if number in cut]:
-        notes.append(f"Too long to be compared in full: {listed(long)}.")
-    return Packed(buffer.getvalue(), len(names), notes)
+    if unused := [path for path, reason in left_out if reason == UNUSED]:
+        notes.append(
+            f"Left out {counted(len(unused), 'Python file')} in {title} that no agent imports: "
+            f"{listed(unused, _MAX_EXAMPLES)}."
+        )
+    return notes
 
 
 def _write(archive: zipfile.ZipFile, name: str, data: str | bytes) -> None:
     """Entries have no date, so that the same solutions give the same file."""
     archive.writestr(zipfile.ZipInfo(name), data, zipfile.ZIP_DEFLATED)
-
-
-def _read(path: Path, exclude: Sequence[Path], save: Callable[[bytes], None]) -> Download:
-    limits = DownloadLimits(submissions=MAX_SOLUTIONS)
-    try:
-        download = read_downloads(
-            [path], exclude=exclude, save=save, download_limits=limits, any_main=True
-        )
-    except TooManySubmissions as error:
-        raise DownloadError(
-            f"{path.name} has over {MAX_SOLUTIONS:,} solutions. {_SPLIT}"
-        ) from error
-    if not download.teams:
-        reason = "".join(f" {one.path}: {one.reason}" for one in download.skipped[:1])
-        raise DownloadError(f"{path.name} contains no solution with an agent.{reason}")
-    return download

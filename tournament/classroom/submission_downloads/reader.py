@@ -49,15 +49,13 @@ def read_downloads(
     save: Callable[[bytes], object] | None = None,
     limits: Limits | None = None,
     download_limits: DownloadLimits | None = None,
-    any_main: bool = False,
 ) -> Download:
     """Return the teams in `paths` and `baselines`, and the submissions that cannot play.
 
     Each path is a zip file, a tar file, a folder or a Python file, and contains a class or a single
     team. Folders in `exclude` are ignored. `mains` maps a submission's path to the file or archive
     that is to play. `save` is called with each team's canonical zip, and its exceptions are not
-    caught. `limits` apply to each submission. `any_main` is for code that will not play: of
-    several possible main files, the first is taken.
+    caught. `limits` apply to each submission.
 
     Raises `DownloadError` if a path is unreadable, contains no submissions or exceeds a limit.
     """
@@ -65,17 +63,15 @@ def read_downloads(
     discovery = Discovery(Usage(download_limits or DownloadLimits()), limits.upload_bytes)
     given = {_resolved(path): False for path in paths} | {_resolved(p): True for p in baselines}
     # A path inside another one is read once, in its own role.
-    excluded = {*given, *(Path(os.path.realpath(path)) for path in exclude)}
+    excluded = [*given, *exclude]
     outcomes: list[Outcome] = []
     for path, is_baseline in given.items():
         before = len(outcomes)
-        for submission in discovery.search(_root(path, excluded, discovery)):
-            _check_count(len(outcomes) + 1, path, discovery.usage.limits)
+        for submission in discovery.search(list_path(path, excluded, discovery)):
+            check_count(len(outcomes) + 1, path, discovery.usage.limits)
             marked = replace(submission, baseline=True) if is_baseline else submission
             outcome = _read(marked, (mains or {}).get(marked.path, ""), limits, save)
-            if any_main and outcome.reason and outcome.other_agents:
-                outcome = _read(marked, outcome.other_agents[0], limits, save)
-            outcomes.append(replace(outcome, engine=None if any_main else _engine(marked, limits)))
+            outcomes.append(replace(outcome, engine=_engine(marked, limits)))
         if len(outcomes) == before and not any(path in other.parents for other in given):
             raise DownloadError(
                 f"{_shown(path)} contains no submissions. Use a download from a learning "
@@ -97,10 +93,13 @@ def _resolved(path: Path) -> Path:
         raise DownloadError(f"{printable(str(path))} cannot be read: {error.strerror}.") from error
 
 
-def _root(path: Path, excluded: Collection[Path], discovery: Discovery) -> Entry:
+def list_path(path: Path, exclude: Collection[Path], discovery: Discovery) -> Entry:
+    """Return a file, or a folder's tree without `exclude`. Raises `DownloadError`."""
+    path = _resolved(path)
     try:
         status = path.stat()
         if stat.S_ISDIR(status.st_mode):
+            excluded = {Path(os.path.realpath(one)) for one in exclude}
             return disk.list_folder(path, excluded, discovery.usage, discovery.max_file)
         if not stat.S_ISREG(status.st_mode):
             raise DownloadError(f"{_shown(path)} is not a regular file or a folder.")
@@ -113,7 +112,7 @@ def _root(path: Path, excluded: Collection[Path], discovery: Discovery) -> Entry
     return file
 
 
-def _check_count(count: int, path: Path, limits: DownloadLimits) -> None:
+def check_count(count: int, path: Path, limits: DownloadLimits) -> None:
     if count > limits.submissions:
         raise TooManySubmissions(
             f"{_shown(path)} exceeds the limit of {limits.submissions:,} submissions. Split the "
@@ -133,7 +132,7 @@ def _read(
         team, files = read_team(submission, limits, main)
         data = team.to_zip()
     except ArchiveError as error:
-        return Outcome(without_files, reason=_reason(error), other_agents=error.choices)
+        return Outcome(without_files, reason=_reason(error, submission), other_agents=error.choices)
     except Exception as error:  # One submission must never stop the others.
         logger.debug("Cannot read %s", submission.path, exc_info=True)
         return Outcome(without_files, reason=f"The files cannot be read ({type(error).__name__}).")
@@ -163,7 +162,10 @@ def _engine(submission: Submission, limits: Limits) -> EngineCopy | None:
         return None
 
 
-def _reason(error: ArchiveError) -> str:
+def _reason(error: ArchiveError, submission: Submission) -> str:
+    # The upload reader takes a tar file whose beginning is damaged for an unsupported kind of file.
+    if error.code == "kind" and submission.unsearched and not submission.path.endswith(".zip"):
+        return submission.unsearched
     if error.code == "several_factories":
         listed = ", ".join(error.choices[:5])
         return f"Several files define a team, so the main file is unclear: {listed}."

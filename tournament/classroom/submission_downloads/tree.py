@@ -25,6 +25,7 @@ class DownloadFile(Member):
     """A file of a submission. `location` is its path in the download, whatever it is renamed to."""
 
     location: str = ""
+    entry: Entry = field(kw_only=True, compare=False, repr=False)
 
 
 @dataclass(slots=True, eq=False)
@@ -136,7 +137,8 @@ class Entry:
     def members(self, name: str = "") -> Iterator[DownloadFile]:
         """Yield a folder's files with relative paths, or a file itself, optionally as `name`."""
         if not self.is_folder:
-            yield DownloadFile(name or self.name, self.size, self.read, self.fault, self.path)
+            path = name or self.name
+            yield DownloadFile(path, self.size, self.read, self.fault, self.path, entry=self)
         for child in self.children:
             yield from child.members(f"{name}/{child.name}" if name else child.name)
 

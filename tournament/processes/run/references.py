@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import io
 from functools import partial
+from pathlib import Path
 from typing import NamedTuple
 
 from tournament.classroom.similarity.reference_zips import SolutionZip, pack_solutions
 from tournament.classroom.similarity.references import NO_REFERENCES, References, Solutions
+from tournament.classroom.submission_downloads.agent_files import is_main_name
 from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import Options
@@ -32,6 +34,11 @@ def read_references(options: Options) -> GivenReferences:
             packed = pack_solutions(path, exclude=own)
         except DownloadError as error:
             raise RunError(f"--references: {error}") from error
-        sources[number] = path.name, SolutionZip(None, partial(io.BytesIO, packed.data))
+        sources[number] = _title(path), SolutionZip(None, partial(io.BytesIO, packed.data))
         notes += packed.notes
     return GivenReferences(References(sources), notes)
+
+
+def _title(path: Path) -> str:
+    """A name such as myTeam.py identifies no solution without its folder."""
+    return f"{path.parent.name}/{path.name}" if is_main_name(path.name) else path.name

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import logging
-from typing import Any
+from typing import Any, NamedTuple
+from zipfile import BadZipFile
 
 from django.conf import settings
 from django.contrib import messages
@@ -18,9 +19,11 @@ from tournament.classroom.similarity.course_references import (
     solutions_of,
     sources_of,
 )
-from tournament.classroom.similarity.reference_zips import MAX_SOLUTIONS
+from tournament.classroom.similarity.models import ReferenceSource
+from tournament.classroom.similarity.reference_zips import MAX_SOLUTIONS, SolutionZip
 from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.core.errors import Refusal
+from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
@@ -31,6 +34,14 @@ from tournament.web.submission_import.forms import DownloadForm
 from tournament.web.submission_import.views import NOT_STORED
 
 log = logging.getLogger(__name__)
+
+_MAX_ROWS = 5_000
+
+
+class _ListedSource(NamedTuple):
+    source: ReferenceSource
+    solutions: int
+    left_out: list[tuple[str, str]]
 
 
 def _size_limit(request: HttpRequest) -> int:
@@ -62,9 +73,8 @@ def references(request: SignedInRequest) -> HttpResponse:
         return redirect(request.get_full_path())
     context = {
         "form": form,
-        "sources": [
-            (row, row.solutions or len(solutions_of(row).names())) for row in sources_of(course.pk)
-        ],
+        "sources": [_listed(row) for row in sources_of(course.pk)],
+        "max_rows": _MAX_ROWS,
         "courses": includable_courses(request.user, course),
         "max_solutions": f"{MAX_SOLUTIONS:,}",
         "may_change": not course.archived_at,
@@ -73,6 +83,15 @@ def references(request: SignedInRequest) -> HttpResponse:
     return render(
         request, "similarity/references.html", context, status=422 if form.errors else 200
     )
+
+
+def _listed(row: ReferenceSource) -> _ListedSource:
+    solutions = solutions_of(row)
+    try:
+        left_out = solutions.left_out() if isinstance(solutions, SolutionZip) else []
+    except (store.Missing, OSError, BadZipFile):  # Staff need this page to remove the file.
+        left_out = [(row.filename, "The stored file cannot be read. Remove it and add it again.")]
+    return _ListedSource(row, row.solutions or len(solutions.names()), left_out)
 
 
 def _add_zip(request: SignedInRequest, file: UploadedFile[Any]) -> str:

@@ -20,7 +20,7 @@ from tests.tournament.processes.run.command import SAMPLES
 from tournament.classroom.deletion import courses as deletion
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.similarity import background, reference_zips
-from tournament.classroom.similarity.fingerprints import compare
+from tournament.classroom.similarity.fingerprints import MIN_SHARED, compare
 from tournament.classroom.similarity.groups import groups_of
 from tournament.classroom.similarity.models import ReferenceSource, SimilarityCheck
 from tournament.classroom.submission_downloads.reader import read_downloads
@@ -67,7 +67,7 @@ def compared(staff):
 
 
 def matches(staff):
-    return [(entry.team.name, name) for _, entry, name in compared(staff).context["matches"]]
+    return [(entry.team.name, name) for _, entry, name, *_ in compared(staff).context["matches"]]
 
 
 def match_url(staff):
@@ -168,8 +168,9 @@ def test_a_tiny_reference_does_not_outrank_the_real_source():
 
 
 def test_a_few_common_lines_do_not_outrank_a_long_copy():
-    teams = {1: range(20), 2: range(100, 700)}
-    found = compare(teams, set(), {"idiom": range(20), "source": range(100, 550)}.items())
+    idiom = range(MIN_SHARED + 5)
+    teams = {1: idiom, 2: range(100, 700)}
+    found = compare(teams, set(), {"idiom": idiom, "source": range(100, 550)}.items())
     assert [one.team for one in found.matches] == [2, 1]
 
 
@@ -212,6 +213,17 @@ def test_a_bad_zip_is_explained_and_leaves_nothing(staff, monkeypatch, settings,
     assert (page.status_code, mentioned in text_of(page)) == (422, True)
     assert (ReferenceSource.objects.count(), store.names()) == (0, before)
     assert not list(settings.VAR.glob("imports/*/*"))
+
+
+def test_the_page_keeps_listing_the_files_that_were_left_out(staff):
+    add(staff, public(2) | {"<b>old.7z": "7z"})
+    assert "&lt;b&gt;old.7z" in staff.get(REFERENCES).text
+
+
+def test_solutions_whose_stored_file_is_lost_can_be_removed(staff):
+    add(staff, public(2))
+    store.path(ReferenceSource.objects.get().sha256).unlink()
+    assert 'name="remove"' in staff.get(REFERENCES).text
 
 
 def test_an_upload_over_the_limit_or_a_repeated_one_is_refused(staff, settings):

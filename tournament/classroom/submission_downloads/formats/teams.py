@@ -21,6 +21,7 @@ NUMBERED_NAMES = ("team", "group")
 """Words after which a number is a team's ID."""
 _STAMPED = re.compile(rf"(?P<name>.+?)_{TIMESTAMP}(?: ?[A-Z]{{3,4}})?")
 _BASELINE_PREFIX = "staff_team"
+_KEY_PREFIX = "team:"
 _CLONES = re.compile(r"(?P<assignment>.+)[-_ ]submissions(?:[-_ ].*)?", re.IGNORECASE)
 _ASSIGNMENT_PREFIX = re.compile(
     r"(?:[^-]+-){0,3}?"
@@ -49,13 +50,18 @@ def follows_convention(entry: Entry) -> bool:
 def submission(entry: Entry, files: Iterable[DownloadFile]) -> Submission:
     name, time = _name_and_time(entry)
     return Submission(
-        key=f"team:{same_name_key(name)}",
+        key=_KEY_PREFIX + same_name_key(name),
         name=name,
         path=entry.path,
         attempts=[list(files)],
         submitted_at=time,
         baseline=is_baseline(entry),
     )
+
+
+def is_named_after_entry(found: Submission) -> bool:
+    """Return False for a submission that a learning platform identifies."""
+    return found.key.startswith(_KEY_PREFIX)
 
 
 def newest(found: Iterable[Submission]) -> Iterator[Submission]:
