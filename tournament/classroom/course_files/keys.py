@@ -17,13 +17,14 @@ FILE_SETTINGS = SETTING_OPTIONS | {"late_hours": SETTINGS["late_hours"]}
 """The tournament's settings, by key."""
 _RUN_SWITCHES = ("skip_late", "gifs", "dry_run", "check_only", "json", "traceback")
 RUN_ONLY = (
-    *("submissions", "out", "private", "references", "exclude", "main", "seed"),
+    *("submissions", "out", "private", "references", "starter_code", "exclude", "main", "seed"),
     *("workers", "interface", "broker", "sandbox", *_RUN_SWITCHES),
 )
 SITE_ONLY = ("late_hours",)
 KEYS = {*FILE_SETTINGS, *RUN_ONLY, "baselines", "library"}
-LIST_KEYS = ("submissions", "baselines", "layouts", "references", "exclude", "main", "mazes")
-PATH_KEYS = ("submissions", "out", "private", "baselines", "layouts", "library", "references")
+_PATH_LISTS = ("submissions", "baselines", "layouts", "references", "starter_code")
+LIST_KEYS = (*_PATH_LISTS, "exclude", "main", "mazes")
+PATH_KEYS = (*_PATH_LISTS, "out", "private", "library")
 _SWITCHES = {*_RUN_SWITCHES, *(k for k, one in FILE_SETTINGS.items() if one.kind is Kind.SWITCH)}
 _HEADING = "Remove the heading [{}]. Options belong at the top of the file."
 _MAX_EXPLAINED = 5

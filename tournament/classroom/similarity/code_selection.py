@@ -47,7 +47,9 @@ def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
     """
     files, main = archive.files, archive.main
     imported = imported_files(files, main)[1:]
-    framework = [path for path in imported if is_framework_file(path, files)]
+    for sample in list(filter(_is_sample_team, imported))[:MAX_AGENTS]:
+        imported += sorted({*imported_files(files, sample)} - {main, *imported})
+    framework = [path for path in imported if _is_engine_file(path, files)]
     helpers = {path: source_text(files[path]) for path in imported if path not in framework}
     main_text = source_text(files[main])
     if framework:
@@ -56,9 +58,18 @@ def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
     unused = {
         path: source_text(files[path])
         for path in (sorted(files.keys() - {main, *imported}) if unused_too else ())
-        if path.endswith(".py") and not is_framework_file(path, files)
+        if path.endswith(".py") and not _is_engine_file(path, files)
     }
     return _within_limit(main, main_text, [*_by_size(helpers), *_by_size(unused)])
+
+
+def _is_sample_team(path: str) -> bool:
+    return _SAMPLE_TEAM.fullmatch(base_name(path)) is not None
+
+
+def _is_engine_file(path: str, files: Mapping[str, bytes]) -> bool:
+    """The game provides `baselineTeam` too, but students write whole solutions into their copy."""
+    return is_framework_file(path, files) and not _is_sample_team(path)
 
 
 def select_agents(sources: Mapping[str, bytes]) -> tuple[dict[str, str], dict[str, str]]:
@@ -95,11 +106,11 @@ def _agents(sources: Mapping[str, bytes]) -> tuple[list[str], list[str]]:
     Sample teams are counted separately, so that other agents never displace them.
     """
     paths = sorted(sources, key=lambda path: (not is_main_name(path), path.count("/"), path))
-    samples = [path for path in paths if _SAMPLE_TEAM.fullmatch(base_name(path))]
+    samples = [path for path in paths if _is_sample_team(path)]
     own = [
         path
         for path in paths
-        if not _SAMPLE_TEAM.fullmatch(base_name(path))
+        if not _is_sample_team(path)
         if is_agent(sources[path]) or (is_main_name(path) and has_star_import(sources[path]))
     ]
     if not own and not any(is_agent(sources[path]) for path in samples):

@@ -2,30 +2,55 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from array import array
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import astuple, dataclass
-from typing import Any
+from itertools import chain
+from typing import Any, NamedTuple
 
 from tournament.core.digests import repr_digest
+from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry
 
 from .fingerprints import Files, Match, Pair, Passage, compare, fingerprints_of, shared_passages
-from .groups import Group, groups_of
+from .groups import Group, groups_of, users_of
 from .library_code import library_digests, library_fingerprints
 from .references import References
-from .sources import code_of, given_fingerprints, published_in, starter_code_of
+from .sample_teams import SampleFiles, Upload
+from .sources import (
+    baseline_fingerprints,
+    baselines_in,
+    code_and_samples,
+    code_of,
+    given_fingerprints,
+    published_in,
+    starter_code_of,
+)
+
+
+class Sample(NamedTuple):
+    """Code that some teams use, and that is ignored because it was probably handed out.
+
+    `name` is that of a file in some `uploads`, or else of a baseline.
+    """
+
+    name: str
+    uploads: int
+    group: Group
 
 
 @dataclass(frozen=True)
 class Comparison:
     """Each team is identified by its `Entry.number`, and each reference solution by its key.
 
-    It holds no code and no names other than those of files, so it can outlive a deletion.
+    It holds no code and no names but those of files and baselines, so it can outlive a deletion.
 
     - `pairs` has the pairs of similar teams, and `matches` the teams that resemble a reference.
     - `groups` has the widespread code.
     - `ignored` has the teams' fingerprints that are given to everyone or widespread.
     - `cut` lists each team's files that were too long to be compared in full.
+    - `samples` lets staff see who has the code of a baseline that they did not hand out.
+    - `same_files` names a file that may be a sample team, but that only two uploads vouch for.
     """
 
     pairs: list[Pair]
@@ -33,49 +58,104 @@ class Comparison:
     groups: list[Group]
     ignored: set[int]
     cut: dict[int, list[str]]
+    samples: list[Sample]
+    same_files: dict[frozenset[Upload], str]
 
     def document(self) -> dict[str, Any]:
         return {
             "pairs": list(map(astuple, self.pairs)),
             "matches": list(map(astuple, self.matches)),
-            "groups": [
-                (sorted(one.fingerprints), one.teams, one.references) for one in self.groups
-            ],
+            "groups": list(map(_group_document, self.groups)),
             "ignored": sorted(self.ignored),
             "cut": list(self.cut.items()),
+            "samples": [(name, count, _group_document(one)) for name, count, one in self.samples],
+            "same_files": [(list(both), name) for both, name in self.same_files.items()],
         }
 
     @classmethod
     def parse(cls, document: Mapping[str, Any]) -> Comparison:
-        groups = document["groups"]
+        samples = document.get("samples", ())
         return cls(
             [Pair(*one) for one in document["pairs"]],
             [Match(*one) for one in document["matches"]],
-            [Group(frozenset(code), tuple(teams), tuple(keys)) for code, teams, keys in groups],
+            [_parse_group(*one) for one in document["groups"]],
             set(document["ignored"]),
             dict(document["cut"]),
+            [Sample(name, count, _parse_group(*one)) for name, count, one in samples],
+            {frozenset(both): name for both, name in document.get("same_files", ())},
         )
 
-    def passages(self, first: Files, second: Files) -> list[tuple[Passage, Passage]]:
-        """Return the code that counted for a pair or a match, longest passage first."""
-        own = fingerprints_of(first)
-        return shared_passages(own, fingerprints_of(second), own.keys() - self.ignored)
+    def shared(self, first: Files, second: Files) -> tuple[Group, list[tuple[Passage, Passage]]]:
+        """Return the code that counted for a pair or a match, and its passages, longest first."""
+        own, other = fingerprints_of(first), fingerprints_of(second)
+        code = frozenset(own.keys() & other.keys() - self.ignored)
+        return Group(code, ()), shared_passages(own, other, code)
 
 
-def compare_entries(course: int, entries: Sequence[Entry], references: References) -> Comparison:
-    libraries = library_digests(course)
-    teams, cut, names = {}, {}, set[str]()
-    for entry in entries:
-        code = code_of(entry.agent, libraries)
+def _group_document(group: Group) -> object:
+    return sorted(group.fingerprints), group.teams, group.references
+
+
+def _parse_group(code: list[int], teams: list[int], references: list[str]) -> Group:
+    return Group(frozenset(code), tuple(teams), tuple(references))
+
+
+def compare_entries(
+    course: int,
+    entries: Sequence[Entry],
+    references: References,
+    *,
+    baselines: Iterable[Agent] | None = None,
+    starter_code: Iterable[int] = (),
+) -> Comparison:
+    """A run gives its own `baselines`, because its database remembers those of earlier runs."""
+    libraries, agents = library_digests(course), {one.number: one.agent for one in entries}
+    teams, cut, names, sample_files = {}, {}, set[str](), SampleFiles()
+    for number, agent in agents.items():
+        code, samples = code_and_samples(agent, libraries)
         names.update(code.files)
-        teams[entry.number] = list(fingerprints_of(code.files))
+        teams[number] = list(fingerprints_of(code.files))
+        sample_files.add(number, samples)
         if code.cut:
-            cut[entry.number] = code.cut
-    given = {*given_fingerprints(course), *library_fingerprints(libraries, names)}
-    outside = ((key, fingerprints_of(files)) for key, files in references.all_code())
+            cut[number] = code.cut
+    given = {*given_fingerprints(course), *library_fingerprints(libraries, names), *starter_code}
+    opponents = baseline_fingerprints(baselines_in(course) if baselines is None else baselines)
+    found = [Sample(name, 0, users_of(one - given, teams)) for name, one in opponents.items()]
+    given.update(*opponents.values())
+    outside = _read_references(references, teams, given, sample_files)
+
+    def read(upload: Upload) -> Files:
+        if isinstance(upload, str):
+            return references.code_of(upload)
+        code, samples = code_and_samples(agents[upload], libraries)
+        return {**code.files, **samples}
+
+    verdict = sample_files.judge(teams, given, read)
+    for file in verdict.handed_out:
+        found.append(Sample(file.name, file.uploads, users_of(file.code, teams)))
+        given |= file.code
     overlap = compare(teams, given, outside)
     groups = groups_of(overlap.widespread, overlap.references)
-    return Comparison(overlap.pairs, overlap.matches, groups, overlap.ignored, cut)
+    used = [one for one in found if one.group.teams]
+    return Comparison(
+        overlap.pairs, overlap.matches, groups, overlap.ignored, cut, used, verdict.undecided
+    )
+
+
+def _read_references(
+    references: References,
+    teams: Mapping[int, list[int]],
+    given: set[int],
+    sample_files: SampleFiles,
+) -> list[tuple[str, Iterable[int]]]:
+    """Return each reference's fingerprints that a team has too, so that it is read only once."""
+    wanted = set(chain.from_iterable(teams.values()) if references else ())
+    wanted -= given
+    found: list[tuple[str, Iterable[int]]] = []
+    for key, files in references.all_code():
+        sample_files.add(key, files)
+        found.append((key, array("q", filter(wanted.__contains__, fingerprints_of(files)))))
+    return found
 
 
 def inputs_digest(course: int, entries: Sequence[Entry], references: References) -> str:
@@ -83,6 +163,7 @@ def inputs_digest(course: int, entries: Sequence[Entry], references: References)
     inputs = (
         sorted((entry.number, entry.agent.sha256) for entry in entries),
         [agent.sha256 for agent in published_in(course)],
+        list(baselines_in(course).values_list("team__name", "sha256")),
         list(starter_code_of(course).values_list("key", flat=True)),
         library_digests(course),
         references.version,

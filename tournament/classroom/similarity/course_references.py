@@ -11,6 +11,7 @@ from functools import cached_property, partial
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from tournament.classroom.privacy.deletion import FORMER_TEAM_SLUG
+from tournament.core.cache import cached
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.active_version import active_versions
@@ -18,12 +19,15 @@ from tournament.domain.agents.models import Agent, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import TEACHING, Course, Enrolment
 
+from .code_selection import MAX_CHARACTERS
 from .fingerprints import Files
 from .library_code import library_digests
 from .models import ReferenceSource
 from .reference_zips import SolutionZip
 from .references import References, Solutions
-from .sources import code_of
+from .sources import code_and_samples, code_of
+
+_TOO_LONG = "The submission has too much code to be compared in full."
 
 
 class CourseSolutions:
@@ -47,10 +51,30 @@ class CourseSolutions:
     def names(self) -> dict[int, str]:
         return {key: agent.team.name for key, agent in self._agents.items()}
 
+    def teams(self) -> dict[int, int]:
+        return {key: agent.team_id for key, agent in self._agents.items()}
+
+    def paths(self) -> dict[int, list[str]]:
+        return {}
+
+    def left_out(self) -> list[tuple[str, str]]:
+        """Stored archives are not compressed, so a small one cannot have too much code."""
+        large = (agent for agent in self._agents.values() if agent.size > MAX_CHARACTERS)
+        return [
+            (f"{agent.team.name}/{path}", _TOO_LONG)
+            for agent in large
+            for path in cached(f"similar-cut-{agent.pk}", agent.sha256, partial(_cut, agent))
+        ]
+
     def code(self, numbers: Collection[int] | None = None) -> Iterator[tuple[int, Files]]:
         libraries = library_digests(self._course)
         for key in self._agents if numbers is None else numbers:
-            yield key, code_of(self._agents[key], libraries).files
+            code, samples = code_and_samples(self._agents[key], libraries)
+            yield key, {**code.files, **samples}
+
+
+def _cut(agent: Agent) -> list[str]:
+    return code_of(agent).cut
 
 
 def sources_of(course: int) -> QuerySet[ReferenceSource]:
@@ -62,6 +86,16 @@ def sources_of(course: int) -> QuerySet[ReferenceSource]:
 
 def references_of(course: int) -> References:
     return References({row.pk: (str(row), solutions_of(row)) for row in sources_of(course)})
+
+
+def earlier_teams(references: References) -> dict[str, int]:
+    """Return the team of each reference solution that is another course's submission."""
+    return {
+        f"{source}-{number}": team
+        for source, (_, solutions) in references.sources.items()
+        if isinstance(solutions, CourseSolutions)
+        for number, team in solutions.teams().items()
+    }
 
 
 def solutions_of(row: ReferenceSource) -> Solutions:

@@ -2,8 +2,8 @@
 
 Every sequence of `WINDOW_TOKENS` tokens is hashed. To save space, only hashes divisible by
 `SAMPLE_MODULUS` are kept, and these are called fingerprints. Unlike a random sample, this rule
-picks the same hashes from a passage in whichever program it appears. `StarterCode` rows store
-fingerprints, so they have no effect after a change to how these are computed.
+picks the same hashes from a passage in whichever program it appears. `StarterCode` rows and
+`sample_team_fingerprints.json` store fingerprints, so how these are computed must never change.
 
 This module does not use the database.
 """
@@ -20,12 +20,17 @@ from itertools import chain, combinations
 from typing import NamedTuple
 
 WINDOW_TOKENS, SAMPLE_MODULUS = 30, 3
-MIN_SHARED, MIN_SHARE, ALWAYS_REPORT_SHARED = 15, 0.2, 100
+MIN_SHARED, MIN_SHARE, ALWAYS_REPORT_SHARED = 25, 0.2, 100
 """Thresholds for reporting two teams' code as similar.
 
 The teams need at least `MIN_SHARED` common fingerprints (hashes of short code passages). These must
 make up at least the fraction `MIN_SHARE` of one team's fingerprints. Teams with
 `ALWAYS_REPORT_SHARED` common fingerprints are always reported.
+"""
+MIN_COMMONPLACE = 50
+"""The fingerprints needed instead of `MIN_SHARED` for code that other uploads have too.
+
+People who write a breadth-first search on their own arrive at the same ten lines.
 """
 MAX_MATCHES_PER_TEAM = 3
 """A public solution often has many forks, which would otherwise fill the list."""
@@ -145,15 +150,29 @@ def compare(
     own = {team: set(teams[team]) - given - widespread.keys() for team in teams}
     rare = (owners for one, owners in holders.items() if one not in widespread)
     shared = Counter(pair for owners in rare for pair in combinations(owners, 2))
+    only_theirs = Counter(
+        (*owners, *outside.get(one, ()))
+        for one, owners in holders.items()
+        if len(owners) + len(outside.get(one, ())) == 2
+    )
+
+    def is_long(count: int, *both: int | str) -> bool:
+        return count >= MIN_COMMONPLACE or only_theirs[both] >= MIN_SHARED
+
     pairs = [
         Pair(a, b, n / min(len(own[a]), len(own[b])), n)
         for (a, b), n in shared.items()
-        if n >= MIN_SHARED
+        if is_long(n, a, b)
     ]
-    matches = [match for team, code in own.items() for match in _matches(team, code, outside)]
+    matches = [
+        match
+        for team, code in own.items()
+        for match in _matches(team, code, outside)
+        if is_long(match.shared, team, match.reference)
+    ]
     return Overlap(
-        sorted(filter(_is_listed, pairs), key=lambda x: (-x.share, -x.shared, x.first, x.second)),
-        sorted(filter(_is_listed, matches), key=lambda x: (-x.weight, x.team)),
+        sorted(filter(_is_large, pairs), key=lambda x: (-x.share, -x.shared, x.first, x.second)),
+        sorted(filter(_is_large, matches), key=lambda x: (-x.weight, x.team)),
         widespread,
         {one: outside[one] for one in widespread if one in outside},
         given.intersection(chain.from_iterable(teams.values())) | widespread.keys(),
@@ -164,9 +183,8 @@ def _are_many(holders: int, total: int) -> bool:
     return holders > max(5, total / 10)
 
 
-def _is_listed(found: Pair | Match) -> bool:
-    is_large = found.share >= MIN_SHARE or found.shared >= ALWAYS_REPORT_SHARED
-    return is_large and found.shared >= MIN_SHARED
+def _is_large(found: Pair | Match) -> bool:
+    return found.share >= MIN_SHARE or found.shared >= ALWAYS_REPORT_SHARED
 
 
 def _matches(team: int, code: set[int], outside: Mapping[int, list[str]]) -> list[Match]:

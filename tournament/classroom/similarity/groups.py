@@ -6,13 +6,13 @@ Such code is either starter code or a solution that has spread, and only staff c
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass
 from itertools import chain
 
 from tournament.core.digests import repr_digest
 
-from .fingerprints import ALWAYS_REPORT_SHARED, MIN_SHARE, MIN_SHARED
+from .fingerprints import ALWAYS_REPORT_SHARED, MIN_COMMONPLACE, MIN_SHARE, MIN_SHARED
 
 MAX_GROUPS = 50
 MIN_OVERLAP = 0.8
@@ -62,13 +62,22 @@ def groups_of(
     return groups + [rest] * (len(rest.teams) > 1)
 
 
+def users_of(code: Set[int], teams: Mapping[int, Iterable[int]]) -> Group:
+    """Return the part of some handed-out code that the teams use, with those teams."""
+    owners: defaultdict[int, list[int]] = defaultdict(list)
+    for team, fingerprints in teams.items():
+        for fingerprint in filter(code.__contains__, fingerprints):
+            owners[fingerprint].append(team)
+    return _group(list(owners), owners, {})
+
+
 def _group(
     code: Sequence[int],
     widespread: Mapping[int, Sequence[int]],
     references: Mapping[int, Sequence[str]],
 ) -> Group:
     counts = Counter(team for fingerprint in code for team in widespread[fingerprint])
-    teams = (team for team, count in counts.most_common() if count >= MIN_SHARED)
+    teams = (team for team, count in counts.most_common() if count >= MIN_COMMONPLACE)
     outside = Counter(chain.from_iterable(references.get(one, ()) for one in code))
     needed = max(MIN_SHARED, MIN_SHARE * len(code))
     keys = (key for key, count in outside.most_common() if count >= needed)

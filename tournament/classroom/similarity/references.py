@@ -21,6 +21,12 @@ class Solutions(Protocol):
 
     def names(self) -> dict[int, str]: ...
 
+    def paths(self) -> dict[int, list[str]]:
+        """Return where each solution is in the file or folder that it came from, if known."""
+
+    def left_out(self) -> list[tuple[str, str]]:
+        """Return the path of everything that is not compared in full, with the reason."""
+
     def code(self, numbers: Collection[int] | None = None) -> Iterator[tuple[int, Files]]:
         """Yield the solutions one at a time, so that they need not fit into memory together."""
 
@@ -44,6 +50,20 @@ class References:
             for source, (title, solutions) in self.sources.items()
             for number, name in solutions.names().items()
         }
+
+    def paths(self) -> dict[str, list[str]]:
+        return {
+            f"{source}-{number}": paths
+            for source, (_, solutions) in self.sources.items()
+            for number, paths in solutions.paths().items()
+        }
+
+    def left_out(self) -> list[tuple[str, str]]:
+        return [
+            (f"{path} ({title})", reason)
+            for title, solutions in self.sources.values()
+            for path, reason in solutions.left_out()
+        ]
 
     def all_code(self) -> Iterator[tuple[str, Files]]:
         for source, (_, solutions) in self.sources.items():

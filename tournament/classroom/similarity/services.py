@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import io
 from collections.abc import Iterable
+from contextlib import suppress
+from functools import partial
 
 from django.db import transaction
 
@@ -20,7 +23,8 @@ from tournament.domain.files.references import release
 from .course_references import includable_courses, sources_of
 from .groups import Group
 from .models import MAX_FILENAME, MAX_FIRST_LINE, ReferenceSource, StarterCode
-from .reference_zips import Packed, pack_solutions
+from .reference_zips import Packed, SolutionZip, pack_solutions
+from .starter_files import StarterFiles, read_starter_files
 
 MAX_SOURCES = 20
 
@@ -36,6 +40,14 @@ def mark_starter_code(*, course: Course, group: Group, sample: str) -> None:
     StarterCode.objects.get_or_create(course=lock(course), key=group.key, defaults=values)
 
 
+def add_starter_file(*, course: Course, filename: str, chunks: Iterable[bytes]) -> StarterFiles:
+    """Ignore all Python code in an upload, which is not kept. Raises DownloadError or OSError."""
+    with staging.READ_LOCK, staging.temporary_copy(course, filename, chunks) as path:
+        starter = read_starter_files(path)
+    mark_starter_code(course=course, group=Group(starter.fingerprints, ()), sample=path.name)
+    return starter
+
+
 @transaction.atomic
 def unmark_starter_code(*, course: Course, key: str) -> None:
     StarterCode.objects.filter(course=lock(course), key=key).delete()
@@ -47,9 +59,9 @@ def add_zip(*, course: Course, filename: str, chunks: Iterable[bytes], by: User)
         packed = pack_solutions(path)
     with transaction.atomic():
         row = _with_space(lock(course))
-        sha256 = store.put(packed.data)
-        if same := ReferenceSource.objects.filter(course=row, sha256=sha256).first():
+        if same := _with_same_code(row, packed):
             raise Refusal(f"These solutions have already been added, as {same}.")
+        sha256 = store.put(packed.data)
         name = path.name[:MAX_FILENAME]
         ReferenceSource.objects.create(
             course=row, filename=name, sha256=sha256, solutions=packed.solutions
@@ -78,6 +90,16 @@ def remove_references(*, course: Course, source: int, by: User) -> None:
         _log(row, by, "Removed reference solutions.")
         release(found)
         found.delete()
+
+
+def _with_same_code(course: Course, packed: Packed) -> ReferenceSource | None:
+    """A source whose stored file is lost does not count, so that it can be replaced."""
+    code = SolutionZip(None, partial(io.BytesIO, packed.data)).checksums()
+    for row in ReferenceSource.objects.filter(course=course, earlier=None):
+        with suppress(store.Missing):
+            if SolutionZip(None, partial(store.path, row.sha256)).checksums() == code:
+                return row
+    return None
 
 
 def _with_space(course: Course) -> Course:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import zipfile
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from importlib.resources import files
 from typing import BinaryIO
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 
 from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
@@ -17,13 +18,14 @@ from tournament.domain.agents.public_sources import baselines
 from tournament.domain.tournaments.models import Entry, Tournament
 
 from .code_selection import Selection, select
-from .fingerprints import fingerprints_of
+from .fingerprints import Files, fingerprints_of
 from .library_code import (
     library_digests,
     library_files,
     without_library_files,
 )
 from .models import StarterCode
+from .sample_teams import sample_files, usual_fingerprints
 
 
 def entries_of(tournament: Tournament) -> QuerySet[Entry]:
@@ -40,9 +42,8 @@ def write_sources(file: BinaryIO, tournament: Tournament) -> None:
         for entry in entries_of(tournament):
             for name, data in _archive(entry.agent).files.items():
                 archive.writestr(f"submissions/{entry.team.slug}/{name}", data)
-        others = published_in(tournament.course_id).exclude(
-            team__in=entries_of(tournament).values("team")
-        )
+        others = _submissions(tournament.course_id, Q(published=True) | Q(team__is_baseline=True))
+        others = others.exclude(team__in=entries_of(tournament).values("team"))
         for folder, given in _provided_code(others):
             for name, data in given.files.items():
                 archive.writestr(f"base/{folder}/{name}", data)
@@ -56,23 +57,49 @@ def starter_code_of(course: int) -> QuerySet[StarterCode]:
 
 
 def given_fingerprints(course: int) -> Iterator[int]:
-    """Yield the fingerprints of the code that every team may use, other than the library."""
+    """Yield the fingerprints of the code that every team may use, except library and baselines."""
+    yield from usual_fingerprints()
     for marked in starter_code_of(course).values_list("fingerprints", flat=True):
         yield from marked
     for _, archive in _provided_code(published_in(course)):
-        yield from fingerprints_of(select(archive, unused_too=True).files)
+        yield from _all_fingerprints(archive)
 
 
-def code_of(agent: Agent, libraries: tuple[str, ...] | None = None) -> Selection:
-    """Select a submission's own code. Pass the course's `library_digests` to save a query."""
-    if libraries is None:
-        libraries = library_digests(agent.team.course_id)
-    return select(without_library_files(_archive(agent), libraries))
+def baseline_fingerprints(baselines: Iterable[Agent]) -> dict[str, set[int]]:
+    """Return the fingerprints of all versions of each baseline, by its name."""
+    found: defaultdict[str, set[int]] = defaultdict(set)
+    for agent in baselines:
+        found[agent.team.name].update(_all_fingerprints(_archive(agent)))
+    return found
+
+
+def code_of(agent: Agent) -> Selection:
+    """Select a submission's own code."""
+    return code_and_samples(agent, library_digests(agent.team.course_id))[0]
+
+
+def code_and_samples(agent: Agent, libraries: tuple[str, ...]) -> tuple[Selection, Files]:
+    """Return a submission's own code and its `sample_files`, given the `library_digests`."""
+    archive = without_library_files(_archive(agent), libraries)
+    return select(archive), sample_files(archive)
 
 
 def published_in(course: int) -> QuerySet[Agent]:
-    found = Agent.objects.filter(published=True, team__course=course)
+    return _submissions(course, Q(published=True))
+
+
+def baselines_in(course: int) -> QuerySet[Agent]:
+    """Earlier versions and retired baselines count, because students may have started from them."""
+    return _submissions(course, Q(team__is_baseline=True))
+
+
+def _submissions(course: int, condition: Q) -> QuerySet[Agent]:
+    found = Agent.objects.filter(condition, team__course=course)
     return found.select_related("team").order_by("pk")
+
+
+def _all_fingerprints(archive: TeamArchive) -> Iterable[int]:
+    return fingerprints_of(select(archive, unused_too=True).files)
 
 
 def _provided_code(published: QuerySet[Agent]) -> Iterator[tuple[str, TeamArchive]]:

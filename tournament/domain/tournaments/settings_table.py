@@ -340,7 +340,7 @@ _TABLE = (
         "The time allowed for loading and initialising an agent.",
         default=_LIMITS.startup, range=(0.01, 120),
         api=ApiKey("startup", "The time for loading and initialising."),
-        flag=Flag("startup_limit", "time to load and initialise", "SECONDS"),
+        flag=Flag("startup_limit", "time to load and initialise", "SECONDS", shortest="--st"),
     ),
     Setting(
         "move", Kind.SECONDS, Section.LIMITS, "Move limit (seconds)",

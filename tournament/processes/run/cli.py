@@ -26,6 +26,7 @@ from tournament.processes.run.marks_check import check_marks
 from tournament.processes.run.options import Options, parse_options
 from tournament.processes.run.private_folder import claim_folders
 from tournament.processes.run.references import read_references
+from tournament.processes.run.starter_code import read_starter_code
 from tournament.processes.run.submissions import read_submissions
 from tournament.web.static_report.folder import FolderError
 
@@ -63,6 +64,7 @@ def _dry_run(options: Options) -> int:
         *rules_notes(download, options),
         *doubts,
         *read_references(options).notes,
+        *read_starter_code(options).notes,
     )
     download = replace(download, warnings=notes)
     if options.json:
@@ -78,13 +80,13 @@ def _run(options: Options) -> int:
         if not path.exists():  # A typo must not leave a new private folder behind.
             raise RunError(f"{path} does not exist.")
     _, (library, options) = options.rules, read_library(options)  # Both can raise RunError.
-    references = read_references(options)
+    references, starter_code = read_references(options), read_starter_code(options)
     with claim_folders(options.out.resolve(), options.private_folder) as folder:
         set_up_django(options, folder)
 
         from tournament.processes.run.steps import run_tournament
 
-        return run_tournament(options, library, folder, references)
+        return run_tournament(options, library, folder, references, starter_code)
 
 
 def _describe(error: Exception) -> str:

@@ -61,6 +61,7 @@ class Options:
     library: Path | None = None
     baselines: Sequence[str] = ()
     references: Sequence[Path] = ()
+    starter_code: Sequence[Path] = ()
     exclude: Sequence[str] = ()
     saved_exclude: Sequence[str] = field(default=(), compare=False)
     main: Sequence[tuple[str, str]] = ()
@@ -132,6 +133,8 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
         help="a folder of baselines, one team, or a built-in team; can be repeated")  # fmt: skip
     add("--references", action="append", type=_path, metavar="PATH",
         help="solutions to compare the teams' code with; can be repeated")  # fmt: skip
+    add("--starter-code", action="append", type=_path, metavar="PATH",
+        help="code that you handed out, which is not compared; can be repeated")  # fmt: skip
     add("--exclude", action="append", metavar="TEAM", help="leave a team out; can be repeated")
     add("--main", action="append", type=_main, metavar="TEAM=FILE",
         help="choose the file that plays for a team; can be repeated")  # fmt: skip

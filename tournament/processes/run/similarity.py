@@ -2,26 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from pathlib import Path
 
 from tournament.classroom.similarity.comparison import compare_entries
 from tournament.classroom.similarity.references import References
-from tournament.core.plurals import counted
-from tournament.domain.agents.models import Agent
+from tournament.classroom.similarity.starter_files import StarterFiles
+from tournament.core.plurals import counted, listed
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Entry
+from tournament.processes.run.entrants import Entrants
 from tournament.web.similarity.presenters import Findings
 from tournament.web.static_report.similarity_report import write_similarity_report
 
+_MAX_NAMED = 3
+
 
 def write_similarity(
-    name: str, agents: Sequence[Agent], references: References, folder: Path
+    name: str, entrants: Entrants, references: References, starter: StarterFiles, folder: Path
 ) -> str:
     """Write the report into `folder`, and return its summary."""
-    teams = enumerate((agent for agent in agents if not agent.team.is_baseline), 1)
+    teams = enumerate((agent for agent in entrants.ready if not agent.team.is_baseline), 1)
     entries = [Entry(number=number, team=agent.team, agent=agent) for number, agent in teams]
-    result = compare_entries(FIRST, entries, references)
+    baselines = [one for one in (*entrants.ready, *entrants.rejected) if one.team.is_baseline]
+    result = compare_entries(
+        FIRST, entries, references, baselines=baselines, starter_code=starter.fingerprints
+    )
     write_similarity_report(name, Findings(result, entries, references), folder)
     copiers = len({match.team for match in result.matches})
     parts = (
@@ -29,4 +34,6 @@ def write_similarity(
         copiers and f"{counted(copiers, 'team')} with code from reference solutions",
         result.groups and f"{counted(len(result.groups), 'group')} of widely shared code",
     )
-    return ", ".join(str(one) for one in parts if one) or "nothing found"
+    summary = ", ".join(str(one) for one in parts if one) or "nothing found"
+    ignored = listed([one.name for one in result.samples], _MAX_NAMED)
+    return f"{summary}, apart from the code of {ignored}" if ignored else summary

@@ -11,6 +11,7 @@ from pacman_engine.job.documents import MATCHES_PER_JOB
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.library import Library
 from pymw_bridge.atomic_file import write_atomically
+from tournament.classroom.similarity.starter_files import StarterFiles
 from tournament.classroom.submission_downloads.contents import Download, Skipped
 from tournament.core.background.work import WorkState
 from tournament.core.files import store
@@ -35,6 +36,7 @@ from tournament.processes.run.options import Options
 from tournament.processes.run.private_folder import PrivateFolder
 from tournament.processes.run.references import NONE_GIVEN, GivenReferences
 from tournament.processes.run.similarity import write_similarity
+from tournament.processes.run.starter_code import NO_STARTER_CODE
 from tournament.processes.run.submissions import read_submissions
 from tournament.processes.run.tournament_settings import set_game, tournament_settings
 from tournament.processes.sandbox_images import prepare_image
@@ -53,6 +55,7 @@ def run_tournament(
     library: Library | None,
     folder: PrivateFolder,
     references: GivenReferences = NONE_GIVEN,
+    starter_code: StarterFiles = NO_STARTER_CODE,
 ) -> int:
     """Play the tournament, write the report and the private files, and return the exit code."""
     prepare_quickly(output.write)
@@ -81,6 +84,7 @@ def run_tournament(
         *advice.library_notes(reports),
         *(note for note in untried if note not in options.notes),
         *references.notes,
+        *starter_code.notes,
     ]
     _list_skipped([*download.skipped, *entrants.skipped], notes, folder)
     write_check_reports(settings["name"], folder.teams, [*entrants.ready, *entrants.rejected])
@@ -89,7 +93,7 @@ def run_tournament(
         output.write(f"{counted(len(entrants.ready), 'submission')} passed the check.")
         output.write(f"Code and check reports: {_short(folder.teams)}")
     found = write_similarity(
-        settings["name"], entrants.ready, references.solutions, folder.similarity
+        settings["name"], entrants, references.solutions, starter_code, folder.similarity
     )
     output.write(f"Code similarity: {found}. See {_short(folder.similarity / 'index.html')}")
     output.write(*[] if problem else _checked_marks(options, download, entrants.ready))

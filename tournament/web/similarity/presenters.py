@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
 from typing import Any, NamedTuple
 
 from tournament.classroom.similarity.comparison import Comparison, group_passages
+from tournament.classroom.similarity.course_references import earlier_teams
 from tournament.classroom.similarity.fingerprints import Files, Match, Pair, Passage
 from tournament.classroom.similarity.groups import Group
+from tournament.classroom.similarity.people import TeamPeople
 from tournament.classroom.similarity.references import References
+from tournament.classroom.similarity.sample_teams import Upload
 from tournament.classroom.similarity.sources import code_of
+from tournament.core.errors import Refusal
 from tournament.core.plurals import counted, listed
+from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import Entry
 
 MAX_PASSAGES, MAX_PASSAGE_LENGTH = 30, 20_000  # on the page of a pair or a group
@@ -42,6 +47,18 @@ class GroupRow(NamedTuple):
     members: list[Entry]
     size: str
     references: str
+    title: str
+
+
+class Circumstances(NamedTuple):
+    """The facts besides the code that help to judge a pair or a match.
+
+    `paths` says where the reference solution is, and `people` have been in both teams.
+    """
+
+    paths: str
+    people: list[User]
+    same_file: str
 
 
 @dataclass
@@ -61,15 +78,20 @@ class Findings:
         return self.references.names()
 
     @property
-    def pairs(self) -> list[tuple[Pair, Entry, Entry]]:
+    def pairs(self) -> list[tuple[Pair, Entry, Entry, Circumstances]]:
+        teams, about = self.entries, self._circumstances
         return [
-            (one, self.entries[one.first], self.entries[one.second]) for one in self.result.pairs
+            (one, teams[one.first], teams[one.second], about(one.first, one.second))
+            for one in self.result.pairs
         ]
 
     @property
-    def matches(self) -> list[tuple[Match, Entry, str]]:
-        matches = self.result.matches
-        return [(one, self.entries[one.team], self.names[one.reference]) for one in matches]
+    def matches(self) -> list[tuple[Match, Entry, str, Circumstances]]:
+        teams, about = self.entries, self._circumstances
+        return [
+            (one, teams[one.team], self.names[one.reference], about(one.team, one.reference))
+            for one in self.result.matches
+        ]
 
     @cached_property
     def groups(self) -> list[GroupRow]:
@@ -78,8 +100,20 @@ class Findings:
             size = counted(len(group.teams), "team")
             if group.references:
                 size += f" and {counted(len(group.references), 'reference solution')}"
-            names = listed([self.names[key] for key in group.references], _MAX_NAMED_REFERENCES)
-            rows.append(GroupRow(group, [self.entries[one] for one in group.teams], size, names))
+            rows.append(self._group_row(group, size, f"Code that {size} share"))
+        return rows
+
+    @cached_property
+    def samples(self) -> list[GroupRow]:
+        rows = []
+        for name, uploads, group in self.result.samples:
+            source = (
+                f"{name} (part of {counted(uploads, 'upload')})"
+                if uploads
+                else f"the baseline {name}"
+            )
+            size = counted(len(group.teams), "team")
+            rows.append(self._group_row(group, size, f"Code from {source}, used by {size}"))
         return rows
 
     def overview(self) -> dict[str, Any]:
@@ -87,12 +121,26 @@ class Findings:
         return {
             "matches": self.matches,
             "groups": self.groups,
+            "samples": self.samples,
             "solutions": len(self.names),
             "published": sum(entry.agent.published for entry in self.all_entries),
             "cut": self._cut(*sorted(self.result.cut)),
         }
 
-    def pair(self, first: int, second: int | str) -> dict[str, Any]:
+    def has_page(self, first: int, second: Upload) -> bool:
+        """Only a listed match has a page, so nobody can browse another course's code."""
+        if isinstance(second, str):
+            return any((one.team, one.reference) == (first, second) for one in self.result.matches)
+        return self.entries.keys() >= {first, second}
+
+    def group_row(self, key: str) -> GroupRow:
+        """Raises Refusal if neither a group nor a sample has this key."""
+        for row in (*self.groups, *self.samples):
+            if row.group.key == key:
+                return row
+        raise Refusal("This group has changed, or has already been marked as starter code.")
+
+    def pair(self, first: int, second: Upload) -> dict[str, Any]:
         """Return the context for two teams, or for a team and the key of a reference solution."""
         entry = self.entries[first]
         other: Entry | str
@@ -103,9 +151,11 @@ class Findings:
             its_code = code_of(other.agent).files
         name = other if isinstance(other, str) else other.team.name
         code = code_of(entry.agent).files
-        found = self.result.passages(code, its_code)
+        shared, found = self.result.shared(code, its_code)
         return {
             "title": f"{entry.team.name} and {name}",
+            "about": self._circumstances(first, second),
+            "shared": replace(shared, teams=tuple(n for n in (first, second) if n in self.entries)),
             "passages": [
                 (Excerpt.of(entry, code, own), Excerpt.of(other, its_code, its))
                 for own, its in found[:MAX_PASSAGES]
@@ -117,15 +167,43 @@ class Findings:
     def group(self, row: GroupRow) -> dict[str, Any]:
         passages = list(islice(group_passages(row.group, row.members), MAX_PASSAGES + 1))
         return {
-            "title": f"Code that {row.size} share",
-            "key": row.group.key,
+            "title": row.title,
             "members": row.members,
             "references": row.references,
             "passages": [Excerpt.of(*one) for one in passages[:MAX_PASSAGES]],
             "has_more": len(passages) > MAX_PASSAGES,
         }
 
-    def _cut(self, *numbers: int | str) -> list[tuple[Entry, list[str]]]:
+    def _group_row(self, group: Group, size: str, title: str) -> GroupRow:
+        names = [self.names[key] for key in group.references]
+        members = [self.entries[one] for one in group.teams]
+        return GroupRow(group, members, size, listed(names, _MAX_NAMED_REFERENCES), title)
+
+    @cached_property
+    def _paths(self) -> dict[str, list[str]]:
+        return self.references.paths()
+
+    @cached_property
+    def _teams(self) -> dict[Upload, int]:
+        """The primary key of each upload's team. A solution from a file has none."""
+        teams: dict[Upload, int] = {number: one.team.pk for number, one in self.entries.items()}
+        teams.update(earlier_teams(self.references).items())
+        return teams
+
+    @cached_property
+    def _people(self) -> TeamPeople:
+        return TeamPeople(list(self._teams.values()))
+
+    def _circumstances(self, first: int, second: Upload) -> Circumstances:
+        paths = self._paths.get(second, []) if isinstance(second, str) else []
+        other = self._teams.get(second)
+        return Circumstances(
+            listed(paths, _MAX_NAMED_REFERENCES),
+            self._people.in_both(self._teams[first], other) if other else [],
+            self.result.same_files.get(frozenset((first, second)), ""),
+        )
+
+    def _cut(self, *numbers: Upload) -> list[tuple[Entry, list[str]]]:
         return [
             (self.entries[n], names) for n, names in sorted(self.result.cut.items()) if n in numbers
         ]

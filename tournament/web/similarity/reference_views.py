@@ -20,7 +20,7 @@ from tournament.classroom.similarity.course_references import (
     sources_of,
 )
 from tournament.classroom.similarity.models import ReferenceSource
-from tournament.classroom.similarity.reference_zips import MAX_SOLUTIONS, SolutionZip
+from tournament.classroom.similarity.reference_zips import MAX_SOLUTIONS
 from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.core.errors import Refusal
 from tournament.core.files import store
@@ -88,7 +88,7 @@ def references(request: SignedInRequest) -> HttpResponse:
 def _listed(row: ReferenceSource) -> _ListedSource:
     solutions = solutions_of(row)
     try:
-        left_out = solutions.left_out() if isinstance(solutions, SolutionZip) else []
+        left_out = solutions.left_out()
     except (store.Missing, OSError, BadZipFile):  # Staff need this page to remove the file.
         left_out = [(row.filename, "The stored file cannot be read. Remove it and add it again.")]
     return _ListedSource(row, row.solutions or len(solutions.names()), left_out)

@@ -9,10 +9,11 @@ from django.core.paginator import Paginator
 from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.views.decorators.cache import never_cache
-from django.views.decorators.http import require_POST, require_safe
+from django.views.decorators.http import require_safe
 
-from tournament.classroom.similarity import background, services
+from tournament.classroom.similarity import background
 from tournament.classroom.similarity.course_references import references_of
 from tournament.classroom.similarity.models import SimilarityCheck
 from tournament.classroom.similarity.references import NO_REFERENCES
@@ -24,12 +25,11 @@ from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.views.pages import PER_PAGE
 
-from .presenters import Findings, GroupRow
+from .presenters import Findings
 
 _FAILED = (
     "The comparison with the reference solutions failed, so this page compares only the teams. "
@@ -62,7 +62,7 @@ def pairs(request: HttpRequest, slug: str) -> HttpResponse:
         "may_mark": not course_of(request).archived_at,
     }
     if not context["is_pending"]:
-        findings = _findings(tournament)
+        findings = current_findings(tournament)
         page = Paginator(findings.pairs, PER_PAGE).get_page(request.GET.get("page"))
         context |= findings.overview() | {"page": page}
     return render_tab(request, tournament, "similar", "similarity/pairs.html", **context)
@@ -82,10 +82,11 @@ def progress(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.STAFF)
 def pair(request: HttpRequest, slug: str, first: int, second: int) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    findings = _findings(tournament)
-    if not findings.entries.keys() >= {first, second}:
+    findings = current_findings(tournament)
+    if not findings.has_page(first, second):
         raise Http404("There is no such team in this tournament.")
-    context = findings.pair(first, second) | {"tournament": tournament}
+    mark_url = reverse("similarity:mark-pair", args=[slug, first, second])
+    context = findings.pair(first, second) | _page_context(request, tournament, mark_url)
     return render(request, "similarity/pair.html", context)
 
 
@@ -93,13 +94,13 @@ def pair(request: HttpRequest, slug: str, first: int, second: int) -> HttpRespon
 @require_safe
 @requires(Resource.STAFF)
 def match(request: HttpRequest, slug: str, first: int, key: str) -> HttpResponse:
-    """Only a listed match has a page, so nobody can browse another course's code."""
     tournament = get_tournament(request, slug)
-    findings = _findings(tournament)
-    if not any((one.team, one.reference) == (first, key) for one in findings.result.matches):
+    findings = current_findings(tournament)
+    if not findings.has_page(first, key):
         messages.info(request, "This match is not in the current comparison.")
         return redirect("similarity:pairs", slug)
-    context = findings.pair(first, key) | {"tournament": tournament}
+    mark_url = reverse("similarity:mark-match", args=[slug, first, key])
+    context = findings.pair(first, key) | _page_context(request, tournament, mark_url)
     return render(request, "similarity/pair.html", context)
 
 
@@ -107,35 +108,19 @@ def match(request: HttpRequest, slug: str, first: int, key: str) -> HttpResponse
 @requires(Resource.STAFF)
 def group(request: HttpRequest, slug: str, key: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    findings = _findings(tournament)
+    findings = current_findings(tournament)
     try:
-        context = findings.group(_get_group(findings, key))
+        context = findings.group(findings.group_row(key))
     except Refusal as refusal:
         messages.info(request, str(refusal))
         return redirect("similarity:pairs", slug)
-    context |= {"tournament": tournament, "may_mark": not course_of(request).archived_at}
+    context |= _page_context(request, tournament, reverse("similarity:mark", args=[slug, key]))
     return render(request, "similarity/group.html", context)
 
 
-@require_POST
-@requires(Resource.STAFF)
-def mark(request: HttpRequest, slug: str, key: str) -> HttpResponse:
-    tournament = get_tournament(request, slug)
-    with flash_result(request, "Marked as starter code. It is now ignored in this course."):
-        findings = _findings(tournament)
-        row = _get_group(findings, key)
-        sample = findings.group(row)["passages"][0].text
-        services.mark_starter_code(course=tournament.course, group=row.group, sample=sample)
-    return redirect("similarity:pairs", slug)
-
-
-@require_POST
-@requires(Resource.STAFF)
-def unmark(request: HttpRequest, slug: str, key: str) -> HttpResponse:
-    course = get_tournament(request, slug).course
-    with flash_result(request, "This code is compared again."):
-        services.unmark_starter_code(course=course, key=key)
-    return redirect("similarity:pairs", slug)
+def _page_context(request: HttpRequest, tournament: Tournament, mark_url: str) -> dict[str, Any]:
+    may_mark = not course_of(request).archived_at
+    return {"tournament": tournament, "may_mark": may_mark, "mark_url": mark_url}
 
 
 def _check(tournament: Tournament) -> SimilarityCheck | None:
@@ -145,17 +130,10 @@ def _check(tournament: Tournament) -> SimilarityCheck | None:
     return background.current_check(tournament, list(entries_of(tournament)), references)
 
 
-def _findings(tournament: Tournament) -> Findings:
+def current_findings(tournament: Tournament) -> Findings:
     """The reference solutions are left out until a worker has compared them."""
     entries, references = list(entries_of(tournament)), references_of(tournament.course_id)
     check = background.current_check(tournament, entries, references) if references else None
     if check and (result := background.result_of(check)):
         return Findings(result, entries, references)
     return Findings(background.between_teams(tournament, entries), entries, NO_REFERENCES)
-
-
-def _get_group(findings: Findings, key: str) -> GroupRow:
-    for row in findings.groups:
-        if row.group.key == key:
-            return row
-    raise Refusal("This group has changed, or has already been marked as starter code.")

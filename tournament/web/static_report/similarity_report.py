@@ -26,14 +26,16 @@ def write_similarity_report(name: str, findings: Findings, folder: Path) -> None
     files: Files = {f"assets/{path}": file for path, file in font_files().items()}
     files[_STYLE_SHEET] = style_sheet()
     pairs = findings.pairs
-    for pair, _, _ in pairs[:MAX_ROWS]:
+    for pair, *_ in pairs[:MAX_ROWS]:
         context = findings.pair(pair.first, pair.second)
         files[f"pair-{pair.first}-{pair.second}.html"] = page("pair_passages", context)
     for match in findings.result.matches:
         context = findings.pair(match.team, match.reference)
         files[f"match-{match.team}-{match.reference}.html"] = page("pair_passages", context)
-    for row in findings.groups:
+    for row in (*findings.groups, *findings.samples):
         files[f"group-{row.group.key}.html"] = page("group_passages", findings.group(row))
     rows = {"title": "Code similarity", "page": pairs[:MAX_ROWS], "unlisted": len(pairs[MAX_ROWS:])}
-    files["index.html"] = page("findings", findings.overview() | rows)
+    left_out = findings.references.left_out()
+    omissions = {"left_out": left_out, "max_rows": len(left_out)}
+    files["index.html"] = page("findings", findings.overview() | rows | omissions)
     update_folder(folder, PRIVATE, files)

@@ -56,7 +56,7 @@ def staff(make_team, ada, client_of):
 
 
 def test_a_disguised_copy_is_listed_until_its_source_is_published(staff):
-    ((pair, first, second),) = staff.get(PAGE).context["page"]
+    ((pair, first, second, _),) = staff.get(PAGE).context["page"]
     assert (first.team.name, second.team.name, pair.share > 0.5) == ("Authors", "Copiers", True)
     page = text_of(staff.get(f"{PAGE}1-2/"))
     assert "my_" in page
@@ -126,7 +126,7 @@ def test_staff_mark_a_group_as_starter_code_for_the_course(make_team, ada, clien
 
 
 def listed(staff):
-    return {(a.team.name, b.team.name) for _, a, b in staff.get(PAGE).context["page"]}
+    return {(a.team.name, b.team.name) for _, a, b, _ in staff.get(PAGE).context["page"]}
 
 
 def enter_late(team, user, files):

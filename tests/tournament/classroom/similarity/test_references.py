@@ -229,6 +229,7 @@ def test_solutions_whose_stored_file_is_lost_can_be_removed(staff):
 def test_an_upload_over_the_limit_or_a_repeated_one_is_refused(staff, settings):
     add(staff, public(2))
     assert add(staff, public(2)).status_code == 422
+    assert add(staff, {"all/repacked.zip": zipped(public(2))}).status_code == 422
     settings.IMPORT_MAX_BYTES = 1000
     assert "larger than" in text_of(add(staff, public(3)))
     assert ReferenceSource.objects.count() == 1

@@ -164,6 +164,7 @@ def test_the_similarity_report_is_private_and_forgets_dropped_references(workspa
         workspace.write(f"teams/{name}/myTeam.py", text)
     for number in range(3):
         workspace.write(f"teams/web/repo{number}/myTeam.py", solution(number))
+    workspace.write("teams/web/repo0/notes.ipynb", "{}")
     maze = ("--layouts", "RANDOM53-py3-60")
     said = workspace.run("--references", "teams/web", *maze).stdout
     assert ("1 similar pair, 1 team with" in said, workspace.teams()) == (True, set(teams))
@@ -171,6 +172,7 @@ def test_the_similarity_report_is_private_and_forgets_dropped_references(workspa
     links = re.findall(r'href="([^"#]+)"', pages(report))
     assert all((report / link).is_file() for link in links)
     assert ("repo1" in pages(report), "my_food" in pages(report)) == (True, True)
+    assert "repo0/notes.ipynb" in pages(report)
     assert "repo1" not in pages(workspace.out) + pages(workspace.private / "teams")
     for file in workspace.path.glob("teams/web/*/*"):
         file.unlink()

@@ -66,6 +66,10 @@ WALK = [
     *(Endpoint(TOURNAMENT + page, allow(T, I)) for page in STAFF_PAGES),
     Endpoint(f"{TOURNAMENT}live/staff-feed/", allow(T, I)),
     *(Endpoint(f"{TOURNAMENT}similar/{page}/", allow(T, I)) for page in ("progress", "1/abc")),
+    *(
+        Endpoint(f"{TOURNAMENT}similar/{action}/", allow(T, I), "post")
+        for action in ("1-2/mark", "1/abc/mark", "starter-code")
+    ),
     *(Endpoint("/instructor/references/", allow(T, I), method) for method in ("get", "post")),
     *(
         Endpoint(f"{TOURNAMENT}similar/groups/abc/{page}", allow(T, I), method)
