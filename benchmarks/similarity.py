@@ -1,10 +1,14 @@
-"""Benchmark of comparing 200 submissions with 1,000 reference solutions.
+"""Benchmark of the code similarity check's cost, and of its false and missed findings.
 
     python -m benchmarks similarity
 
-Each has the starter code and 25 kB of real Python from the installed packages, and one team has
-copied a reference. The upload and the background task run in processes of their own. The reference
-is Python's `tokenize` reading the same code.
+For the cost, 200 submissions are compared with 1,000 reference solutions. Each has the starter code
+and 25 kB of real Python from the installed packages, and one team has copied a reference. The
+upload and the background task run in processes of their own. The reference is Python's `tokenize`
+reading the same code.
+
+For the findings, the classes come from `tests/made_up_classes.py`. The course has added its starter
+code, and its sample team is either a baseline or known only from the uploads.
 """
 
 from __future__ import annotations
@@ -29,3 +33,5 @@ def run() -> Iterator[dict[str, Any]]:
     yield {"name": "upload of the references", "value": upload["cpu"], "unit": "s of CPU"}
     yield {"name": "… peak memory", "value": upload["memory"], "unit": "MB"}
     yield {"name": "the page and the first match", "value": page["cpu"], "unit": "s of CPU"}
+    with fresh_site() as python:
+        yield from json.loads(python("-m", "benchmarks.load.similarity_classes"))
