@@ -64,11 +64,17 @@ def beaten_opponents(records: Sequence[Record]) -> list[str]:
     """Return as many opponents as the level says, weakest first. Only those played can count.
 
     The records limit the estimate from both sides, so that the level never contradicts them.
+    The estimate is a sum over all opponents, so it does not justify any single tick: an even
+    record counts only if the team is also expected to win against that opponent.
     """
     pairs = zip(records, expected_values(records), strict=True)
     played = [(record, value) for record, value in pairs if record.finished]
     estimate = round(sum(_DOUBT.cdf(value) for _, value in played))
-    possible = [pair for pair in played if pair[0].may_be_beaten]
+    possible = [
+        (record, value)
+        for record, value in played
+        if record.may_be_beaten and (record.lead > 0 or value > 0)
+    ]
     possible.sort(
         key=lambda pair: (pair[0].must_be_beaten, pair[0].lead > 0, pair[1]), reverse=True
     )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import random
+
 import pytest
 
 from pacman_engine.trials.records import Record, result_of
@@ -87,7 +89,24 @@ def test_the_expected_values_lie_between_the_line_and_the_records(scripts, value
         ("WL WL WL ww", "03"),
         ("wL wL WWWlll wL", "02"),
         ("WL ? - - -", ""),
+        ("WW WW lllwll llwll wDll l L wL", "01"),
     ],
 )
 def test_the_estimate_decides_wherever_the_records_allow(scripts, beaten):
     assert "".join(beaten_opponents(records(scripts))) == beaten
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_an_even_record_is_ticked_only_if_the_estimate_favours_the_team(seed):
+    source, even_ticks = random.Random(seed), 0
+    for _ in range(150):
+        words = (source.choices("WwDlL", k=source.randint(1, 4)) for _ in range(8))
+        played = records(" ".join(map("".join, words)))
+        beaten = beaten_opponents(played)
+        for record, value in zip(played, expected_values(played), strict=True):
+            if record.opponent in beaten:
+                assert record.lead > 0 or (record.lead == 0 and value > 0)
+                even_ticks += record.lead == 0
+            else:
+                assert not record.must_be_beaten
+    assert even_ticks
