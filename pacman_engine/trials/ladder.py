@@ -28,26 +28,29 @@ _STRATEGIES_WITHOUT_CARRYING = {
 """The descriptions that differ where food scores as soon as it is eaten."""
 
 LADDER = {
-    "wanderer": "Eat some food and carry it home.",
-    "baseline": "Catch its attacker, which rarely goes home, and avoid its defender.",
-    "courier": "It scores slowly. Plan paths around its defender, and keep moving.",
-    "forager": "It carries three pieces and ignores capsules. Carry more, and leave stand-offs.",
-    "tactician": "It goes home early. Attack with both agents, and eat until a ghost is near.",
-    "gatekeeper": "Its defender holds one door. Try another one, or attack with both agents.",
-    "marauder": "It takes the nearest food and never defends. Split the food, and plan routes.",
-    "navigator": "It is hard to outrun. Block its way in, and catch a raider with a large load.",
+    "wanderer": "It walks at random, and neither chases invaders nor heads home with its food.",
+    "baseline": "Its attacker ignores ghosts and rarely goes home. Its defender never attacks.",
+    "courier": "It scores slowly, because its only raider carries one piece at a time.",
+    "forager": "Its only raider goes home with three pieces, and ignores capsules.",
+    "tactician": "Its raider goes home early, and its guard leaves its half for short raids.",
+    "gatekeeper": "Its defender can hold only one door at a time.",
+    "marauder": "It takes the nearest food without planning a route, and never defends.",
+    "navigator": "It is hard to outrun, but it never defends, and its raiders carry large loads.",
 }
-"""The opponents of a level, weakest first, each with a way to beat it.
+"""The opponents of a level, weakest first, each with its weakness.
+
+These tips are shown without a replay, so they state only facts about the opponent. Advice about a
+team's own play needs a premise, and belongs in `match.analysis.tips`.
 
 `benchmarks/ladder.py` measures the order. Teams that would tie with another one are left out.
 """
 _TIPS_WITHOUT_CARRYING = {
-    "wanderer": "Cross the border and eat some food.",
-    "baseline": "Catch its attacker, which ignores ghosts, and avoid its defender.",
-    "courier": "Plan paths around its defender, and keep moving.",
-    "forager": "It ignores capsules. Use them, and leave stand-offs.",
-    "tactician": "Attack with both agents, and eat until a ghost is near.",
-    "navigator": "It is hard to outrun. Block its way in, or trap a raider in a dead end.",
+    "wanderer": "It walks at random, and does not chase invaders.",
+    "baseline": "Its attacker ignores ghosts. Its defender never attacks.",
+    "courier": "Its only raider ignores capsules.",
+    "forager": "Its only raider ignores capsules.",
+    "tactician": "Its raider flees from ghosts, and its guard leaves its half for short raids.",
+    "navigator": "It is hard to outrun, but it never defends.",
 }
 """The tips that differ where food scores as soon as it is eaten."""
 
@@ -62,5 +65,5 @@ def descriptions(rules: Rules) -> dict[str, str]:
 
 
 def tip(opponent: str, rules: Rules) -> str:
-    """Return a way to beat an opponent, or "" if it is not on the built-in ladder."""
+    """Return an opponent's weakness, or "" if it is not on the built-in ladder."""
     return (LADDER if rules.carries_food else LADDER | _TIPS_WITHOUT_CARRYING).get(opponent, "")

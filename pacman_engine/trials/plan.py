@@ -145,7 +145,7 @@ def most_warned_match(trial: Mapping[str, Any]) -> Document | None:
 
 
 def next_tip(trial: Mapping[str, Any], record: Record) -> str:
-    """Return a way to beat an opponent, or "" if errors cost most of the matches against it."""
+    """Return an opponent's weakness, or "" if errors cost most of the matches against it."""
     forfeits = sum(bool(match["fault"]) for match in record.matches)
     if forfeits and 2 * forfeits >= len(record.matches):
         return ""

@@ -119,7 +119,7 @@ class TrialProgress:
 
     @property
     def tip(self) -> str:
-        """A way to beat the next opponent, or "" if the team's errors are its real problem."""
+        """The next opponent's weakness, or "" if the team's errors are its real problem."""
         step = next((step for step in self.ladder if step.is_next), None)
         return next_tip(self.trial.report, step.record) if step else ""
 
