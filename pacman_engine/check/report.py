@@ -27,6 +27,8 @@ class Reporter:
     - `main`: the team's main file.
     - `board`: the name of the layout on which the check was played.
     - `lacks`: the modules that the team needs and the sandbox does not have.
+    - `failures`: the `board` and the `hint` code (or None) of each attempt that ended in a fault,
+      whether or not the team passed on a later layout.
     - `layout_fault`: the team's fault on the first layout tried. It is set only if the team failed
       until the check fell back on its last resort, a layout without inner walls, and passed there.
     """
@@ -42,6 +44,7 @@ class Reporter:
             "plays_in": [],
             "native_only": False,
             "lacks": [],
+            "failures": [],
             "layout_fault": None,
             "verdict": None,
             "warnings": [],

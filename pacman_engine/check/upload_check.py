@@ -49,6 +49,7 @@ from pacman_engine.runtime.versions import version_of
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener, require_backend, resolve_image
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from pacman_engine.teams.diagnosis.hint_codes import parse_hint
 from pacman_engine.teams.diagnosis.missing_modules import (
     missing_in_sandbox_note,
     unused_imports_note,
@@ -228,6 +229,7 @@ class _Check:
         failures: list[tuple[Report, TimeUsage]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
         self._failed_layouts, self.locate_timeout = [], None
+        self.report.write(failures=[])
         for layout in self.layouts:
             self.report.restart(self.backend, layout.name, warnings)
             account = self._all_steps(layout)
@@ -235,6 +237,7 @@ class _Check:
             if fault is None:
                 return account
             failures.append((self.report.document(), account))
+            self._record_failure(layout, fault)
             spent += sum(account.calls.values())
             if spent > MAX_FAILING_SECONDS or not may_depend_on_layout(account.fault):
                 break
@@ -242,6 +245,11 @@ class _Check:
             self._failed_layouts.append((layout.name, fault))
         self.report.restore(failures[0][0])
         return failures[0][1]
+
+    def _record_failure(self, layout: Layout, fault: Document) -> None:
+        code = parse_hint(fault.get("hint") or "").code
+        failure = {"board": layout.name, "hint": code and code.value}
+        self.report.write(failures=[*self.report["failures"], failure])
 
     def _all_steps(self, layout: Layout) -> TimeUsage:
         """Run all steps on one layout until a fault. Return the last step's time usage."""

@@ -60,6 +60,14 @@ def test_a_failure_on_one_layout_names_that_layout():
     (warning,) = report["warnings"]
     assert "tiny" in warning
     assert "ZeroDivisionError" in warning
+    assert [one["board"] for one in report["failures"]] == ["tiny"]
+
+
+def test_the_report_has_the_cause_of_a_failure_on_an_earlier_layout():
+    team = attacker("return 'Stop' if state.getWalls().width > 20 else [None][0][0]")
+    report, _ = checked(team, layouts=[Layout.parse(OWN_BOARD, "tiny")])
+    assert report["verdict"] == "ready"
+    assert report["failures"] == [{"board": "tiny", "hint": "enemy-out-of-sight"}]
 
 
 def test_a_team_that_fails_everywhere_gets_the_first_layouts_fault():

@@ -45,6 +45,7 @@ _CRASHES = (
     ),
 )
 """The hints of crashes that other rules would prevent, two phrases, and the change of rules."""
+_RULE_HINTS = {hint for hints, *_ in _CRASHES for hint in hints}
 _MIN_SHARE = 0.1
 """In any class, a few teams forget that opponents can be hidden."""
 
@@ -68,16 +69,25 @@ def rules_notes(download: Download, options: Options, reports: Sequence[Report] 
 
 
 def _crash_advice(reports: Sequence[Report], rules: Rules) -> str:
-    faults = filter(None, (one.get("fault") or one.get("layout_fault") for one in reports))
-    codes = Counter(parse_hint(fault.get("hint") or "").code for fault in faults)
+    codes = [_hint_codes(report) for report in reports]
     for hints, cause, course, change in _CRASHES:
-        count = sum(codes[one] for one in hints)
+        count = sum(not own.isdisjoint(hints) for own in codes)
         if count >= max(2, _MIN_SHARE * len(reports)):
             return (
                 f"{count} of {len(reports)} teams crashed, probably because {cause}. If your "
                 f"course's game {course}, use `--rules {_closest(rules, change)}`."
             )
     return ""
+
+
+def _hint_codes(report: Report) -> set[str | None]:
+    """Return the causes of a team's crashes on any layout.
+
+    A resumed run can have reports of earlier releases, which have no `failures`.
+    """
+    faults = filter(None, (report.get("fault"), report.get("layout_fault")))
+    codes: set[str | None] = {parse_hint(fault.get("hint") or "").code for fault in faults}
+    return codes | {one["hint"] for one in report.get("failures", ())}
 
 
 def _closest(rules: Rules, change: Mapping[str, str]) -> str:
@@ -94,19 +104,34 @@ def layout_notes(reports: Mapping[str, Report], tried: Sequence[str]) -> list[st
 
     A check goes through the layouts in order, and its `board` is the first on which it passed.
     """
-    boards = {team: report.get("board") or tried[0] for team, report in reports.items()}
-    nowhere = [team for team, board in boards.items() if board not in tried]
-    somewhere = [team for team, board in boards.items() if board in tried[1:]]
+    failed = {team: _layouts_at_fault(report, tried) for team, report in reports.items()}
+    nowhere = [team for team in failed if failed[team] and reports[team]["board"] not in tried]
+    somewhere: dict[str, list[str]] = {}
+    for team, boards in failed.items():
+        if boards and team not in nowhere:
+            somewhere.setdefault(boards[0], []).append(team)
     parts = []
     if nowhere:
         parts.append(
             f"{listed(nowhere)} passed the check only on a layout that this run does not use, and "
             f"forfeited on {listed(tried)}."
         )
-    if somewhere:
-        parts.append(f"{listed(somewhere)} forfeited on {tried[0]}, but not on every layout.")
+    for board, teams in somewhere.items():
+        parts.append(f"{listed(teams)} forfeited on {board}, but not on every layout.")
     advice = "If the teams were written for your course's layouts, give those with --layouts."
     return [" ".join([*parts, advice])] if parts else []
+
+
+def _layouts_at_fault(report: Report, tried: Sequence[str]) -> list[str]:
+    """Return the run's layouts on which a team forfeited, unless the rules explain the forfeit.
+
+    A team that expects other rules can get through the short check on one layout by chance.
+    """
+    if "failures" in report:
+        others = (one["board"] for one in report["failures"] if one["hint"] not in _RULE_HINTS)
+        return [board for board in others if board in tried]
+    has_failed = (report.get("board") or tried[0]) != tried[0]
+    return [tried[0]] if has_failed and _RULE_HINTS.isdisjoint(_hint_codes(report)) else []
 
 
 def library_notes(reports: Sequence[Report]) -> list[str]:

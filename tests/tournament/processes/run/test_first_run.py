@@ -53,6 +53,47 @@ def test_crashes_suggest_other_rules_once(reports, rules, suggested):
     assert named == ([options("--rules", suggested).rules] if suggested else [])
 
 
+def passed_on(board, **failures):
+    """Return the report of a team that had these hints on earlier layouts."""
+    found = [{"board": name, "hint": hint and hint.value} for name, hint in failures.items()]
+    return {"board": board, "fault": None, "layout_fault": None, "failures": found}
+
+
+@pytest.mark.parametrize("board", ["second", "elsewhere"])
+@pytest.mark.parametrize(
+    ("hint", "rules", "is_about_rules"),
+    [
+        (HintCode.ENEMY_OUT_OF_SIGHT, "modern", True),
+        (HintCode.NONE_VALUE, "modern", True),
+        (HintCode.NO_DISTANCE_READINGS, "full-sight", True),
+        (HintCode.POSITION_NOT_IN_MAZE, "modern", False),
+        (None, "modern", False),
+    ],
+)
+def test_a_crash_on_some_layouts_is_sorted_by_its_cause(board, hint, rules, is_about_rules):
+    reports = dict.fromkeys(("Owls", "Bats"), passed_on(board, first=hint))
+    about_rules = advice.rules_notes(Download(()), options("--rules", rules), [*reports.values()])
+    about_layouts = advice.layout_notes(reports, ["first", "second"])
+    assert (bool(about_rules), bool(about_layouts)) == (is_about_rules, not is_about_rules)
+
+
+def test_a_team_with_two_causes_counts_once_for_each():
+    hidden = HintCode.ENEMY_OUT_OF_SIGHT
+    both = passed_on("fourth", first=hidden, second=None, third=HintCode.NONE_VALUE)
+    assert advice.rules_notes(Download(()), options(), [both]) == []
+    assert advice.rules_notes(Download(()), options(), [both, passed_on("second", first=hidden)])
+    (note,) = advice.layout_notes({"Owls": both}, ["first", "second", "third", "fourth"])
+    assert ("first" in note, "second" in note) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("hint", "has_note"), [(HintCode.ENEMY_OUT_OF_SIGHT, False), (HintCode.EMPTY_LIST, True)]
+)
+def test_a_report_of_an_earlier_release_is_sorted_by_its_layout_fault(hint, has_note):
+    report = {"board": "an open field", "layout_fault": crashed(hint, 1, 1)[0]["fault"]}
+    assert bool(advice.layout_notes({"Owls": report}, ["first"])) == has_note
+
+
 @pytest.mark.parametrize(
     "arguments",
     [
