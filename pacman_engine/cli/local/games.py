@@ -231,8 +231,9 @@ class _Report:
             notes += [
                 f"{example.pattern.label}, in {main.matches} of {others} without a win.",
                 f"  Match {main.match + 1}: {example.sentence}",
-                f"  {example.tip}",
             ]
+            if example.tip:
+                notes.append(f"  {example.tip}")
         if self._worst:
             score, number = self._worst
             notes.append(f"Watch the worst loss ({score}): {self._series.command(number)} --view")

@@ -130,7 +130,8 @@ def _print_analysis(replay: Replay, analysis: Analysis) -> None:
         print("  ".join([label.ljust(width), *cells]))
     for side, finding in analysis.findings.items():
         print(escape_controls(f"\n{replay[str(side)]} ({side}): {finding.sentence}"))
-        print(finding.tip)
+        if finding.tip:
+            print(finding.tip)
 
 
 def print_forfeits(replay: Replay) -> None:

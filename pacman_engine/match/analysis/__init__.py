@@ -2,7 +2,8 @@
 
 Everything is derived from the replay, so old matches have an analysis too, and it reveals nothing
 that watching the match does not. Start with `summary`. `events`, `stalls` and `chases` find the
-facts, `patterns` weighs them, `table` words the figures, and `series` adds up several matches.
+facts, `patterns` weighs them, and `tips` gives the advice whose premise holds. `table` words the
+figures, and `series` adds up several matches.
 """
 
 from __future__ import annotations

@@ -34,9 +34,9 @@ _LABELS = {
     Pattern.EATEN_WITH_FOOD: "Being eaten with a lot of food",
     Pattern.EATEN_IN_DEAD_ENDS: "Being eaten in dead ends",
     Pattern.EATEN_OFTEN: "Being eaten again and again",
-    Pattern.UNDELIVERED: "Not bringing food home",
+    Pattern.UNDELIVERED: "Still carrying food at the end",
     Pattern.SMALL_LOADS: "Carrying little food per trip",
-    Pattern.NO_ATTACK: "Not attacking",
+    Pattern.NO_ATTACK: "Eating little or no food",
     Pattern.NO_DEFENDER: "Leaving your half undefended",
     Pattern.FOLLOWING: "Following invaders without catching them",
     Pattern.WEAK_DEFENCE: "Letting invaders escape",
@@ -49,7 +49,7 @@ class Finding(NamedTuple):
 
     `sentence` states only facts of the replay. `cost` is an estimate in points, which serves only
     to compare findings and is never shown. `move` is the frame that shows the pattern best.
-    `tip` says what to try, under the match's rules.
+    `tip` says what to try. It is empty if the replay shows no clear cause of the pattern.
     """
 
     pattern: Pattern

@@ -12,6 +12,7 @@ from pacman_engine.match.analysis.chases import failed_chases
 from pacman_engine.match.analysis.events import Death
 from pacman_engine.match.analysis.findings import Finding, Pattern, main_pattern
 from pacman_engine.match.analysis.history import History, agents_of, total
+from pacman_engine.match.analysis.loss import Loss
 from pacman_engine.match.analysis.stalls import MIN_TURNS, Stall, conceded_during, is_stand_off
 from pacman_engine.match.analysis.table import percentage
 from pacman_engine.match.analysis.terrain import dead_ends, steps_to_border
@@ -32,10 +33,10 @@ _MIN_TRIPS = 5
 _STAYED_HOME = "Neither agent entered the opponent's half"
 
 
-def costliest(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -> Finding | None:
-    """Return the costliest finding, if it explains a fair part of the side's deficit."""
+def detect(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -> list[Finding]:
+    """Return a finding for each pronounced pattern. Tips cost time, so these have none yet."""
     own = [stalls[agent] for agent in agents_of(side)]
-    findings = [
+    return [
         *_stuck(history, side, own),
         *_no_attack(history, side, own),
         *_eaten(history, side),
@@ -45,13 +46,18 @@ def costliest(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -
         *_following(history, side),
         *_defence(history, side),
     ]
+
+
+def costliest(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -> Finding | None:
+    """Return the costliest finding, if it explains a fair part of the side's deficit."""
     needed = max(_MIN_COST, -history.lead(side) * _MIN_SHARE_OF_MARGIN)
-    by_cost = sorted(findings, key=lambda one: one.cost)
+    by_cost = sorted(detect(history, stalls, side), key=lambda one: one.cost)
     supported = {one.pattern: one for one in by_cost if one.cost >= needed}
     if not supported:
         return None
     pattern = main_pattern({pattern: one.cost for pattern, one in supported.items()})
-    return supported[pattern]._replace(tip=tip(pattern, history.rules))
+    finding = supported[pattern]
+    return finding._replace(tip=tip(Loss(history, side, finding, stalls)))
 
 
 def _food_missed(history: History, side: Side) -> float:

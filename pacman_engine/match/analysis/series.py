@@ -11,7 +11,10 @@ M = TypeVar("M")
 
 
 class Recurring(NamedTuple, Generic[M]):
-    """A pattern's number of matches, and its costliest example."""
+    """A pattern's number of matches, and the costliest example of its most frequent tip.
+
+    A pattern has several causes, and the costliest match of all may have a rare one.
+    """
 
     matches: int
     example: Finding
@@ -22,21 +25,23 @@ class FindingTally(Generic[M]):
     """Adds up findings in constant memory. `M` is whatever identifies a match for the caller."""
 
     def __init__(self) -> None:
-        self._counts: Counter[Pattern] = Counter()
+        self._tips: dict[Pattern, Counter[str]] = defaultdict(Counter)
         self._costs: dict[Pattern, float] = defaultdict(float)
-        self._examples: dict[Pattern, tuple[Finding, M]] = {}
+        self._examples: dict[tuple[Pattern, str], tuple[Finding, M]] = {}
 
     def add(self, finding: Finding | None, match: M) -> None:
         if finding is None:
             return
-        pattern = finding.pattern
-        self._counts[pattern] += 1
+        pattern, tip = key = finding.pattern, finding.tip
+        self._tips[pattern][tip] += 1
         self._costs[pattern] += finding.cost
-        if pattern not in self._examples or finding.cost > self._examples[pattern][0].cost:
-            self._examples[pattern] = finding, match
+        if key not in self._examples or finding.cost > self._examples[key][0].cost:
+            self._examples[key] = finding, match
 
     def main(self) -> Recurring[M] | None:
         if not self._costs:
             return None
         pattern = main_pattern(self._costs)
-        return Recurring(self._counts[pattern], *self._examples[pattern])
+        tips = self._tips[pattern]
+        usual = max(tips, key=lambda tip: (tips[tip], self._examples[pattern, tip][0].cost))
+        return Recurring(tips.total(), *self._examples[pattern, usual])

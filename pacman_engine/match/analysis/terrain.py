@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pacman_engine.distances import maze_distances
 from pacman_engine.layout import STEPS, Cell, Layout
+from pacman_engine.rules import Rules
+from pacman_engine.teams.faults import Side
 
 
 def columns_from_border(layout: Layout, cell: Cell) -> int:
@@ -29,3 +31,11 @@ def dead_ends(layout: Layout) -> set[Cell]:
             remaining.remove(cell)
             pending += exits
     return floor - remaining
+
+
+def entrances(layout: Layout, rules: Rules, side: Side) -> list[Cell]:
+    """Return the cells of the opponent's half that are one step from the side's own half."""
+    floor = set(maze_distances(layout).floor)
+    blue = (layout.width + rules.middle_capsule_is_red) // 2
+    own, other = (blue - 1, blue) if side is Side.RED else (blue, blue - 1)
+    return [(other, y) for y in range(layout.height) if {(own, y), (other, y)} <= floor]

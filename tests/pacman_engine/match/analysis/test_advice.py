@@ -7,9 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from pacman_engine.match.analysis import Finding, Pattern, finding_of
+from pacman_engine.match.analysis import Finding, Pattern, finding_of, tips
 from pacman_engine.match.analysis.series import FindingTally
-from pacman_engine.match.analysis.tips import tip
 from pacman_engine.rules import Rules
 from pacman_engine.rules.options import PRESETS
 from pacman_engine.teams.faults import Side
@@ -58,7 +57,7 @@ def chase(rules, monkeypatch, ghost):
 def test_following_an_invader_without_catching_it_is_named(rules, monkeypatch):
     finding = checked_finding(chase(rules, monkeypatch, "--NN" + "W" * 6 + "SS" + "E" * 5))
     assert finding.pattern is Pattern.FOLLOWING
-    assert finding.tip == tip(Pattern.FOLLOWING, Rules.named(rules))
+    assert finding.tip == tips.INTERCEPT.text
 
 
 def test_a_ghost_that_never_came_near_has_not_followed(monkeypatch):
@@ -84,13 +83,24 @@ def test_over_several_matches_weak_defence_comes_last_too():
 @pytest.mark.parametrize("rules", [*map(Rules.named, PRESETS)], ids=list(PRESETS))
 def test_no_text_assumes_a_rule_that_the_game_lacks(rules):
     patterns = [one for one in Pattern if rules.carries_food or one not in ONLY_WITH_CARRYING]
-    tips = [
-        *(tip(one, rules) for one in patterns),
-        *(ladder.tip(one, rules) for one in ladder.LADDER),
-    ]
+    advice = [tip.text for one in patterns for tip in tips.TIPS[one]]
+    weaknesses = [ladder.tip(one, rules) for one in ladder.LADDER]
     descriptions = [ladder.descriptions(rules)[name] for name in ladder.LADDER]
-    assert all(tips)
-    text = " ".join([*tips, *descriptions]).lower()
+    assert all(weaknesses)
+    text = " ".join([*advice, *weaknesses, *descriptions]).lower()
     assert any(word in text for word in ("home", "carr", "load")) == rules.carries_food
-    assert ("hidden" in text) == (rules.sight != "all")
-    assert ("3 points" in text) == bool(rules.kill_points)
+
+
+@pytest.mark.parametrize("rules", ["modern", "legacy"])
+def test_the_ladder_has_no_replay_and_so_describes_only_the_opponent(rules):
+    for name in ladder.LADDER:
+        sentences = ladder.tip(name, Rules.named(rules)).split(". ")
+        assert all(one.startswith(("It ", "Its ")) for one in sentences), name
+
+
+def test_over_several_matches_the_example_has_the_usual_cause_and_not_a_costly_rare_one():
+    tally = FindingTally()
+    for number, (tip, cost) in enumerate([("usual", 3), ("rare", 30), ("usual", 5), ("", 9)]):
+        tally.add(Finding(Pattern.UNDELIVERED, "", 0, cost, tip), number)
+    main = tally.main()
+    assert (main.example.tip, main.matches, main.match) == ("usual", 4, 2)

@@ -6,12 +6,15 @@ import pytest
 
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.match.analysis import analyse
+from pacman_engine.match.analysis.loss import Loss
+from pacman_engine.match.analysis.tips import TIPS
 from pacman_engine.rules import Rules
 from pacman_engine.teams.faults import Side
 from tests.pacman_engine.match.analysis.fact_check import FactCheck, simulate
+from tests.pacman_engine.match.analysis.staged_matches import losses
 from tests.pacman_engine.random_games import corridor, random_replay
 
-RULES = ("modern", "classic", "legacy", "points-for-kills", "classic,kill_points=2")
+RULES = ("modern", "classic", "full-sight", "legacy", "points-for-kills", "classic,kill_points=2")
 CROWDED = """
 %%%%%%%%%%
 %1o.....2%
@@ -43,6 +46,17 @@ def check_match(seed: int, rules: Rules, layout: Layout) -> None:
         assert points[loser] <= points[loser.other]
         assert 0 <= finding.move <= len(replay["moves"])
         FactCheck(replay, loser).assert_true(finding.sentence)
+    for side in Side:
+        for loss in losses(replay, side):
+            check_premises(loss)
+
+
+def check_premises(loss: Loss) -> None:
+    """Every premise copes with any finding of its pattern, and none assumes another rule."""
+    rules = loss.history.rules
+    text = " ".join(one.text for one in TIPS[loss.finding.pattern] if one.premise(loss))
+    assert ("You see every" if rules.sight != "all" else "hidden") not in text
+    assert rules.carries_food or "home" not in text
 
 
 @pytest.mark.parametrize("rules", RULES)

@@ -1,0 +1,90 @@
+"""Premises about food that was still carried at the end, and about small loads."""
+
+from __future__ import annotations
+
+from pacman_engine.match.analysis.loss import Loss, mostly
+from pacman_engine.state import AGENTS
+
+_DECIDING_TURNS = 3  # after a raid's last piece of food, in which the agent turns back
+
+
+def carrier(loss: Loss) -> int:
+    """Return the agent with the largest load at the end."""
+    return max(loss.own, key=lambda agent: loss.at(-1, agent).carrying)
+
+
+def could_deliver(loss: Loss, agent: int, end: int, load: int) -> bool:
+    """Return True if the raid before frame `end` had a safe way home with half of its `load`."""
+    return any(
+        2 * loss.at(turn, agent).carrying >= load and loss.can_get_home(turn, agent)
+        for turn in loss.raid(agent, end)
+    )
+
+
+def _has_time(loss: Loss, turn: int, agent: int) -> bool:
+    return loss.steps_home(turn, agent) <= len(range(turn, loss.history.moves, AGENTS))
+
+
+def _last_chance(loss: Loss) -> int | None:
+    """Return the last turn on which the carrier had food, and enough moves to bring it home."""
+    agent = carrier(loss)
+    turns = loss.raid(agent, loss.history.moves)
+    chances = (one for one in turns if loss.at(one, agent).carrying and _has_time(loss, one, agent))
+    return max(chances, default=None)
+
+
+def moves_ran_out(loss: Loss) -> bool:
+    return not loss.history.states[-1].over
+
+
+def opponent_ended_the_match(loss: Loss) -> bool:
+    final = loss.history.states[-1]
+    return final.over and final.agent_moved in loss.enemies
+
+
+def could_have_finished_first(loss: Loss) -> bool:
+    """Return True if the team once held enough food to end the match, and could get it home."""
+    history = loss.history
+    needed = history.layout.total_food / 2 - history.rules.min_food
+
+    def is_chance(turn: int) -> bool:
+        held = sum(loss.at(turn, one).carrying + loss.at(turn, one).returned for one in loss.own)
+        carriers = (one for one in loss.own if loss.at(turn, one).carrying)
+        return held >= needed and all(
+            loss.steps_home(turn, one) * AGENTS < history.moves - turn
+            and loss.can_get_home(turn, one)
+            for one in carriers
+        )
+
+    return opponent_ended_the_match(loss) and any(map(is_chance, history.turns(carrier(loss))))
+
+
+def missed_the_last_chance(loss: Loss) -> bool:
+    turn = _last_chance(loss)
+    return moves_ran_out(loss) and turn is not None and loss.can_get_home(turn, carrier(loss))
+
+
+def was_cut_off(loss: Loss) -> bool:
+    agent, turn = carrier(loss), _last_chance(loss)
+    if not moves_ran_out(loss) or turn is None or loss.can_get_home(turn, agent):
+        return False
+    return could_deliver(loss, agent, turn, loss.at(-1, agent).carrying)
+
+
+def _threatened_returns(loss: Loss) -> list[bool]:
+    """Return, for each trip that scored, whether a ghost was near when the agent stopped eating."""
+    found = []
+    for trip in loss.history.scored_by(loss.side):
+        turns = loss.raid(trip.agent, trip.move)
+        meals = (n for n, turn in enumerate(turns) if loss.history.states[turn + 1].food_eaten)
+        deciding = turns[max(meals, default=0) :][: 1 + _DECIDING_TURNS]
+        found.append(any(loss.is_ghost_near(turn, trip.agent) for turn in deciding))
+    return found
+
+
+def returned_unthreatened(loss: Loss) -> bool:
+    return mostly(not one for one in _threatened_returns(loss))
+
+
+def was_chased_home(loss: Loss) -> bool:
+    return mostly(_threatened_returns(loss))
