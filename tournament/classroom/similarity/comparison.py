@@ -5,6 +5,7 @@ from __future__ import annotations
 from array import array
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import astuple, dataclass
+from functools import lru_cache
 from itertools import chain
 from typing import Any, NamedTuple
 
@@ -151,10 +152,15 @@ def _read_references(
     """Return each reference's fingerprints that a team has too, so that it is read only once."""
     wanted = set(chain.from_iterable(teams.values()) if references else ())
     wanted -= given
+
+    @lru_cache(maxsize=32)  # Most solutions include one of a few sample teams.
+    def shared(text: str) -> array[int]:
+        return array("q", filter(wanted.__contains__, fingerprints_of({"": text})))
+
     found: list[tuple[str, Iterable[int]]] = []
     for key, files in references.all_code():
         sample_files.add(key, files)
-        found.append((key, array("q", filter(wanted.__contains__, fingerprints_of(files)))))
+        found.append((key, array("q", set(chain.from_iterable(map(shared, files.values()))))))
     return found
 
 
