@@ -21,6 +21,7 @@ MAX_CHARACTERS = 200_000
 MAX_SOLUTION_CHARACTERS, MAX_AGENTS = 2_000_000, 21
 """Limits for one reference solution."""
 UNUSED = "No agent imports it."
+ENGINE_FILE = "It is named like a file of the game, so only additions that an agent uses count."
 _TOO_MANY = f"Only {MAX_AGENTS} agents are compared in each solution."
 _SAMPLE_TEAM = re.compile(r"baseline[-_]?team\.py", re.IGNORECASE)
 _DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
@@ -95,7 +96,9 @@ def select_agents(sources: Mapping[str, bytes]) -> tuple[dict[str, str], dict[st
     files = {path: text for path, text in allowance.files.items() if text}
     reasons = {path: _TOO_MANY for path in surplus if path not in files} | allowance.reasons
     for path, data in sources.items():
-        if path not in files and data.strip() and not is_framework_file(path, sources):
+        if _is_engine_file(path, sources) and path not in agents:
+            reasons.setdefault(path, ENGINE_FILE)
+        elif path not in files and data.strip():
             reasons.setdefault(path, UNUSED)
     return files, reasons
 

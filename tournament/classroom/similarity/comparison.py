@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import astuple, dataclass
+from dataclasses import astuple, dataclass, replace
 from functools import lru_cache
 from itertools import chain
 from typing import Any, NamedTuple
@@ -51,7 +51,7 @@ class Comparison:
     - `ignored` has the teams' fingerprints that are given to everyone or widespread.
     - `cut` lists each team's files that were too long to be compared in full.
     - `samples` lets staff see who has the code of a baseline that they did not hand out.
-    - `same_files` names a file that may be a sample team, but that only two uploads vouch for.
+    - `same_files` names a file that may be a sample team, but that too few uploads have.
     """
 
     pairs: list[Pair]
@@ -116,7 +116,7 @@ def compare_entries(
         code, samples = code_and_samples(agent, libraries)
         names.update(code.files)
         teams[number] = list(fingerprints_of(code.files))
-        sample_files.add(number, samples)
+        sample_files.add_team(number, samples, code.files)
         if code.cut:
             cut[number] = code.cut
     given = {*given_fingerprints(course), *library_fingerprints(libraries, names), *starter_code}
@@ -132,15 +132,20 @@ def compare_entries(
         return {**code.files, **samples}
 
     verdict = sample_files.judge(teams, given, read)
-    for file in verdict.handed_out:
-        found.append(Sample(file.name, file.uploads, users_of(file.code, teams)))
-        given |= file.code
-    overlap = compare(teams, given, outside)
+    for name, its_code, uploads in verdict.handed_out:
+        keys = tuple(one for one in uploads if isinstance(one, str))
+        group = replace(users_of(its_code, teams), references=keys)
+        found.append(Sample(name, len(uploads), group))
+        given |= its_code
+    whole = ((key, set(chain.from_iterable(files.values()))) for key, files in outside.items())
+    overlap = compare(teams, given, whole, verdict.in_references)
+    matches = [
+        _with_file(one, outside[one.reference], set(teams[one.team]) - overlap.ignored)
+        for one in overlap.matches
+    ]
     groups = groups_of(overlap.widespread, overlap.references)
     used = [one for one in found if one.group.teams]
-    return Comparison(
-        overlap.pairs, overlap.matches, groups, overlap.ignored, cut, used, verdict.undecided
-    )
+    return Comparison(overlap.pairs, matches, groups, overlap.ignored, cut, used, verdict.undecided)
 
 
 def _read_references(
@@ -148,8 +153,8 @@ def _read_references(
     teams: Mapping[int, list[int]],
     given: set[int],
     sample_files: SampleFiles,
-) -> list[tuple[str, Iterable[int]]]:
-    """Return each reference's fingerprints that a team has too, so that it is read only once."""
+) -> dict[str, dict[str, array[int]]]:
+    """Return the fingerprints that a team has too, for each file of each reference."""
     wanted = set(chain.from_iterable(teams.values()) if references else ())
     wanted -= given
 
@@ -157,11 +162,15 @@ def _read_references(
     def shared(text: str) -> array[int]:
         return array("q", filter(wanted.__contains__, fingerprints_of({"": text})))
 
-    found: list[tuple[str, Iterable[int]]] = []
+    found = {}
     for key, files in references.all_code():
-        sample_files.add(key, files)
-        found.append((key, array("q", set(chain.from_iterable(map(shared, files.values()))))))
+        sample_files.add_reference(key, files)
+        found[key] = {path: code for path, text in files.items() if (code := shared(text))}
     return found
+
+
+def _with_file(match: Match, files: Mapping[str, array[int]], code: set[int]) -> Match:
+    return replace(match, file=max(files, key=lambda path: len(code.intersection(files[path]))))
 
 
 def inputs_digest(course: int, entries: Sequence[Entry], references: References) -> str:

@@ -14,7 +14,7 @@ import keyword
 import re
 import zlib
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Container, Iterable, Mapping
 from dataclasses import dataclass
 from itertools import chain, combinations
 from typing import NamedTuple
@@ -67,12 +67,16 @@ class Pair:
 
 @dataclass(frozen=True)
 class Match:
-    """A team that has code of a reference solution. `share` is a fraction of the team's code."""
+    """A team that has code of a reference solution.
+
+    `share` is a fraction of the team's code, and `file` is the solution's file with most of it.
+    """
 
     team: int
     reference: str
     share: float
     shared: int
+    file: str = ""
 
     @property
     def tokens(self) -> int:
@@ -127,10 +131,12 @@ def compare(
     teams: Mapping[int, Collection[int]],
     given: set[int],
     references: Iterable[tuple[str, Iterable[int]]] = (),
+    doubtful: Container[int] = (),
 ) -> Overlap:
     """Compare the teams' fingerprints, ignoring `given`, the code provided to everyone.
 
-    `references` is read once, and only the fingerprints that a team has are kept.
+    `references` is read once, and only the fingerprints that a team has are kept. `doubtful`
+    code counts as widespread, however few have it.
     """
     holders: defaultdict[int, list[int]] = defaultdict(list)
     for team in sorted(teams):
@@ -145,7 +151,9 @@ def compare(
     widespread = {
         one: owners
         for one, owners in holders.items()
-        if _are_many(len(owners), len(teams)) or _are_many(len(outside.get(one, ())), count)
+        if one in doubtful
+        or _are_many(len(owners), len(teams))
+        or _are_many(len(outside.get(one, ())), count)
     }
     own = {team: set(teams[team]) - given - widespread.keys() for team in teams}
     rare = (owners for one, owners in holders.items() if one not in widespread)

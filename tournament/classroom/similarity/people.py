@@ -3,31 +3,46 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
+from datetime import datetime
 from itertools import chain
 
-from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Agent, Membership
+from tournament.domain.agents.models import Agent, ImportedSubmitter, Membership
+from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Participant
 
 
 class TeamPeople:
-    """Everyone who is in one of `teams`, played a tournament for it, or uploaded its code."""
+    """The people of `course` who are known to have been in some `teams`, of any course.
 
-    def __init__(self, teams: Collection[int]) -> None:
-        self._people: defaultdict[int, set[int]] = defaultdict(set)
-        links = (
-            (Membership.objects, "team", "user"),
-            (Participant.objects, "entry__team", "user"),
-            (Agent.objects, "team", "uploaded_by"),
-        )
-        for rows, team, user in links:
-            found = rows.filter(**{f"{team}__in": teams}).order_by().values_list(team, user)
-            for its_team, person in found.distinct():
-                self._people[its_team].add(person)
-        teams_of = Counter(chain.from_iterable(self._people.values()))
-        self._users = User.objects.in_bulk([one for one, n in teams_of.items() if one and n > 1])
+    Joining a team after `until` does not count, because it cannot explain earlier code.
+    """
 
-    def in_both(self, first: int, second: int) -> list[User]:
-        shared = self._people[first] & self._people[second] & self._users.keys()
-        return [self._users[one] for one in sorted(shared)]
+    def __init__(self, course: int, teams: Collection[int], until: datetime) -> None:
+        self._users: defaultdict[int, set[int]] = defaultdict(set)
+        for team, user in _memberships(teams, until):
+            self._users[team].add(user)
+        teams_of = Counter(chain.from_iterable(self._users.values()))
+        movers = [user for user, count in teams_of.items() if count > 1]
+        found = Enrolment.objects.filter(course=course, user__in=movers).select_related("user")
+        self._enrolments = {one.user_id: one for one in found}
+
+    def in_both(self, first: int, second: int) -> list[Enrolment]:
+        shared = self._users[first] & self._users[second] & self._enrolments.keys()
+        return [self._enrolments[one] for one in sorted(shared)]
+
+
+def _memberships(teams: Collection[int], until: datetime) -> Iterator[tuple[int, int]]:
+    """Yield teams and users. Past memberships are not stored, so this reads what they left."""
+    members = Membership.objects.filter(team__in=teams, joined_at__lte=until)
+    players = Participant.objects.filter(entry__team__in=teams, joined_at__lte=until)
+    uploads = Agent.objects.filter(team__in=teams, uploaded_by__isnull=False)
+    yield from members.values_list("team", "user")
+    yield from players.order_by().values_list("entry__team", "user").distinct()
+    yield from uploads.order_by().values_list("team", "uploaded_by").distinct()
+    yield from Enrolment.objects.filter(last_team__in=teams).values_list("last_team", "user")
+    imports = ImportedSubmitter.objects.filter(team__in=teams).values_list("people", flat=True)
+    submitters = [(int(key), team) for one in imports for key, team in one.items() if team]
+    enrolled = Enrolment.objects.filter(pk__in=dict(submitters)).values_list("pk", "user")
+    users = dict(enrolled)
+    yield from ((team, users[key]) for key, team in submitters if key in users)

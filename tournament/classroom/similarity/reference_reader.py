@@ -25,7 +25,7 @@ from tournament.classroom.submission_downloads.tree import (
     printable,
 )
 
-from .code_selection import UNUSED, select_agents
+from .code_selection import ENGINE_FILE, UNUSED, select_agents
 
 _MAX_LISTED = 200  # Files left out of one solution. The rest are counted.
 _NO_AGENT = "No Python file in it defines createTeam or create_team."
@@ -61,15 +61,16 @@ class ReferenceReader:
         self._left_out |= {one.path: _UNCLAIMED for one in self._discovery.leftovers.skipped}
 
     def left_out(self) -> list[tuple[str, str]]:
-        """Return the paths and reasons so far. Unused files come last, since they matter least."""
+        """Return the paths and reasons so far. Those that nearly every solution has come last."""
         rows = [(self._relative(path), reason) for path, reason in self._left_out.items()]
-        return sorted(rows, key=lambda row: (row[1] == UNUSED, row[0]))
+        return sorted(rows, key=lambda row: (row[1] == ENGINE_FILE, row[1] == UNUSED, row[0]))
 
     def _read(self, submission: Submission) -> Solution | None:
         code = read_code(submission, self._unpacked)
         files, reasons = select_agents(code.sources)
         left_out = [(one.path, one.reason) for one in code.unread]
-        left_out += [(code.locations[path], reason) for path, reason in reasons.items()]
+        by_importance = sorted(reasons.items(), key=lambda row: row[1] == ENGINE_FILE)
+        left_out += [(code.locations[path], reason) for path, reason in by_importance]
         self._left_out.update(left_out[:_MAX_LISTED])
         if rest := left_out[_MAX_LISTED:]:
             self._left_out[submission.path] = f"{len(rest):,} more of its files are left out."

@@ -22,7 +22,7 @@ from tournament.classroom.submission_downloads.contents import DownloadError, To
 from tournament.classroom.submission_downloads.limits import DownloadLimits
 from tournament.core.plurals import counted, listed
 
-from .code_selection import UNUSED
+from .code_selection import ENGINE_FILE, UNUSED
 from .fingerprints import Files
 from .reference_reader import ReferenceReader, Solution
 
@@ -121,7 +121,7 @@ def _write_solutions(
 
 def _notes(title: str, left_out: Sequence[tuple[str, str]]) -> list[str]:
     notes = []
-    if rows := [row for row in left_out if row[1] != UNUSED]:
+    if rows := [row for row in left_out if row[1] not in (UNUSED, ENGINE_FILE)]:
         notes.append(
             f"Left out all or part of {counted(len(rows), 'item')} in {title}: "
             f"{listed([path for path, _ in rows])}. The reason for {rows[0][0]}: {rows[0][1]}"

@@ -10,20 +10,20 @@ import json
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from functools import cache
+from functools import cache, lru_cache
 from importlib import resources
-from itertools import chain, groupby, islice
+from itertools import chain, combinations, groupby, islice
 from operator import itemgetter
 from posixpath import basename
 from typing import NamedTuple
 
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
-from pacman_engine.teams.upload.strip_literals import source_text
+from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 
 from .code_selection import MAX_CHARACTERS
-from .fingerprints import MIN_SHARE, MIN_SHARED, Files, fingerprints_of
+from .fingerprints import MIN_SHARED, Files, fingerprints_of
 
-MIN_UPLOADS = 3
+MIN_TEAMS, MIN_REFERENCES = 3, 2
 """Two students could hide a copy by both saving it as `baselineTeam.py`, so two are not enough."""
 _MAX_READ = 12  # uploads for each file, because a public solution can have hundreds of forks
 _MAX_FILES = 5  # in one upload
@@ -54,20 +54,25 @@ def _named_like_samples(paths: Mapping[str, object]) -> list[str]:
 
 
 class SampleFile(NamedTuple):
-    """A file that is named like a sample team, with the number of `uploads` that contain it.
+    """A file that is named like a sample team, with the `uploads` that contain it.
 
     `code` has those of its fingerprints that were not yet known to be handed out.
     """
 
     name: str
     code: set[int]
-    uploads: int
+    uploads: Collection[Upload]
 
 
 class Verdict(NamedTuple):
-    """`undecided` names the files that only two independent uploads have, by those uploads."""
+    """The code of the sample files, by the strength of the evidence that it was handed out.
+
+    `in_references` may be another course's sample team or a public solution, so staff must judge
+    it. `undecided` names the other files that two independent uploads have, by those uploads.
+    """
 
     handed_out: list[SampleFile]
+    in_references: set[int]
     undecided: dict[frozenset[Upload], str]
 
 
@@ -81,28 +86,51 @@ class SampleFiles:
     def __init__(self) -> None:
         self._versions: defaultdict[str, dict[bytes, dict[Upload, str]]] = defaultdict(dict)
         self._team_code: dict[bytes, frozenset[int]] = {}
+        self._unused: set[tuple[Upload, str]] = set()
+        self._digest = lru_cache(maxsize=8)(_digest)
 
-    def add(self, upload: Upload, code: Files) -> None:
+    def add_team(self, number: int, samples: Files, compared: Files) -> None:
+        for path, text in samples.items():
+            if (digest := self._add(number, path, text)) not in self._team_code:
+                self._team_code[digest] = frozenset(fingerprints_of({path: text}))
+            if path not in compared:
+                self._unused.add((number, path))
+
+    def add_reference(self, key: str, code: Files) -> None:
         for path in _named_like_samples(code):
-            digest = hashlib.sha256("".join(code[path].split()).encode(errors="replace")).digest()
-            self._versions[basename(path)].setdefault(digest, {})[upload] = path
-            if isinstance(upload, int) and digest not in self._team_code:
-                self._team_code[digest] = frozenset(fingerprints_of({path: code[path]}))
+            self._add(key, path, code[path])
+
+    def _add(self, upload: Upload, path: str, text: str) -> bytes:
+        digest = self._digest(text)
+        self._versions[basename(path)].setdefault(digest, {})[upload] = path
+        return digest
 
     def judge(
         self, teams: Mapping[int, Collection[int]], given: set[int], read: Callable[[Upload], Files]
     ) -> Verdict:
-        """`teams` has the compared code, and `read` returns that with the `sample_files`."""
-        verdict, known = Verdict([], {}), set(given)
-        for name, paths in self._unedited():
+        """`teams` has the compared code, and `read` returns that with the `sample_files`.
+
+        References support a team only if it does not run the file, because a team that does may
+        have taken a solution from them.
+        """
+        verdict, known, repeated = Verdict([], set(), {}), set(given), list(self._unedited())
+        used = set(chain.from_iterable(teams.values() if repeated else ()))
+        for name, paths in repeated:
             first = next(iter(paths))
-            if code := fingerprints_of({name: read(first)[paths[first]]}).keys() - known:
-                independent = _independent(paths, code, known, read)
-                if len(independent) >= MIN_UPLOADS:
-                    verdict.handed_out.append(SampleFile(name, code, len(paths)))
-                    known |= code
-                elif len(independent) == 2:
-                    verdict.undecided[frozenset(independent)] = name
+            code = fingerprints_of({name: read(first)[paths[first]]}).keys() - known
+            if code.isdisjoint(used):
+                continue
+            own, outside = _independent(paths, code | known, read)
+            is_supported = len(outside) == MIN_REFERENCES
+            has_unused = any((one, paths[one]) in self._unused for one in own)
+            if len(own) == MIN_TEAMS or (is_supported and has_unused):
+                verdict.handed_out.append(SampleFile(name, code, paths.keys()))
+                known |= code
+            elif is_supported:
+                verdict.in_references.update(code)
+            else:
+                for both in combinations([*own, *outside], 2):
+                    verdict.undecided[frozenset(both)] = name
         verdict.handed_out.extend(self._in_most_teams(teams, known))
         return verdict
 
@@ -111,17 +139,15 @@ class SampleFiles:
         for name, versions in sorted(self._versions.items()):
             most = max(map(_count_teams, versions.values()))
             for paths in versions.values():
-                teams = _count_teams(paths)
-                if most <= max(teams, 1) and len(paths) >= (2 if teams else MIN_UPLOADS):
+                if len(paths) > 1 and most <= max(_count_teams(paths), 1):
                     yield name, paths
 
     def _in_most_teams(
         self, teams: Mapping[int, Collection[int]], known: set[int]
     ) -> Iterator[SampleFile]:
-        """Yield the parts of the teams' sample files that most of the class has, in any file.
+        """Yield the code that several teams have in a sample file, and most teams in any file.
 
-        Two students and the team that they copied from are three, so it takes one team more,
-        unless all three have the file.
+        Two students and the team that they copied from are three, so it takes one team more.
         """
         files = [
             (name, team, self._team_code[digest])
@@ -133,20 +159,21 @@ class SampleFiles:
         saved: defaultdict[int, set[int]] = defaultdict(set)
         for _, team, code in files:
             saved[team] |= code - known
-        in_file = Counter(chain.from_iterable(saved.values()))
-        anywhere = in_file.copy()
-        for team, used in teams.items() if in_file else ():
-            anywhere.update((in_file.keys() & used) - saved[team])
-        left = {
-            one
-            for one, count in anywhere.items()
-            if 2 * count > len(teams) and (count > MIN_UPLOADS or in_file[one] == MIN_UPLOADS)
-        }
+        counts = Counter(chain.from_iterable(saved.values()))
+        counts = Counter({one: count for one, count in counts.items() if count > 1})
+        for team, used in teams.items() if counts else ():
+            counts.update((counts.keys() & used) - saved[team])
+        left = {one for one, n in counts.items() if n > max(MIN_TEAMS, len(teams) / 2)}
         for name, rows in groupby(files, itemgetter(0)):
-            parts = [part for *_, code in rows if (part := left & code)]
-            if parts:
-                yield SampleFile(name, set().union(*parts), len(parts))
-                left.difference_update(*parts)
+            parts = [(team, part) for _, team, code in rows if (part := left & code)]
+            if found := set().union(*(part for _, part in parts)):
+                yield SampleFile(name, found, dict(parts).keys())
+                left -= found
+
+
+def _digest(text: str) -> bytes:
+    """A comment with the students' names, or other line endings, do not make a new version."""
+    return hashlib.sha256("".join(without_literals(text).split()).encode(errors="replace")).digest()
 
 
 def _count_teams(uploads: Iterable[Upload]) -> int:
@@ -154,16 +181,23 @@ def _count_teams(uploads: Iterable[Upload]) -> int:
 
 
 def _independent(
-    uploads: Iterable[Upload], code: set[int], known: set[int], read: Callable[[Upload], Files]
-) -> list[Upload]:
-    """Return the first uploads that also have code of their own, unlike copies of one solution."""
-    found: list[Upload] = []
-    seen, needed = set(code), max(MIN_SHARED, MIN_SHARE * len(code))
-    for upload in islice(uploads, _MAX_READ):
-        own = fingerprints_of(read(upload)).keys() - known - seen
-        seen |= own
-        if len(own) >= needed:
-            found.append(upload)
-        if len(found) == MIN_UPLOADS:
-            break
-    return found
+    uploads: Collection[Upload], ignored: set[int], read: Callable[[Upload], Files]
+) -> tuple[list[Upload], list[Upload]]:
+    """Return the first teams and references whose other code is mostly different from each other's.
+
+    Two uploads of one team count once, and so do forks of one repository. A team's own code can be
+    very short early in a course.
+    """
+    seen: set[int] = set()
+
+    def is_new(upload: Upload) -> bool:
+        own = fingerprints_of(read(upload)).keys() - ignored
+        new = len(own - seen)
+        seen.update(own)
+        return 2 * new > len(own) and (isinstance(upload, int) or new >= MIN_SHARED)
+
+    def first(kind: type, count: int) -> list[Upload]:
+        tried = islice((one for one in uploads if isinstance(one, kind)), _MAX_READ)
+        return list(islice(filter(is_new, tried), count))
+
+    return first(int, MIN_TEAMS), first(str, MIN_REFERENCES)

@@ -30,11 +30,11 @@ MAX_SOURCES = 20
 
 
 @transaction.atomic
-def mark_starter_code(*, course: Course, group: Group, sample: str) -> None:
-    """Ignore the group's code in the course. `sample` is the text of one of its passages."""
+def mark_starter_code(*, course: Course, group: Group, label: str) -> None:
+    """Ignore the group's code in the course. `label` must not name a team, which it outlives."""
     values = {
         "fingerprints": sorted(group.fingerprints),
-        "first_line": plain_text(sample.strip().partition("\n")[0])[:MAX_FIRST_LINE],
+        "first_line": plain_text(label)[:MAX_FIRST_LINE],
         "teams": len(group.teams),
     }
     StarterCode.objects.get_or_create(course=lock(course), key=group.key, defaults=values)
@@ -44,7 +44,7 @@ def add_starter_file(*, course: Course, filename: str, chunks: Iterable[bytes]) 
     """Ignore all Python code in an upload, which is not kept. Raises DownloadError or OSError."""
     with staging.READ_LOCK, staging.temporary_copy(course, filename, chunks) as path:
         starter = read_starter_files(path)
-    mark_starter_code(course=course, group=Group(starter.fingerprints, ()), sample=path.name)
+    mark_starter_code(course=course, group=Group(starter.fingerprints, ()), label=path.name)
     return starter
 
 

@@ -6,7 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
+from posixpath import basename
 from typing import Any, NamedTuple
+
+from django.utils import timezone
 
 from tournament.classroom.similarity.comparison import Comparison, group_passages
 from tournament.classroom.similarity.course_references import earlier_teams
@@ -16,13 +19,14 @@ from tournament.classroom.similarity.people import TeamPeople
 from tournament.classroom.similarity.references import References
 from tournament.classroom.similarity.sample_teams import Upload
 from tournament.classroom.similarity.sources import code_of
+from tournament.classroom.submission_downloads.tree import SOURCE_SUFFIX
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted, listed
-from tournament.domain.accounts.models import User
-from tournament.domain.tournaments.models import Entry
+from tournament.domain.courses.models import Enrolment
+from tournament.domain.tournaments.models import Entry, Tournament
 
 MAX_PASSAGES, MAX_PASSAGE_LENGTH = 30, 20_000  # on the page of a pair or a group
-_MAX_NAMED_REFERENCES = 3
+_MAX_NAMED_REFERENCES, _MAX_PATHS = 3, 100
 
 
 class Excerpt(NamedTuple):
@@ -41,6 +45,12 @@ class Excerpt(NamedTuple):
             return cls(owner, None, passage, text)
         return cls(owner.team.name, owner, passage, text)
 
+    @property
+    def label(self) -> str:
+        """The place and the first line. Many passages start with the same `def chooseAction`."""
+        where = f"{basename(self.passage.file)}:{self.passage.first}-{self.passage.last}"
+        return " ".join([where, *self.text.strip().splitlines()[:1]])
+
 
 class GroupRow(NamedTuple):
     group: Group
@@ -53,21 +63,25 @@ class GroupRow(NamedTuple):
 class Circumstances(NamedTuple):
     """The facts besides the code that help to judge a pair or a match.
 
-    `paths` says where the reference solution is, and `people` have been in both teams.
+    `paths` says where the reference has the code, and `people` have been in both teams.
     """
 
     paths: str
-    people: list[User]
+    people: list[Enrolment]
     same_file: str
 
 
 @dataclass
 class Findings:
-    """A comparison with its teams and the names of its reference solutions."""
+    """A comparison with its teams and the names of its reference solutions.
+
+    A run gives no `tournament`, because its teams have no members.
+    """
 
     result: Comparison
     all_entries: Sequence[Entry]
     references: References
+    tournament: Tournament | None = None
 
     @cached_property
     def entries(self) -> dict[int, Entry]:
@@ -154,7 +168,7 @@ class Findings:
         shared, found = self.result.shared(code, its_code)
         return {
             "title": f"{entry.team.name} and {name}",
-            "about": self._circumstances(first, second),
+            "about": self._circumstances(first, second, _MAX_PATHS),
             "shared": replace(shared, teams=tuple(n for n in (first, second) if n in self.entries)),
             "passages": [
                 (Excerpt.of(entry, code, own), Excerpt.of(other, its_code, its))
@@ -191,15 +205,26 @@ class Findings:
         return teams
 
     @cached_property
-    def _people(self) -> TeamPeople:
-        return TeamPeople(list(self._teams.values()))
+    def _people(self) -> TeamPeople | None:
+        if self.tournament is None:
+            return None
+        until = self.tournament.started_at or timezone.now()
+        return TeamPeople(self.tournament.course_id, list(self._teams.values()), until)
 
-    def _circumstances(self, first: int, second: Upload) -> Circumstances:
-        paths = self._paths.get(second, []) if isinstance(second, str) else []
-        other = self._teams.get(second)
+    @cached_property
+    def _matched_files(self) -> dict[tuple[int, str], str]:
+        return {(one.team, one.reference): one.file for one in self.result.matches}
+
+    def _circumstances(
+        self, first: int, second: Upload, max_paths: int = _MAX_NAMED_REFERENCES
+    ) -> Circumstances:
+        paths, other = [], self._teams.get(second)
+        if isinstance(second, str):
+            file = self._matched_files[first, second]
+            paths = [_path_of(file, solution) for solution in self._paths.get(second, [])]
         return Circumstances(
-            listed(paths, _MAX_NAMED_REFERENCES),
-            self._people.in_both(self._teams[first], other) if other else [],
+            listed(paths, max_paths),
+            self._people.in_both(self._teams[first], other) if other and self._people else [],
             self.result.same_files.get(frozenset((first, second)), ""),
         )
 
@@ -207,3 +232,8 @@ class Findings:
         return [
             (self.entries[n], names) for n, names in sorted(self.result.cut.items()) if n in numbers
         ]
+
+
+def _path_of(file: str, solution: str) -> str:
+    """A solution that is one Python file has that file's path."""
+    return solution if SOURCE_SUFFIX.search(solution) else f"{solution}/{file}"

@@ -35,8 +35,8 @@ def mark(request: HttpRequest, slug: str, key: str) -> HttpResponse:
     with flash_result(request, _MARKED):
         findings = current_findings(tournament)
         row = findings.group_row(key)
-        sample = findings.group(row)["passages"][0].text
-        services.mark_starter_code(course=tournament.course, group=row.group, sample=sample)
+        label = findings.group(row)["passages"][0].label
+        services.mark_starter_code(course=tournament.course, group=row.group, label=label)
     return redirect("similarity:pairs", slug)
 
 
@@ -50,8 +50,8 @@ def mark_pair(request: HttpRequest, slug: str, first: int, second: Upload) -> Ht
         pair = findings.pair(first, second) if findings.has_page(first, second) else None
         if not (pair and pair["passages"] and pair["shared"].key == request.POST.get("code")):
             raise Refusal("This code has changed, or has already been marked as starter code.")
-        sample = pair["passages"][0][0].text
-        services.mark_starter_code(course=tournament.course, group=pair["shared"], sample=sample)
+        label = pair["passages"][0][0].label
+        services.mark_starter_code(course=tournament.course, group=pair["shared"], label=label)
     return redirect("similarity:pairs", slug)
 
 

@@ -135,5 +135,6 @@ def current_findings(tournament: Tournament) -> Findings:
     entries, references = list(entries_of(tournament)), references_of(tournament.course_id)
     check = background.current_check(tournament, entries, references) if references else None
     if check and (result := background.result_of(check)):
-        return Findings(result, entries, references)
-    return Findings(background.between_teams(tournament, entries), entries, NO_REFERENCES)
+        return Findings(result, entries, references, tournament)
+    result = background.between_teams(tournament, entries)
+    return Findings(result, entries, NO_REFERENCES, tournament)

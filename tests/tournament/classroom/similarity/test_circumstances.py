@@ -1,5 +1,7 @@
 """Tests that a finding comes with the facts that an instructor needs to judge it."""
 
+from datetime import UTC, datetime
+
 import pytest
 
 from tests.made_up_solutions import solution
@@ -19,10 +21,12 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     zipped,
 )
 from tournament.classroom.similarity.code_selection import MAX_CHARACTERS
-from tournament.domain.agents.models import Membership, Team
+from tournament.domain.agents.models import ImportedSubmitter, Membership, Team
 from tournament.domain.courses.enrolment import appoint
+from tournament.domain.courses.models import Enrolment
 from tournament.pipeline.submissions.uploads import upload
 
+LAST_YEAR = datetime(2020, 1, 1, tzinfo=UTC)
 CODE = solution(1).encode()
 
 
@@ -35,6 +39,7 @@ def rex(make_user):
 def staff(course, rex, make_user, ada, client_of):
     """Rex is in the Owls, and a teammate uploaded their code."""
     owls, bats = (Team.objects.create(name=name, slug=name.lower()) for name in ("Owls", "Bats"))
+    Enrolment.objects.get_or_create(course=course, user=rex)
     Membership.objects.create(team=owls, user=rex)
     upload_agent(owls, make_user("mia"), CODE)
     upload_agent(bats, make_user("noa"), solution(2).encode())
@@ -56,6 +61,7 @@ def test_a_student_who_was_in_the_earlier_team_is_named(staff, earlier_team, rex
     complete_check(upload_agent(earlier_team, author, CODE), READY)
     if link == "member":
         Membership.objects.create(team=earlier_team, user=rex)
+        Membership.objects.update(joined_at=LAST_YEAR)
     Membership.objects.filter(team__name="Owls").delete()  # He has played the tournament.
     for page in (compared(staff), staff.get(match_url(staff))):
         assert ("Originals" in page.text, "rexagain" in page.text) == (True, link != "none")
@@ -69,6 +75,35 @@ def test_a_student_who_changed_teams_is_named(staff, rex):
     entry.agent = upload_agent(bats, rex, CODE)
     entry.save()
     assert all("rexagain" in text_of(staff.get(url)) for url in (PAGE, f"{PAGE}1-2/"))
+
+
+@pytest.mark.database
+@pytest.mark.parametrize("link", ["imported", "joined afterwards"])
+def test_only_an_earlier_membership_counts_and_has_the_rosters_name(staff, rex, make_user, link):
+    bats, person = Team.objects.get(name="Bats"), Enrolment.objects.get(user=rex)
+    Enrolment.objects.filter(pk=person.pk).update(first_name="Rex", last_name="Roster")
+    entry = bats.entries.get()
+    complete_check(entry.agent, READY)
+    entry.agent = upload_agent(bats, make_user("zoe"), CODE)
+    entry.save()
+    if link == "imported":
+        ImportedSubmitter.objects.create(course=bats.course, team=bats, people={person.pk: bats.pk})
+    else:
+        Membership.objects.filter(user=rex).delete()
+        Membership.objects.create(team=bats, user=rex)
+    page = staff.get(PAGE)
+    assert (len(page.context["page"]), "Rex Roster" in page.text) == (1, link == "imported")
+
+
+def test_the_path_names_the_matching_agent_of_a_solution(staff):
+    several = {"alice/myTeam.py": solution(3), "bob/myTeam.py": CODE}
+    add(staff, {"spring.zip": zipped(several), **{f"{n}/myTeam.py": solution(n) for n in "abc"}})
+    assert "spring.zip/bob/myTeam.py" in text_of(compared(staff))
+
+
+def test_a_references_file_that_is_named_like_the_games_is_listed(staff):
+    add(staff, {"x/myTeam.py": f"import util\n{solution(3)}", "x/util.py": "def mine(): pass"})
+    assert "x/util.py" in text_of(staff.get(REFERENCES))
 
 
 def test_a_reference_has_its_own_name_and_every_path(staff):

@@ -62,6 +62,10 @@ def carries(seed, sample=SAMPLE_TEAM):
     return extends(SAMPLE_TEAM, seed, baselineTeam=sample)
 
 
+def published(**solutions):
+    return {f"{name}/{path}": one[path] for name, one in solutions.items() for path in one}
+
+
 def unrelated(count):
     return [{"myTeam.py": solution(f"unrelated {number}", 1)} for number in range(count)]
 
@@ -102,23 +106,48 @@ class TestBaselines:
 
 
 class TestSampleTeamInTheUploads:
-    def test_three_independent_uploads_show_that_it_was_handed_out(self, enter):
-        saved_on_windows = "\ufeff" + SAMPLE_TEAM.replace("\n", "\r\n")
+    def test_three_independent_teams_show_that_it_was_handed_out(self, enter):
+        saved_on_windows = "\ufeff# By Ann and Bob\n" + SAMPLE_TEAM.replace("\n", "\r\n")
         teams = (carries(1), carries(2), carries(3, saved_on_windows), extends(SAMPLE_TEAM, 4))
         staff = enter(*teams, *unrelated(4))
         assert found(staff) == []
         assert "baselineTeam.py" in text_of(staff.get(PAGE))
 
-    def test_reference_solutions_count_as_uploads(self, enter):
+    def test_teams_that_import_it_need_only_a_few_lines_of_their_own(self, enter):
+        own = (functions(seed, 1).splitlines()[:6] for seed in range(3))
+        mains = ("\n".join([IMPORTS, *lines]) for lines in own)
+        teams = ({"myTeam.py": main, "baselineTeam.py": SAMPLE_TEAM} for main in mains)
+        assert found(enter(*teams, *unrelated(4))) == []
+
+    def test_two_reference_solutions_support_a_team_and_are_named(self, enter):
         staff = enter(carries(1), *unrelated(1))
-        add(staff, {f"web{n}/{path}": text for n in "ab" for path, text in carries(n).items()})
+        add(staff, published(a=carries("a"), b=carries("b")))
         assert found(staff) == []
-        stored = SimilarityCheck.objects.get().result
-        assert [one.uploads for one in Comparison.parse(stored).samples] == [3]
+        (sample,) = Comparison.parse(SimilarityCheck.objects.get().result).samples
+        assert sample.uploads == 3
+        assert "b (web.zip)" in text_of(staff.get(f"{PAGE}groups/{sample.group.key}/"))
+
+    @pytest.mark.parametrize(
+        ("forks", "expected"), [("a", [(1, 2), (1, "a"), (2, "a")]), ("ab", [(1, 2)])]
+    )
+    def test_adding_the_source_of_a_copy_hides_nothing(self, enter, forks, expected):
+        staff = enter(*(extends(IMPORTS, seed, baselineTeam=COPY) for seed in (1, 2)))
+        add(staff, published(**{one: extends(IMPORTS, one, baselineTeam=COPY) for one in forks}))
+        assert sorted(found(staff), key=str) == sorted(expected, key=str)
+
+    def test_a_file_that_only_references_have_is_left_to_the_staff(self, enter):
+        staff = enter({"myTeam.py": COPY}, *unrelated(1))
+        add(staff, published(**{one: extends(IMPORTS, one, baselineTeam=COPY) for one in "abc"}))
+        (row,) = compared(staff).context["groups"]
+        assert (row.group.teams, len(row.group.references)) == ((1,), 3)
+
+    def test_two_uploads_of_one_team_count_once(self, enter):
+        ann, bob = (extends(IMPORTS, seed, baselineTeam=COPY) for seed in (1, 2))
+        assert (1, 2) in found(enter(ann, bob, bob))
 
     @pytest.mark.parametrize(
         ("with_file", "pasted", "others", "is_ignored"),
-        [(3, 0, 2, True), (3, 0, 3, False), (1, 3, 3, True), (1, 3, 4, False), (2, 1, 0, False)],
+        [(2, 2, 3, True), (2, 2, 4, False), (1, 3, 0, False), (3, 0, 0, False), (4, 0, 0, True)],
     )
     def test_most_of_a_class_needs_no_code_of_its_own(
         self, enter, with_file, pasted, others, is_ignored
@@ -165,8 +194,8 @@ class TestSampleTeamInTheUploads:
     def test_forks_do_not_vouch_for_a_solution_that_is_written_into_it(self, enter):
         repository = {"myTeam.py": IMPORTS, "baselineTeam.py": SAMPLE_TEAM + functions("public")}
         staff = enter(repository, *unrelated(1))
-        forks = [repository | {"myTeam.py": f"# {n}\n{IMPORTS}"} for n in range(3)]
-        add(staff, {f"f{n}/{path}": one[path] for n, one in enumerate(forks) for path in one})
+        forks = {f"f{n}": repository | {"myTeam.py": f"# {n}\n{IMPORTS}"} for n in range(3)}
+        add(staff, published(**forks))
         assert found(staff) == [(1, "f0"), (1, "f1"), (1, "f2")]
 
 

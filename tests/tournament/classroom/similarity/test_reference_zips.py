@@ -114,7 +114,7 @@ def test_files_beyond_the_limits_on_characters_are_named(read):
 def test_agents_beyond_the_limit_are_named_and_never_displace_the_sample_team(read):
     files = {f"agent{number:02}.py": agent(number) for number in range(MAX_AGENTS)}
     stored = read(OTHERS | inside("owls", files | FRAMEWORK | {"myTeam.py": agent()}))
-    assert list(stored.left_out) == [f"owls/{max(files)}"]
+    assert list(stored.left_out) == [f"owls/{max(files)}", "owls/capture.py", "owls/game.py"]
     assert "baselineTeam.py" in stored.code["owls"]
 
 
@@ -122,7 +122,8 @@ def test_agents_beyond_the_limit_are_named_and_never_displace_the_sample_team(re
 def test_a_solution_may_be_written_into_the_sample_team(read, name):
     engine = {"capture.py": b"pass\n", "game.py": b"pass\n"}
     stored = read(OTHERS | inside("owls", engine | {name: agent("own")}))
-    assert (stored.code["owls"], stored.left_out) == ({name: agent("own").decode()}, {})
+    assert stored.code["owls"] == {name: agent("own").decode()}
+    assert list(stored.left_out) == ["owls/capture.py", "owls/game.py"]
 
 
 @pytest.mark.parametrize("folder", ["", "bats/"], ids=["as a solution", "in a solution"])
