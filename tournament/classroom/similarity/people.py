@@ -40,7 +40,8 @@ def _memberships(teams: Collection[int], until: datetime) -> Iterator[tuple[int,
     yield from members.values_list("team", "user")
     yield from players.order_by().values_list("entry__team", "user").distinct()
     yield from uploads.order_by().values_list("team", "uploaded_by").distinct()
-    yield from Enrolment.objects.filter(last_team__in=teams).values_list("last_team", "user")
+    leavers = Enrolment.objects.filter(last_team__in=teams).values_list("last_team", "user")
+    yield from ((team, user) for team, user in leavers if team)
     imports = ImportedSubmitter.objects.filter(team__in=teams).values_list("people", flat=True)
     submitters = [(int(key), team) for one in imports for key, team in one.items() if team]
     enrolled = Enrolment.objects.filter(pk__in=dict(submitters)).values_list("pk", "user")
