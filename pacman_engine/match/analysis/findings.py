@@ -28,6 +28,7 @@ class Pattern(StrEnum):
         return _LABELS[self]
 
 
+DEATHS = (Pattern.EATEN_WITH_FOOD, Pattern.EATEN_IN_DEAD_ENDS, Pattern.EATEN_OFTEN)
 _LABELS = {
     Pattern.STUCK: "Getting stuck",
     Pattern.STAND_OFF: "A stand-off at the border",

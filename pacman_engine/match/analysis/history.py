@@ -54,6 +54,11 @@ class History:
     def lead(self, side: Side, frame: int = -1) -> int:
         return self.states[frame].score * (1 if side is Side.RED else -1)
 
+    def has_scared_ghost(self, side: Side, frame: int) -> bool:
+        """Return True if an agent is scared in its own half. Being scared never harms a Pacman."""
+        own = (self.states[frame].agents[agent] for agent in agents_of(side))
+        return any(one.scared and not one.is_pacman for one in own)
+
     def scored_by(self, side: Side) -> list[Food]:
         return [one for one in self.scored if Side.of(one.agent) is side]
 

@@ -63,6 +63,36 @@ class Loss:
         dangerous = (one for one in self.ghosts(frame) if not one.scared)
         return any(self.steps(cell, one.cell) <= NEAR_STEPS for one in dangerous)
 
+    def has_enough_food(self, frame: int) -> bool:
+        """Return True if the team would end the match by bringing home what it carries."""
+        own, history = [self.at(frame, agent) for agent in self.own], self.history
+        needed = history.layout.total_food / 2 - history.rules.min_food
+        return sum(one.carrying + one.returned for one in own) >= needed
+
+    def is_ghost_in_the_way(self, frame: int, agent: int) -> bool:
+        """Return True if a near ghost can cut off the agent's way to a likely target.
+
+        The replay does not show the agent's target. The nearest food, most of the other food, and
+        the nearest way home with a load are the likely ones.
+        """
+        own, state = self.at(frame, agent), self.history.states[frame]
+        dangerous = (one.cell for one in self.ghosts(frame) if not one.scared)
+        near = [one for one in dangerous if self.steps(own.cell, one) <= NEAR_STEPS]
+        if not near:
+            return False
+
+        def distance(target: Cell) -> int:
+            return self.steps(own.cell, target)
+
+        def is_cut_off(target: Cell) -> bool:
+            return any(self.steps(ghost, target) <= distance(target) + 1 for ghost in near)
+
+        middle, is_red = state.layout.width // 2, self.side is Side.RED
+        food = [one for one in state.layout.cells(state.food) if (one[0] >= middle) == is_red]
+        exits = self.entrances if own.is_pacman and own.carrying else []
+        nearest = (min(targets, key=distance) for targets in (food, exits) if targets)
+        return any(map(is_cut_off, nearest)) or mostly(map(is_cut_off, food))
+
     def steps_home(self, frame: int, agent: int) -> int:
         own = self.at(frame, agent)
         if not own.is_pacman:

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from pacman_engine.match.analysis.chases import failed_chases
 from pacman_engine.match.analysis.events import Death
-from pacman_engine.match.analysis.findings import Finding, Pattern, main_pattern
+from pacman_engine.match.analysis.findings import DEATHS, Finding, Pattern, main_pattern
 from pacman_engine.match.analysis.history import History, agents_of, total
 from pacman_engine.match.analysis.loss import Loss
 from pacman_engine.match.analysis.stalls import MIN_TURNS, Stall, conceded_during, is_stand_off
@@ -30,6 +30,7 @@ _MIN_STALLED_SHARE = 0.25
 _MIN_DEATHS = 3
 _LARGE_LOAD = 4
 _MIN_TRIPS = 5
+_LOST_TIME = (Pattern.STUCK, Pattern.STAND_OFF, Pattern.NO_ATTACK)
 _STAYED_HOME = "Neither agent entered the opponent's half"
 
 
@@ -55,9 +56,20 @@ def costliest(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -
     supported = {one.pattern: one for one in by_cost if one.cost >= needed}
     if not supported:
         return None
+    if _lost_on_kill_points(history, side) and not supported.keys().isdisjoint(DEATHS):
+        supported = {key: one for key, one in supported.items() if key not in _LOST_TIME}
     pattern = main_pattern({pattern: one.cost for pattern, one in supported.items()})
     finding = supported[pattern]
     return finding._replace(tip=tip(Loss(history, side, finding, stalls)))
+
+
+def _lost_on_kill_points(history: History, side: Side) -> bool:
+    """Return True if the points for the side's eaten Pacmen make up its whole deficit.
+
+    Those points are certain, so they outrank the estimated cost of lost time.
+    """
+    deaths = sum(one.was_pacman for one in history.deaths_of(side))
+    return 0 < -history.lead(side) <= deaths * history.rules.kill_points
 
 
 def _food_missed(history: History, side: Side) -> float:
@@ -196,18 +208,15 @@ def _small_loads(history: History, side: Side) -> Iterator[Finding]:
 
 
 def _capsules(history: History, side: Side) -> Iterator[Finding]:
-    def was_scared(move: int) -> bool:
-        return any(history.states[move - 1].agents[agent].scared for agent in agents_of(side))
-
     eaten = history.eaten_by(side.other)
-    taken = [one for one in eaten if was_scared(one.move)]
+    taken = [one for one in eaten if history.has_scared_ghost(side, one.move - 1)]
     deaths = [one for one in history.deaths_of(side) if not one.was_pacman]
     is_raid = len(taken) > _LARGE_LOAD and 2 * len(taken) > len(eaten)
     if not is_raid and len(deaths) < 2:
         return
     gains = [f"ate {len(taken)} food"] if taken else []
     gains += [f"made {format_count(len(deaths), 'kill')}"] if deaths else []
-    sentence = f"The opponent {' and '.join(gains)} after it had eaten a capsule."
+    sentence = f"The opponent {' and '.join(gains)} while a defender was scared."
     conceded = min(len(taken), total(history.scored_by(side.other)))
     cost = _CAPSULE_SHARE * conceded + _deaths_cost(history, side, deaths)
     move = deaths[0].move if deaths else taken[0].move

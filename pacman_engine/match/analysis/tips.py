@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
-from pacman_engine.match.analysis.findings import Pattern
+from pacman_engine.match.analysis.findings import DEATHS, Pattern
 from pacman_engine.match.analysis.loss import Loss
 from pacman_engine.match.analysis.premises import deaths, defence, delivery, progress
 from pacman_engine.match.text import format_count
@@ -34,6 +34,9 @@ _GUARD = "Guard the capsules in your half."
 _KEEP_AWAY = "Keep away from invaders while you are scared."
 
 SHUT_IN = Tip(_DEAD_END, progress.was_shut_in)
+CARRY_HOME = Tip(
+    "Your team had eaten enough food to end the match. Carry it home.", progress.kept_a_full_load
+)
 LEAVE_POST = Tip(
     "Invaders ate food while this agent stayed in one place. Send it after them.",
     progress.let_invaders_eat,
@@ -44,7 +47,7 @@ CROSS_ELSEWHERE = Tip(
 )
 STAND_OFF_ALONE = Tip(_BRING_BOTH, progress.waited_alone)
 OTHER_ROUTE = Tip(
-    "A ghost was often close. After a few turns without progress, try another route or target.",
+    "A ghost was in the way. After a few turns without progress, try another route or target.",
     progress.was_blocked,
 )
 NO_STOP = Tip("Leave out Stop, unless your agent has a reason to wait.", progress.chose_to_stop)
@@ -131,7 +134,7 @@ INTERCEPT = Tip(
     "An invader is as fast as you. Cut off its way instead of following it.", defence.stayed_behind
 )
 SCARED_DEFENCE = Tip(
-    f"Most of that food was eaten while you were scared. {_GUARD}",
+    f"Most of that food was eaten while a defender was scared. {_GUARD}",
     defence.lost_food_to_unguarded_capsules,
 )
 MEET_ATTACKER = Tip(
@@ -155,11 +158,14 @@ GUARD_AND_KEEP_AWAY = Tip(
     f"{_GUARD} {_KEEP_AWAY}", _both(GUARD_CAPSULES.premise, KEEP_AWAY.premise)
 )
 
-_STALLS = (SHUT_IN, OTHER_ROUTE, NO_STOP, KEEP_TARGET)
+_STALLS = (SHUT_IN, CARRY_HOME, OTHER_ROUTE, NO_STOP, KEEP_TARGET)
 _DEAD_ENDS = (LEAVE_DEAD_END, AVOID_DEAD_END, ESTIMATE_BEFORE_DEAD_END)
 TIPS: Mapping[Pattern, Sequence[Tip]] = {
     Pattern.STUCK: (LEAVE_POST, *_STALLS),
-    Pattern.STAND_OFF: (LEAVE_POST, SHUT_IN, OTHER_ROUTE, CROSS_ELSEWHERE, STAND_OFF_ALONE),
+    Pattern.STAND_OFF: (
+        *(LEAVE_POST, SHUT_IN, CARRY_HOME),
+        *(OTHER_ROUTE, CROSS_ELSEWHERE, STAND_OFF_ALONE),
+    ),
     Pattern.NO_ATTACK: (SEND_ATTACKER, OTHER_ENTRANCE, HELD_OFF_ALONE, TARGET_FOOD),
     Pattern.EATEN_WITH_FOOD: (
         *(WATCH_TIMER, AVOID_GHOSTS, *_DEAD_ENDS),
@@ -169,19 +175,21 @@ TIPS: Mapping[Pattern, Sequence[Tip]] = {
     Pattern.EATEN_OFTEN: (WATCH_TIMER, AVOID_GHOSTS, RUN, SAFE_PATHS, ESTIMATE_GHOSTS),
     Pattern.UNDELIVERED: (FINISH_FIRST, *_STALLS, WIN_THE_RACE, WATCH_CLOCK, CUT_OFF),
     Pattern.SMALL_LOADS: (KEEP_EATING, AVOID_GUARDED_FOOD),
-    Pattern.NO_DEFENDER: (DEFEND, RECALL_DEFENDER, SCARED_DEFENCE),
+    Pattern.NO_DEFENDER: (DEFEND, RECALL_DEFENDER),
     Pattern.FOLLOWING: (CATCH, BLOCK_CAPSULE, INTERCEPT),
     Pattern.WEAK_DEFENCE: (SCARED_DEFENCE, MEET_ATTACKER, FIND_INVADER, PURSUE, HOLD_BORDER),
     Pattern.CAPSULES: (GUARD_AND_KEEP_AWAY, GUARD_CAPSULES, KEEP_AWAY),
 }
-"""The tips about carrying food belong to patterns that occur only where food is carried."""
-_DEATHS = (Pattern.EATEN_WITH_FOOD, Pattern.EATEN_IN_DEAD_ENDS, Pattern.EATEN_OFTEN)
+"""The tips about carrying food belong to patterns that occur only where food is carried.
+
+`CARRY_HOME` is the exception, and its premise checks the rules.
+"""
 
 
 def tip(loss: Loss) -> str:
     """Return the advice for the loss's finding, or "" if the replay shows no clear cause."""
     pattern, points = loss.finding.pattern, loss.history.rules.kill_points
     text = next((one.text for one in TIPS[pattern] if one.premise(loss)), "")
-    if pattern in _DEATHS and points:
+    if pattern in DEATHS and points:
         return f"{text} Each death gives the opponent {format_count(points, 'point')}.".lstrip()
     return text

@@ -82,19 +82,34 @@ def watched_invaders_enter(loss: Loss) -> bool:
     return loss.history.rules.sight == "all" and left_the_border_open(loss)
 
 
+def _left_while_scared(loss: Loss, frame: int) -> bool:
+    """Return True if an agent is scared, and was a ghost when the capsule was eaten."""
+    if not _is_scared(loss, frame):
+        return False
+    start = next(one for one in range(frame, 0, -1) if not _is_scared(loss, one - 1))
+    return loss.history.has_scared_ghost(loss.side, start)
+
+
 def _could_have_defended(loss: Loss) -> bool:
-    """Return False if the team was scared while it was away, because attacking is right then."""
+    """Return False if a scared ghost left to attack, which is right.
+
+    A capsule does not excuse a team that was already away.
+    """
     away = [one for one in _meals(loss) if all(loss.at(one.move, a).is_pacman for a in loss.own)]
-    return mostly(not _is_scared(loss, one.move) for one in away)
+    return mostly(not _left_while_scared(loss, one.move) for one in away)
 
 
 def _has_a_defender(loss: Loss) -> bool:
-    fewer, more = sorted(len(loss.history.attacking_turns(agent)) for agent in loss.own)
-    return 2 * fewer < more
+    """Leave out the turns under a capsule, in which even a defender may attack."""
+    fewer, more = sorted(
+        sum(not loss.at(turn, agent).scared for turn in loss.history.attacking_turns(agent))
+        for agent in loss.own
+    )
+    return not fewer or 2 * fewer < more
 
 
 def attacked_with_both(loss: Loss) -> bool:
-    return _could_have_defended(loss) and not _has_a_defender(loss)
+    return not _has_a_defender(loss)
 
 
 def defender_was_away(loss: Loss) -> bool:
@@ -142,7 +157,7 @@ def left_capsules_unguarded(loss: Loss) -> bool:
 
 
 def lost_food_to_unguarded_capsules(loss: Loss) -> bool:
-    was_scared = mostly(_is_scared(loss, one.move) for one in _meals(loss))
+    was_scared = mostly(loss.history.has_scared_ghost(loss.side, one.move) for one in _meals(loss))
     return was_scared and left_capsules_unguarded(loss)
 
 

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from pacman_engine.match.analysis.loss import Loss, mostly
 from pacman_engine.state import AGENTS
 
 _DECIDING_TURNS = 3  # after a raid's last piece of food, in which the agent turns back
+_HOMEWARD_STEPS = 3
 
 
 def carrier(loss: Loss) -> int:
@@ -45,12 +48,10 @@ def opponent_ended_the_match(loss: Loss) -> bool:
 def could_have_finished_first(loss: Loss) -> bool:
     """Return True if the team once held enough food to end the match, and could get it home."""
     history = loss.history
-    needed = history.layout.total_food / 2 - history.rules.min_food
 
     def is_chance(turn: int) -> bool:
-        held = sum(loss.at(turn, one).carrying + loss.at(turn, one).returned for one in loss.own)
         carriers = (one for one in loss.own if loss.at(turn, one).carrying)
-        return held >= needed and all(
+        return loss.has_enough_food(turn) and all(
             loss.steps_home(turn, one) * AGENTS < history.moves - turn
             and loss.can_get_home(turn, one)
             for one in carriers
@@ -59,14 +60,45 @@ def could_have_finished_first(loss: Loss) -> bool:
     return opponent_ended_the_match(loss) and any(map(is_chance, history.turns(carrier(loss))))
 
 
+def _has_eaten(loss: Loss, turns: Iterable[int]) -> bool:
+    return any(loss.history.states[turn + 1].food_eaten for turn in turns)
+
+
+def _was_kept_from_home(loss: Loss, last_chance: int) -> bool:
+    """Return True if a ghost, and not the search for more food, kept the carrier away.
+
+    A ghost that could have cut off the way is no excuse for an agent that never took that way.
+    The carrier must have met a ghost on its way home, or have stopped eating with a ghost near.
+    """
+    agent, load = carrier(loss), loss.at(-1, carrier(loss)).carrying
+    if loss.can_get_home(last_chance, agent):
+        return False
+    turns = loss.raid(agent, loss.history.moves)
+
+    def was_turned_away(turn: int) -> bool:
+        walk = range(turn - AGENTS * _HOMEWARD_STEPS, turn, AGENTS)
+        return (
+            loss.steps_home(walk[0], agent) - loss.steps_home(turn, agent) == _HOMEWARD_STEPS
+            and not _has_eaten(loss, walk)
+            and 2 * loss.at(turn, agent).carrying > load
+            and loss.is_ghost_near(turn, agent)
+            and not loss.can_get_home(turn, agent)
+        )
+
+    late = [one for one in turns if one >= last_chance]
+    has_fled = not _has_eaten(loss, late) and mostly(loss.is_ghost_near(one, agent) for one in late)
+    in_time = (one for one in turns[_HOMEWARD_STEPS:] if one <= last_chance)
+    return has_fled or any(map(was_turned_away, in_time))
+
+
 def missed_the_last_chance(loss: Loss) -> bool:
     turn = _last_chance(loss)
-    return moves_ran_out(loss) and turn is not None and loss.can_get_home(turn, carrier(loss))
+    return moves_ran_out(loss) and turn is not None and not _was_kept_from_home(loss, turn)
 
 
 def was_cut_off(loss: Loss) -> bool:
     agent, turn = carrier(loss), _last_chance(loss)
-    if not moves_ran_out(loss) or turn is None or loss.can_get_home(turn, agent):
+    if not moves_ran_out(loss) or turn is None or not _was_kept_from_home(loss, turn):
         return False
     return could_deliver(loss, agent, turn, loss.at(-1, agent).carrying)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Collection
-from itertools import pairwise
+from itertools import combinations, pairwise
 
 from pacman_engine.layout import Cell
 from pacman_engine.match.analysis.findings import Pattern
@@ -20,6 +20,8 @@ _BORDER_COLUMNS = 4
 _SAME_ENTRANCE_STEPS = 2
 _MIN_TURNS = 10
 _MIN_VISITS = 3  # an agent that only walks past an entrance has not tried it
+_MIN_MISSED_FOOD = 4  # even a good defender concedes a few pieces
+_VISITING_SHARE = 0.1  # of its turns, which an agent that stays away may spend near the border
 _THREATENED_SHARE = 0.25  # a cautious agent backs out of range, so the ghost is not always near
 _LAST_MOVES = 4 * AGENTS  # a stall does not include the last steps out of its loop
 
@@ -63,10 +65,24 @@ def _is_forward(loss: Loss, frame: int, agent: int) -> bool:
     return own.is_pacman or columns_from_border(loss.history.layout, own.cell) < _BORDER_COLUMNS
 
 
+def _could_bring_teammate(loss: Loss, agent: int, first: int, last: int) -> bool:
+    """Return True if the teammate stayed away in this period, and could use another entrance.
+
+    Agents that take turns at the border have both tried. One ghost can hold a single doorway
+    against both.
+    """
+    other = teammate(agent)
+    turns = [one for one in loss.history.turns(other) if first <= one <= last]
+    visits = sum(_is_forward(loss, turn, other) for turn in turns)
+    pairs = combinations(loss.entrances, 2)
+    has_two_ways = any(loss.steps(*pair) > _SAME_ENTRANCE_STEPS for pair in pairs)
+    return has_two_ways and visits <= min(_MIN_TURNS, _VISITING_SHARE * len(turns))
+
+
 def _faced_a_ghost(loss: Loss, stall: Stall) -> bool:
     """Return True if an attacker waited in its own half, opposite a ghost."""
     return not _is_defender(loss, stall.agent) and mostly(
-        not loss.at(turn, stall.agent).is_pacman and loss.is_ghost_near(turn, stall.agent)
+        not loss.at(turn, stall.agent).is_pacman and loss.is_ghost_in_the_way(turn, stall.agent)
         for turn in _turns(stall)
     )
 
@@ -95,11 +111,23 @@ def was_shut_in(loss: Loss, stall: Stall) -> bool:
 
 
 @_of_stall
+def kept_a_full_load(loss: Loss, stall: Stall) -> bool:
+    """Return True if only the way home remained, and no ghost kept the agent from taking it."""
+    agent = stall.agent
+    return loss.history.rules.carries_food and mostly(
+        loss.at(turn, agent).carrying
+        and loss.has_enough_food(turn)
+        and (loss.can_get_home(turn, agent) or not loss.is_ghost_in_the_way(turn, agent))
+        for turn in _turns(stall)
+    )
+
+
+@_of_stall
 def let_invaders_eat(loss: Loss, stall: Stall) -> bool:
     meals = loss.history.eaten_by(loss.side.other)
     missed = [one.move for one in meals if stall.first < one.move <= stall.last]
     is_able = mostly(not loss.at(move, stall.agent).scared for move in missed)
-    return _was_on_guard(loss, stall) and is_able
+    return _was_on_guard(loss, stall) and is_able and len(missed) >= _MIN_MISSED_FOOD
 
 
 @_of_stall
@@ -109,7 +137,7 @@ def waited_at_one_entrance(loss: Loss, stall: Stall) -> bool:
 
 @_of_stall
 def waited_alone(loss: Loss, stall: Stall) -> bool:
-    is_alone = mostly(not _is_forward(loss, turn, teammate(stall.agent)) for turn in _turns(stall))
+    is_alone = _could_bring_teammate(loss, stall.agent, stall.first, stall.last)
     return _faced_a_ghost(loss, stall) and is_alone
 
 
@@ -118,8 +146,9 @@ def was_blocked(loss: Loss, stall: Stall) -> bool:
     """Return True if a ghost held up an attacker, other than at the entrances, which have tips."""
     is_raid = mostly(loss.at(turn, stall.agent).is_pacman for turn in _turns(stall))
     is_elsewhere = is_raid or loss.finding.pattern is not Pattern.STAND_OFF
-    is_threatened = _threatened_share(loss, stall) >= _THREATENED_SHARE
-    return is_elsewhere and is_threatened and not _is_defender(loss, stall.agent)
+    blocked = sum(loss.is_ghost_in_the_way(turn, stall.agent) for turn in _turns(stall))
+    is_blocked = blocked >= _THREATENED_SHARE * stall.turns
+    return is_elsewhere and is_blocked and not _is_defender(loss, stall.agent)
 
 
 @_of_stall
@@ -176,9 +205,8 @@ def was_held_off_at_one_entrance(loss: Loss) -> bool:
 
 
 def was_held_off_alone(loss: Loss) -> bool:
-    return mostly(
-        not _is_forward(loss, turn, teammate(agent)) for turn, agent in _held_off_turns(loss)
-    )
+    agents = {agent for _, agent in _held_off_turns(loss)}
+    return any(_could_bring_teammate(loss, agent, 0, loss.history.moves) for agent in agents)
 
 
 def ignored_the_food(loss: Loss) -> bool:

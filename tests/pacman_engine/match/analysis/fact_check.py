@@ -156,7 +156,8 @@ class FactCheck:
         return (count, sum(one[-1] for one in totals)) == (int(trips), int(amount))
 
     def _capsules(self, food, kills):
-        scared = [any(state.agents[one].scared for one in self.own) for state in self.states]
+        teams = ([state.agents[one] for one in self.own] for state in self.states)
+        scared = [any(one.scared and not one.is_pacman for one in team) for team in teams]
         taken = sum(scared[move - 1] for move in self.their_meals)
         return (taken, len(self.deaths) - len(self.caught)) == (_number(food), _number(kills))
 
@@ -191,8 +192,8 @@ class FactCheck:
         rf"{_WHO} ate (?:only )?(\w+) food in this match": _ate_little,
         rf"{_WHO} w\w+ still carrying (\d+) food when the match ended": _carrying,
         rf"{_WHO} needed (\d+) trips to bring (\d+) food home": _trips,
-        r"The opponent (?:ate (\d+) food)?(?: and )?(?:made (\d+) kills?)? after it had eaten a "
-        r"capsule": _capsules,
+        r"The opponent (?:ate (\d+) food)?(?: and )?(?:made (\d+) kills?)? while a defender was "
+        r"scared": _capsules,
         r"Agent (\d) followed agent (\d) between moves (\d+) and (\d+) without catching it, and "
         r"that invader (?:brought (\d+) food home|ate (\d+) food meanwhile)": _following,
         r"The opponent ate (\d+) food while neither agent was at home to defend": _undefended,

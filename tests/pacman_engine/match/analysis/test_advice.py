@@ -83,7 +83,8 @@ def test_over_several_matches_weak_defence_comes_last_too():
 @pytest.mark.parametrize("rules", [*map(Rules.named, PRESETS)], ids=list(PRESETS))
 def test_no_text_assumes_a_rule_that_the_game_lacks(rules):
     patterns = [one for one in Pattern if rules.carries_food or one not in ONLY_WITH_CARRYING]
-    advice = [tip.text for one in patterns for tip in tips.TIPS[one]]
+    shown = (tip for one in patterns for tip in tips.TIPS[one])
+    advice = [tip.text for tip in shown if rules.carries_food or tip is not tips.CARRY_HOME]
     weaknesses = [ladder.tip(one, rules) for one in ladder.LADDER]
     descriptions = [ladder.descriptions(rules)[name] for name in ladder.LADDER]
     assert all(weaknesses)

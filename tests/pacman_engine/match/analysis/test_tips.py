@@ -18,6 +18,8 @@ ROAM = [(1, 5), *[(19, 5), (19, 3), (13, 3), (13, 5)] * 20]
 """A walk in blue's half that passes no food."""
 LOW_ROAM = [(13, 1), (13, 5), *ROAM[1:]]
 SHUTTLE = [(11, 7), *[(11, 2), (11, 6)] * 20]
+VISITS = [(11, 1), (11, 3), (1, 3), (1, 1)] * 9
+NIBBLE = [(11, 6), (9, 6), (9, 5), (12, 5)]
 AT_BORDER, GHOST_AT_BORDER = [(11, 4)], [(13, 4)]
 ONE_DOOR = [(12, y) for y in (1, 2, 3, 5, 6, 7)]
 POCKET = [(18, 5), (19, 5), (20, 4), (18, 3), (19, 3)]
@@ -27,6 +29,7 @@ LOAD = [(12, 6), (19, 6)]
 """Red eats seven pieces, and arrives with its 19th turn."""
 TOP_RAID, LOW_RAID = [(11, 6), (3, 6), (3, 5), (12, 5)], [(11, 2), (3, 2), (3, 3), (12, 3)]
 """Blue eats a row of eight and brings it home. The two together end the match."""
+ALL_FOOD = [(1, 2), (20, 2), (12, 2), (12, 6), (20, 6)]
 SMALL_TRIPS = [(11, 6), *[cell for x in range(13, 19) for cell in ((x, 6), (11, 6))]]
 CAPSULE_RAID = [(11, 4), (10, 4), (11, 6), (3, 6), (3, 5), (12, 5)]
 
@@ -49,13 +52,19 @@ def case(orders, turns=120, **more):
     return partial(stage, {2: PATROL, **orders}, turns, **more)
 
 
+AWAY_AND_SCARED = case({0: ROAM, 2: LOW_ROAM, 1: [9, *CAPSULE_RAID]}, capsules=[(10, 4)])
 CASES = {
     Pattern.STUCK: {
         "stops": (case({0: [(5, 4)]}), tips.NO_STOP),
         "oscillates and never stops": (case({0: [(5, 4), (6, 4)] * 70}), tips.KEEP_TARGET),
-        "stops in front of a ghost": (case({0: [(18, 4)], 1: [(20, 4)]}), tips.OTHER_ROUTE),
+        "stops in front of a ghost": (
+            case({0: [(16, 4)], 1: [(17, 7), (17, 2), (16, 2)]}),
+            tips.OTHER_ROUTE,
+        ),
+        "stops near a ghost that blocks nothing": (case({0: [(18, 4)], 1: [(22, 4)]}), None),
+        "stops after the last food": (case({0: ALL_FOOD, 1: [(22, 4)]}), tips.CARRY_HOME),
         "backs in and out of a ghost's range": (
-            case({0: [(16, 4), (17, 4)] * 70, 1: [(21, 7), (21, 6)]}),
+            case({0: [(12, 4), (13, 4)] * 70, 1: [(18, 7), (18, 5)]}),
             tips.OTHER_ROUTE,
         ),
         "is shut in": (
@@ -68,7 +77,19 @@ CASES = {
         "waits at one entrance": (case({0: AT_BORDER, 1: GHOST_AT_BORDER}), tips.CROSS_ELSEWHERE),
         "has no other entrance": (
             case({0: AT_BORDER, 1: GHOST_AT_BORDER}, walls=ONE_DOOR),
-            tips.STAND_OFF_ALONE,
+            None,
+        ),
+        "has one wide entrance": (
+            case({0: AT_BORDER, 1: GHOST_AT_BORDER}, walls=set(ONE_DOOR) - {(12, 5)}),
+            None,
+        ),
+        "has a teammate that comes and goes": (
+            case({0: SHUTTLE, 2: VISITS, 1: GHOST_AT_BORDER}),
+            None,
+        ),
+        "is a defender that concedes little": (
+            case({0: AT_BORDER, 2: [(12, 1), (1, 1), *PATROL], 1: [9, *NIBBLE]}),
+            None,
         ),
         "tries other entrances": (case({0: SHUTTLE, 1: GHOST_AT_BORDER}), tips.STAND_OFF_ALONE),
         "tries other entrances with both agents": (
@@ -86,7 +107,12 @@ CASES = {
         "is blocked": (case({0: AT_BORDER, 1: GHOST_AT_BORDER}), tips.OTHER_ENTRANCE),
         "is blocked at the only entrance": (
             case({0: AT_BORDER, 1: GHOST_AT_BORDER}, walls=ONE_DOOR),
-            tips.HELD_OFF_ALONE,
+            None,
+        ),
+        "is blocked everywhere": (case({0: SHUTTLE, 1: GHOST_AT_BORDER}), tips.HELD_OFF_ALONE),
+        "is blocked with each agent in turn": (
+            case({0: SHUTTLE, 2: VISITS, 1: GHOST_AT_BORDER}),
+            None,
         ),
         "is blocked everywhere with both agents": (
             case({0: SHUTTLE, 2: SHUTTLE, 1: GHOST_AT_BORDER}),
@@ -191,6 +217,22 @@ CASES = {
             ),
             tips.CUT_OFF,
         ),
+        "keeps eating while a ghost waits at the border": (
+            case({0: [(12, 6), (20, 6), (20, 2), (18, 2)], 3: [(12, 1)]}, 26),
+            tips.WATCH_CLOCK,
+        ),
+        "walks deeper after a ghost has come home": (
+            case({0: [(12, 6), (20, 6), (20, 2), (18, 2)], 3: [8, (12, 1)]}, 26),
+            tips.WATCH_CLOCK,
+        ),
+        "is turned away and eats on": (
+            case(
+                {0: [*LOAD, (16, 6), (16, 7), (20, 7), (20, 2), (15, 2)], 3: [9, (13, 1), (13, 6)]},
+                33,
+                walls=[(12, y) for y in (1, 2, 3, 4, 5)],
+            ),
+            tips.CUT_OFF,
+        ),
         "eats too late to return": (case({0: [(20, 7), (20, 6), (16, 6)]}, 24), None),
     },
     Pattern.SMALL_LOADS: {
@@ -206,9 +248,17 @@ CASES = {
             case({0: ROAM, 2: [(12, 1), 25, (5, 1)], 1: [9, *TOP_RAID]}),
             tips.RECALL_DEFENDER,
         ),
-        "is away while scared": (
-            case({0: ROAM, 2: LOW_ROAM, 1: [9, *CAPSULE_RAID]}, capsules=[(10, 4)]),
-            tips.SCARED_DEFENCE,
+        "is already away when a capsule is eaten": (AWAY_AND_SCARED, tips.DEFEND),
+        "leaves because it is scared": (
+            case(
+                {
+                    0: ROAM,
+                    2: [(11, 1), until(1, (10, 4)), (13, 1), 30, (5, 1)],
+                    1: [9, *CAPSULE_RAID],
+                },
+                capsules=[(10, 4)],
+            ),
+            None,
         ),
     },
     Pattern.FOLLOWING: {
@@ -286,6 +336,27 @@ def test_deaths_have_their_price_only_where_kills_score():
     text = tips.tip(loss_with(Pattern.EATEN_OFTEN, play(rules="points-for-kills")))
     assert text.startswith(tip.text)
     assert "3 points" in text
+
+
+@pytest.mark.parametrize("rules", ["legacy", "points-for-kills"])
+def test_nobody_is_sent_home_where_food_is_not_carried(rules):
+    replay = stage({0: [(12, 6), (20, 6)], 2: PATROL}, rules=rules)
+    assert not tips.CARRY_HOME.premise(loss_with(Pattern.STUCK, replay))
+
+
+def test_a_capsule_is_not_blamed_while_both_agents_are_pacmen():
+    patterns = {one.finding.pattern for one in losses(AWAY_AND_SCARED(), Side.RED)}
+    assert Pattern.CAPSULES not in patterns
+
+
+@pytest.mark.parametrize(
+    ("rules", "is_about_deaths"), [("points-for-kills", True), ("classic", False)]
+)
+def test_deaths_that_make_up_the_deficit_outrank_lost_time(rules, is_about_deaths):
+    ghost = [(13, 7), *[until(0, (12, 7)), hunt(0), (13, 7)] * 3]
+    finding = finding_of(stage({0: [(12, 7)], 1: ghost}, 300, rules), Side.RED)
+    assert finding
+    assert (finding.pattern is Pattern.EATEN_OFTEN) == is_about_deaths
 
 
 def test_the_terminal_prints_no_empty_line_for_a_missing_tip(capsys):
