@@ -28,7 +28,8 @@ class Reporter:
     - `board`: the name of the layout on which the check was played.
     - `lacks`: the modules that the team needs and the sandbox does not have.
     - `failures`: the `board` and the `hint` code (or None) of each attempt that ended in a fault,
-      whether or not the team passed on a later layout.
+      whether or not the team passed on a later layout. `needs_sight` says whether a crash on None
+      disappeared when all opponents were visible. It is None if that is unknown or was not tried.
     - `layout_fault`: the team's fault on the first layout tried. It is set only if the team failed
       until the check fell back on its last resort, a layout without inner walls, and passed there.
     """

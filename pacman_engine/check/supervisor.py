@@ -33,6 +33,8 @@ class Check(Protocol):
 
     backend: str
     stopped: threading.Event
+    is_decided: bool
+    """True once the verdict is final, although the check may still add details to the report."""
 
     def run(self) -> None: ...
 
@@ -106,6 +108,8 @@ class Supervisor:
         return self._changes.get(timeout=max(0.0, left))
 
     def _cut_short(self) -> None:
+        if self._check.is_decided:
+            return
         if self._reporter["verdict"] != "ready":
             raise HostFault(
                 "The check could not finish the team's first moves within "

@@ -35,6 +35,7 @@ from pacman_engine.check.layout_selection import (
     some_layouts_failed_warning,
 )
 from pacman_engine.check.report import FirstSteps, Report, Reporter
+from pacman_engine.check.sight_probe import NONE_HINTS, crash_site, needs_sight
 from pacman_engine.check.supervisor import Supervisor
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.layout import Layout
@@ -49,7 +50,8 @@ from pacman_engine.runtime.versions import version_of
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener, require_backend, resolve_image
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
-from pacman_engine.teams.diagnosis.hint_codes import parse_hint
+from pacman_engine.teams.diagnosis.game_hints import NONE_WITH_FULL_SIGHT
+from pacman_engine.teams.diagnosis.hint_codes import format_hint, parse_hint
 from pacman_engine.teams.diagnosis.missing_modules import (
     missing_in_sandbox_note,
     unused_imports_note,
@@ -73,6 +75,7 @@ MATCH_SECONDS = 20.0
 FULL_MATCH_SECONDS = 80.0
 MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
+MAX_SIGHT_PROBES = 2
 _MAX_DETAIL_LENGTH = 200
 Document = dict[str, Any]
 OnStep = Callable[[Report], None]
@@ -174,6 +177,9 @@ class _Check:
         self.stopped = threading.Event()
         self.locate_timeout: Callable[[], Location | None] | None = None
         self._failed_layouts: list[tuple[str, Document]] = []
+        self.is_decided = False
+        self._last_crash: tuple[str, MatchRecord, float] | None = None
+        self._probes: list[tuple[tuple[object, ...], Callable[[], bool | None]] | None] = []
 
     def run(self) -> None:
         account = self._try_layouts()
@@ -191,6 +197,46 @@ class _Check:
             self.ready()
         else:
             self.report.write(verdict="rejected")
+        self.is_decided = True
+        self._explain_failures()
+
+    def _explain_failures(self) -> None:
+        """Find out which crashes a hidden opponent caused. The verdict does not wait for this."""
+        answers: dict[tuple[object, ...], bool | None] = {}
+        failures = deepcopy(self.report["failures"])
+        for failure, probe in zip(failures, self._probes, strict=False):
+            if probe is None or self.stopped.is_set():
+                continue
+            site, play = probe
+            if site not in answers and len(answers) < MAX_SIGHT_PROBES:
+                answers[site] = play()
+            failure["needs_sight"] = answers.get(site)
+        if answers:
+            self.report.write(failures=failures)
+        if answers and failures[0]["needs_sight"] is False:
+            self._correct_hint()
+
+    def _correct_hint(self) -> None:
+        """Replace the first fault's hint, which blames a hidden opponent that was not the cause."""
+        for field in ("fault", "layout_fault"):
+            if fault := self.report[field]:
+                self.report.write(**{field: {**fault, "hint": format_hint(NONE_WITH_FULL_SIGHT)}})
+
+    def _probe_sight(
+        self, layout: Layout, step: str, crashed: MatchRecord, seconds: float
+    ) -> bool | None:
+        """Play a step that crashed after `seconds` again, with every opponent visible."""
+        own = opener(self.backend, self.archive, self.image)
+        others = {"self": own, "baseline": opener(self.backend, self.baseline, self.image)}
+        teams = RecordingOpener(own), RecordingOpener(others.get(step, IdleTeam))
+        moves = len(crashed.replay["moves"]) + MATCH_MOVES
+        record = self._play(
+            (Contestant("your agent", teams[0], {}), Contestant("opponent", teams[1], {})),
+            layout,
+            self._cutoff(moves, 2 * seconds + FIRST_MOVES_SECONDS, *teams),
+            self.rules.changed({"sight": "all"}),
+        )
+        return needs_sight(step, crashed, record)
 
     def ready(self) -> None:
         if self._failed_layouts:
@@ -228,7 +274,7 @@ class _Check:
         """
         failures: list[tuple[Report, TimeUsage]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
-        self._failed_layouts, self.locate_timeout = [], None
+        self._failed_layouts, self._probes, self.locate_timeout = [], [], None
         self.report.write(failures=[])
         for layout in self.layouts:
             self.report.restart(self.backend, layout.name, warnings)
@@ -248,7 +294,11 @@ class _Check:
 
     def _record_failure(self, layout: Layout, fault: Document) -> None:
         code = parse_hint(fault.get("hint") or "").code
-        failure = {"board": layout.name, "hint": code and code.value}
+        failure = {"board": layout.name, "hint": code and code.value, "needs_sight": None}
+        probe = None
+        if code in NONE_HINTS and self._last_crash:
+            probe = crash_site(fault), partial(self._probe_sight, layout, *self._last_crash)
+        self._probes.append(probe)
         self.report.write(failures=[*self.report["failures"], failure])
 
     def _all_steps(self, layout: Layout) -> TimeUsage:
@@ -341,11 +391,15 @@ class _Check:
         return is_over
 
     def _play(
-        self, contestants: Contestants, layout: Layout, cut: Callable[[int], bool]
+        self,
+        contestants: Contestants,
+        layout: Layout,
+        cut: Callable[[int], bool],
+        rules: Rules | None = None,
     ) -> MatchRecord:
         seed = self.archive.sha256
         spec = MatchSpec(
-            layout, self.rules, seed, 0, self.length, version_of(self.image), self.library
+            layout, rules or self.rules, seed, 0, self.length, version_of(self.image), self.library
         )
         return play_match(spec, *contestants, limits=self.limits, cut=cut)
 
@@ -358,6 +412,7 @@ class _Check:
         self._record_slow_moves(step, [record.logs[one] for one in sides])
         if not log["fault"]:
             return True
+        self._last_crash = step, record, seconds
         if is_timeout(log) and not self._failed_layouts:  # only the first fault is reported
             search = TeamTimeouts(
                 self.archive, resolve_image(self.backend, self.image), library=self.library

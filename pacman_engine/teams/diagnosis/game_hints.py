@@ -9,11 +9,19 @@ from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.upload.strip_literals import source_text
 
+_FIND_THE_NONE = (
+    "Look for a function that ends without a return statement, or a variable that still has its "
+    "initial value None."
+)
 _UNEXPECTED_NONE = Hint(
     HintCode.UNEXPECTED_NONE,
     "Your code used a value that is None. Opponents are always visible in this game, so their "
-    "positions are not the cause. Look for a function that ends without a return statement, or a "
-    "variable that still has its initial value None.",
+    f"positions are not the cause. {_FIND_THE_NONE}",
+)
+NONE_WITH_FULL_SIGHT = Hint(
+    HintCode.UNEXPECTED_NONE,
+    "Your code used a value that is None. The same error occurs when all opponents are visible, so "
+    f"a hidden opponent does not explain it. {_FIND_THE_NONE}",
 )
 _NO_READINGS = (
     "This game has no distance readings, so getAgentDistances() returns an empty list. Use "

@@ -67,7 +67,23 @@ def test_the_report_has_the_cause_of_a_failure_on_an_earlier_layout():
     team = attacker("return 'Stop' if state.getWalls().width > 20 else [None][0][0]")
     report, _ = checked(team, layouts=[Layout.parse(OWN_BOARD, "tiny")])
     assert report["verdict"] == "ready"
-    assert report["failures"] == [{"board": "tiny", "hint": "enemy-out-of-sight"}]
+    assert report["failures"] == [
+        {"board": "tiny", "hint": "enemy-out-of-sight", "needs_sight": False}
+    ]
+
+
+@pytest.mark.parametrize(("width", "verdict"), [(20, "ready"), (999, "rejected")])
+@pytest.mark.parametrize(
+    ("value", "needs_sight"),
+    [("state.getAgentPosition(agent.getOpponents(state)[0])", True), ("{}.get(1)", False)],
+)
+def test_only_a_crash_that_full_sight_prevents_needs_sight(value, needs_sight, width, verdict):
+    team = attacker(f"return 'Stop' if state.getWalls().width > {width} or {value}[0] else 'Stop'")
+    report, _ = checked(team, layouts=[Layout.parse(OWN_BOARD, "tiny")])
+    assert report["verdict"] == verdict
+    assert {one["needs_sight"] for one in report["failures"]} == {needs_sight}
+    if verdict == "rejected":
+        assert ("out of sight" in report["fault"]["hint"]) == needs_sight
 
 
 def test_a_team_that_fails_everywhere_gets_the_first_layouts_fault():

@@ -1,6 +1,7 @@
 """Advice about the rules, the layouts and the library, given before the matches.
 
-Each subject gets one note at most. This module needs no database.
+Each subject gets one note at most. Forfeits that the rules explain are a subject of their own.
+This module needs no database.
 """
 
 from __future__ import annotations
@@ -11,9 +12,11 @@ import sys
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from enum import Enum
 from pathlib import Path
 from typing import Any
 
+from pacman_engine.check.sight_probe import NONE_HINTS
 from pacman_engine.rules import CLASSIC, Rules
 from pacman_engine.rules.options import PRESETS
 from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES, NEED_THREADS
@@ -30,24 +33,41 @@ from tournament.processes.run.options import Options
 Report = Mapping[str, Any]
 _MISSING_MODULE = re.compile(r"No module named '(\w+)")
 _USE_LIBRARY = "Put your course's pure-Python modules in a folder, and use --library FOLDER."
+_USE_LAYOUTS = "If the teams were written for your course's layouts, give those with --layouts."
 _USE_NATIVE = (
     "Install such packages with `pip install --target FOLDER`, set NATIVE_PACKAGES=FOLDER, and use "
     "--sandbox native."
 )
-_HIDDEN_OPPONENT = (HintCode.ENEMY_OUT_OF_SIGHT, HintCode.NONE_VALUE)
+_MIN_SHARE = 0.1
+"""In any class, a few teams forget that opponents can be hidden."""
+
+
+class _Cause(Enum):
+    """The cause of a forfeit. A value completes the sentence that names the teams."""
+
+    HIDDEN = ", because an opponent was hidden"
+    NO_READINGS = ", because there were no distance readings"
+    UNCERTAIN = ", on a None that may be the position of a hidden opponent"
+    OTHER = ""
+
+
+_SHOW_ALL = ("shows all agents", {"sight": "all"})
 _CRASHES = (
-    (_HIDDEN_OPPONENT, "an opponent was hidden", "shows all agents", {"sight": "all"}),
+    ({_Cause.HIDDEN}, ", probably because an opponent was hidden", *_SHOW_ALL),
     (
-        (HintCode.NO_DISTANCE_READINGS,),
-        "there were no distance readings",
+        {_Cause.NO_READINGS},
+        ", probably because there were no distance readings",
         "has exact ones",
         {"distances": "exact"},
     ),
+    (
+        {_Cause.HIDDEN, _Cause.UNCERTAIN},
+        " on a None. The check could not tell whether a hidden opponent was the cause",
+        *_SHOW_ALL,
+    ),
 )
-"""The hints of crashes that other rules would prevent, two phrases, and the change of rules."""
-_RULE_HINTS = {hint for hints, *_ in _CRASHES for hint in hints}
-_MIN_SHARE = 0.1
-"""In any class, a few teams forget that opponents can be hidden."""
+"""The causes of crashes that other rules may prevent, two phrases, and the change of rules."""
+_RULE_CAUSES = (_Cause.HIDDEN, _Cause.NO_READINGS)
 
 
 def rules_notes(download: Download, options: Options, reports: Sequence[Report] = ()) -> list[str]:
@@ -69,25 +89,38 @@ def rules_notes(download: Download, options: Options, reports: Sequence[Report] 
 
 
 def _crash_advice(reports: Sequence[Report], rules: Rules) -> str:
-    codes = [_hint_codes(report) for report in reports]
-    for hints, cause, course, change in _CRASHES:
-        count = sum(not own.isdisjoint(hints) for own in codes)
+    teams = [{cause for _, cause in _failures(report)} for report in reports]
+    for causes, reason, course, change in _CRASHES:
+        count = sum(not own.isdisjoint(causes) for own in teams)
         if count >= max(2, _MIN_SHARE * len(reports)):
             return (
-                f"{count} of {len(reports)} teams crashed, probably because {cause}. If your "
-                f"course's game {course}, use `--rules {_closest(rules, change)}`."
+                f"{count} of {len(reports)} teams crashed{reason}. If your course's game "
+                f"{course}, use `--rules {_closest(rules, change)}`."
             )
     return ""
 
 
-def _hint_codes(report: Report) -> set[str | None]:
-    """Return the causes of a team's crashes on any layout.
+def _failures(report: Report, first: str = "") -> list[tuple[str, _Cause]]:
+    """Return the layout and the cause of each forfeit in a team's check.
 
-    A resumed run can have reports of earlier releases, which have no `failures`.
+    A resumed run can have reports of earlier releases, which have no `failures`. They show only
+    whether the team forfeited on the `first` layout.
     """
-    faults = filter(None, (report.get("fault"), report.get("layout_fault")))
-    codes: set[str | None] = {parse_hint(fault.get("hint") or "").code for fault in faults}
-    return codes | {one["hint"] for one in report.get("failures", ())}
+    if "failures" in report:
+        return [
+            (one["board"], _cause(one["hint"], one.get("needs_sight")))
+            for one in report["failures"]
+        ]
+    if fault := report.get("fault") or report.get("layout_fault"):
+        return [(first, _cause(parse_hint(fault.get("hint") or "").code, None))]
+    return [(first, _Cause.OTHER)] if (report.get("board") or first) != first else []
+
+
+def _cause(hint: str | None, needs_sight: bool | None) -> _Cause:
+    """A hint about None is only a guess, so a hidden opponent needs the check's evidence."""
+    if hint in NONE_HINTS:
+        return {True: _Cause.HIDDEN, False: _Cause.OTHER, None: _Cause.UNCERTAIN}[needs_sight]
+    return _Cause.NO_READINGS if hint == HintCode.NO_DISTANCE_READINGS else _Cause.OTHER
 
 
 def _closest(rules: Rules, change: Mapping[str, str]) -> str:
@@ -100,38 +133,34 @@ def _closest(rules: Rules, change: Mapping[str, str]) -> str:
 
 
 def layout_notes(reports: Mapping[str, Report], tried: Sequence[str]) -> list[str]:
-    """`reports` are those of the accepted teams, and `tried` the run's layouts in their checks.
+    """Name every team that forfeited on one of the run's layouts, with the cause if it is known.
 
-    A check goes through the layouts in order, and its `board` is the first on which it passed.
+    `reports` are those of the accepted teams, and `tried` the run's layouts in their checks. A
+    check goes through the layouts in order, and its `board` is the first on which it passed.
     """
-    failed = {team: _layouts_at_fault(report, tried) for team, report in reports.items()}
-    nowhere = [team for team in failed if failed[team] and reports[team]["board"] not in tried]
-    somewhere: dict[str, list[str]] = {}
-    for team, boards in failed.items():
-        if boards and team not in nowhere:
-            somewhere.setdefault(boards[0], []).append(team)
-    parts = []
-    if nowhere:
-        parts.append(
-            f"{listed(nowhere)} passed the check only on a layout that this run does not use, and "
-            f"forfeited on {listed(tried)}."
-        )
-    for board, teams in somewhere.items():
-        parts.append(f"{listed(teams)} forfeited on {board}, but not on every layout.")
-    advice = "If the teams were written for your course's layouts, give those with --layouts."
-    return [" ".join([*parts, advice])] if parts else []
-
-
-def _layouts_at_fault(report: Report, tried: Sequence[str]) -> list[str]:
-    """Return the run's layouts on which a team forfeited, unless the rules explain the forfeit.
-
-    A team that expects other rules can get through the short check on one layout by chance.
-    """
-    if "failures" in report:
-        others = (one["board"] for one in report["failures"] if one["hint"] not in _RULE_HINTS)
-        return [board for board in others if board in tried]
-    has_failed = (report.get("board") or tried[0]) != tried[0]
-    return [tried[0]] if has_failed and _RULE_HINTS.isdisjoint(_hint_codes(report)) else []
+    groups: dict[tuple[_Cause, tuple[str, ...], bool], list[str]] = {}
+    for team, report in reports.items():
+        failures = [one for one in _failures(report, next(iter(tried), "")) if one[0] in tried]
+        for cause in _Cause:
+            if boards := tuple(board for board, own in failures if own is cause):
+                groups.setdefault((cause, boards, report["board"] in tried), []).append(team)
+    about_rules: list[str] = []
+    about_layouts: list[str] = []
+    for (cause, boards, has_passed), teams in groups.items():
+        names = ", ".join(teams)
+        forfeit = f"forfeited on {listed(boards)}{cause.value}"
+        if cause in _RULE_CAUSES:
+            about_rules.append(f"{names} {forfeit}.")
+        elif has_passed:
+            about_layouts.append(f"{names} {forfeit}, but not on every layout.")
+        else:
+            about_layouts.append(
+                f"{names} passed the check only on a layout that this run does not use, "
+                f"and {forfeit}."
+            )
+    if about_layouts:
+        about_layouts.append(_USE_LAYOUTS)
+    return [" ".join(parts) for parts in (about_rules, about_layouts) if parts]
 
 
 def library_notes(reports: Sequence[Report]) -> list[str]:

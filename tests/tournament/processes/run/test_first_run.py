@@ -53,28 +53,45 @@ def test_crashes_suggest_other_rules_once(reports, rules, suggested):
     assert named == ([options("--rules", suggested).rules] if suggested else [])
 
 
-def passed_on(board, **failures):
+def passed_on(board, needs_sight=True, **failures):
     """Return the report of a team that had these hints on earlier layouts."""
-    found = [{"board": name, "hint": hint and hint.value} for name, hint in failures.items()]
+    found = [
+        {"board": name, "hint": hint and hint.value, "needs_sight": needs_sight}
+        for name, hint in failures.items()
+    ]
     return {"board": board, "fault": None, "layout_fault": None, "failures": found}
 
 
 @pytest.mark.parametrize("board", ["second", "elsewhere"])
 @pytest.mark.parametrize(
-    ("hint", "rules", "is_about_rules"),
+    ("hint", "needs_sight", "rules", "options_named"),
     [
-        (HintCode.ENEMY_OUT_OF_SIGHT, "modern", True),
-        (HintCode.NONE_VALUE, "modern", True),
-        (HintCode.NO_DISTANCE_READINGS, "full-sight", True),
-        (HintCode.POSITION_NOT_IN_MAZE, "modern", False),
-        (None, "modern", False),
+        (HintCode.ENEMY_OUT_OF_SIGHT, True, "modern", ["--rules"]),
+        (HintCode.NONE_VALUE, True, "modern", ["--rules"]),
+        (HintCode.ENEMY_OUT_OF_SIGHT, False, "modern", ["--layouts"]),
+        (HintCode.NONE_VALUE, False, "modern", ["--layouts"]),
+        (HintCode.NONE_VALUE, None, "modern", ["--rules", "--layouts"]),
+        (HintCode.NO_DISTANCE_READINGS, None, "full-sight", ["--rules"]),
+        (HintCode.POSITION_NOT_IN_MAZE, None, "modern", ["--layouts"]),
+        (None, None, "modern", ["--layouts"]),
     ],
 )
-def test_a_crash_on_some_layouts_is_sorted_by_its_cause(board, hint, rules, is_about_rules):
-    reports = dict.fromkeys(("Owls", "Bats"), passed_on(board, first=hint))
+def test_a_crash_on_some_layouts_is_sorted_by_its_cause(
+    board, hint, needs_sight, rules, options_named
+):
+    reports = dict.fromkeys(("Owls", "Bats"), passed_on(board, needs_sight, first=hint))
     about_rules = advice.rules_notes(Download(()), options("--rules", rules), [*reports.values()])
-    about_layouts = advice.layout_notes(reports, ["first", "second"])
-    assert (bool(about_rules), bool(about_layouts)) == (is_about_rules, not is_about_rules)
+    notes = " ".join([*about_rules, *advice.layout_notes(reports, ["first", "second"])])
+    assert re.findall(r"--\w+", notes) == options_named
+    assert "Owls, Bats" in notes
+    assert ("could not tell" in notes) == (len(options_named) == 2)
+
+
+def test_a_single_team_is_named_with_its_cause():
+    report = passed_on("second", first=HintCode.ENEMY_OUT_OF_SIGHT)
+    assert advice.layout_notes({"Owls": report}, ["first", "second"]) == [
+        "Owls forfeited on first, because an opponent was hidden."
+    ]
 
 
 def test_a_team_with_two_causes_counts_once_for_each():
@@ -82,16 +99,18 @@ def test_a_team_with_two_causes_counts_once_for_each():
     both = passed_on("fourth", first=hidden, second=None, third=HintCode.NONE_VALUE)
     assert advice.rules_notes(Download(()), options(), [both]) == []
     assert advice.rules_notes(Download(()), options(), [both, passed_on("second", first=hidden)])
-    (note,) = advice.layout_notes({"Owls": both}, ["first", "second", "third", "fourth"])
-    assert ("first" in note, "second" in note) == (False, True)
+    rules, layouts = advice.layout_notes({"Owls": both}, ["first", "second", "third", "fourth"])
+    assert "first, third" in rules
+    assert ("first" in layouts, "second" in layouts) == (False, True)
 
 
 @pytest.mark.parametrize(
-    ("hint", "has_note"), [(HintCode.ENEMY_OUT_OF_SIGHT, False), (HintCode.EMPTY_LIST, True)]
+    ("hint", "has_doubt"), [(HintCode.ENEMY_OUT_OF_SIGHT, True), (HintCode.EMPTY_LIST, False)]
 )
-def test_a_report_of_an_earlier_release_is_sorted_by_its_layout_fault(hint, has_note):
+def test_a_report_of_an_earlier_release_keeps_its_layout_note(hint, has_doubt):
     report = {"board": "an open field", "layout_fault": crashed(hint, 1, 1)[0]["fault"]}
-    assert bool(advice.layout_notes({"Owls": report}, ["first"])) == has_note
+    (note,) = advice.layout_notes({"Owls": report}, ["first"])
+    assert ("--layouts" in note, "may be" in note) == (True, has_doubt)
 
 
 @pytest.mark.parametrize(
