@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import random
+from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -110,3 +112,9 @@ def test_an_even_record_is_ticked_only_if_the_estimate_favours_the_team(seed):
             else:
                 assert not record.must_be_beaten
     assert even_ticks
+
+
+@pytest.mark.parametrize(("script", "label"), [("WWWDLLL", "even"), ("DD", "not beaten")])
+def test_the_guide_explains_the_label_of_a_record_without_a_tick(script, label):
+    assert replace(records(script)[0], is_counted=False).verdict == label
+    assert f"`{label}`" in (Path(__file__).parents[3] / "docs" / "rules.md").read_text("utf-8")
