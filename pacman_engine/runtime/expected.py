@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "57f616c0aa95ee0ad0a7714979509bf0bb33b5acce7a7b9af57f0220be84c355"
+IMAGE = "21a0304f3737d9598cbad1b18a3243beedfccc65d9a6a74a5b9f5003ac84de80"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "290b8959c93eae8f614f9828b3ea63345c266f03bd739407dd9b9fb6c3213d33"
+DEMO_FINGERPRINT = "10122fcb64679728f4aaa6227372fec220cdf7bfbc6f52ca6f444109c04db2bb"
 """The fingerprint that `make demo` prints."""
