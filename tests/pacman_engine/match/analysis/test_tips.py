@@ -353,7 +353,7 @@ def test_a_capsule_is_not_blamed_while_both_agents_are_pacmen():
     ("rules", "is_about_deaths"), [("points-for-kills", True), ("classic", False)]
 )
 def test_deaths_that_make_up_the_deficit_outrank_lost_time(rules, is_about_deaths):
-    ghost = [(13, 7), *[until(0, (12, 7)), hunt(0), (13, 7)] * 3]
+    ghost = [(12, 7), 25, (22, 7)]  # stays for three kills
     finding = finding_of(stage({0: [(12, 7)], 1: ghost}, 300, rules), Side.RED)
     assert finding
     assert (finding.pattern is Pattern.EATEN_OFTEN) == is_about_deaths
