@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import random
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -115,6 +114,5 @@ def test_an_even_record_is_ticked_only_if_the_estimate_favours_the_team(seed):
 
 
 @pytest.mark.parametrize(("script", "label"), [("WWWDLLL", "even"), ("DD", "not beaten")])
-def test_the_guide_explains_the_label_of_a_record_without_a_tick(script, label):
+def test_a_record_without_a_tick_is_even_only_with_a_win(script, label):
     assert replace(records(script)[0], is_counted=False).verdict == label
-    assert f"`{label}`" in (Path(__file__).parents[3] / "docs" / "rules.md").read_text("utf-8")

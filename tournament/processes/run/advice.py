@@ -143,7 +143,8 @@ def layout_notes(reports: Mapping[str, Report], tried: Sequence[str]) -> list[st
         failures = [one for one in _failures(report, next(iter(tried), "")) if one[0] in tried]
         for cause in _Cause:
             if boards := tuple(board for board, own in failures if own is cause):
-                groups.setdefault((cause, boards, report["board"] in tried), []).append(team)
+                has_passed = (report.get("board") or tried[0]) in tried
+                groups.setdefault((cause, boards, has_passed), []).append(team)
     about_rules: list[str] = []
     about_layouts: list[str] = []
     for (cause, boards, has_passed), teams in groups.items():
