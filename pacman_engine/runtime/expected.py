@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "21a0304f3737d9598cbad1b18a3243beedfccc65d9a6a74a5b9f5003ac84de80"
+IMAGE = "539f30c89556e0db844bc724bc53c2cd07d4854414f3652824397e9be9e666c4"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "10122fcb64679728f4aaa6227372fec220cdf7bfbc6f52ca6f444109c04db2bb"
+DEMO_FINGERPRINT = "ad2f746171557de7eb880fa7c26bba79d3b78385395e6e3c31fb5901dbc09de1"
 """The fingerprint that `make demo` prints."""

@@ -37,7 +37,8 @@ _BY_MESSAGE = (
      Hint(HintCode.GRID_INDEX,
           "Index a Grid or a list of lists with grid[x][y], not with grid[x, y] or "
           "grid[position].")),
-    (r"(not supported between|unsupported operand).*'NoneType'|argument must be .*not 'NoneType'",
+    (r"(not supported between|unsupported operand).*'NoneType'|argument must be .*not 'NoneType'"
+     r"|^KeyError: None$|after \* must be an iterable, not NoneType",
      Hint(HintCode.NONE_VALUE,
           "One of these values is None. getAgentPosition(i) returns None for an opponent that "
           "is out of sight, so check for None and skip that opponent. A function that ends "
@@ -47,8 +48,9 @@ _BY_MESSAGE = (
           "One of these values is a function that was never called. Add () after its name.")),
     (r"'NoneType' object has no attribute '(append|extend|sort|add|remove|insert|update|pop)'",
      Hint(HintCode.METHOD_RETURNS_NONE,
-          "Methods such as append, sort and add change a list or set in place and return None. "
-          "Write `items.append(x)`, not `items = items.append(x)`.")),
+          "This value is None, not a list or set. It may still have its initial value None. Or "
+          "it may be the result of a method such as append or sort, which changes a list in "
+          "place: write `items.append(x)`, not `items = items.append(x)`.")),
     (r"'set' object is not subscriptable",
      Hint(HintCode.SET_INDEX,
           "A set has no order, so you cannot index it or pass it to random.choice. Turn it into a "

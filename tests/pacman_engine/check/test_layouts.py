@@ -86,6 +86,15 @@ def test_only_a_crash_that_full_sight_prevents_needs_sight(value, needs_sight, w
         assert ("out of sight" in report["fault"]["hint"]) == needs_sight
 
 
+@pytest.mark.parametrize(
+    "use", ["{{p: 1 for p in state.getWalls().asList(False)}}[{}]", "max(*{})"]
+)
+def test_a_hidden_opponent_as_a_key_or_as_arguments_needs_sight(use):
+    value = use.format("state.getAgentPosition(agent.getOpponents(state)[0])")
+    report, _ = checked(attacker(f"return {value} and 'Stop'"))
+    assert report["failures"][0]["needs_sight"] is True
+
+
 def test_a_team_that_fails_everywhere_gets_the_first_layouts_fault():
     report, _ = checked(attacker("return 'Stop' if state.getWalls().width < 5 else 1 / 0"))
     assert (report["verdict"], report["board"]) == ("rejected", "nightgarden")
