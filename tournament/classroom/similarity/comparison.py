@@ -138,7 +138,7 @@ def compare_entries(
         found.append(Sample(name, len(uploads), group))
         given |= its_code
     whole = ((key, set(chain.from_iterable(files.values()))) for key, files in outside.items())
-    overlap = compare(teams, given, whole, verdict.in_references)
+    overlap = compare(teams, given, whole, verdict.doubtful)
     matches = [
         _with_file(one, outside[one.reference], set(teams[one.team]) - overlap.ignored)
         for one in overlap.matches

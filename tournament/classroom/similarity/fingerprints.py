@@ -20,14 +20,14 @@ from itertools import chain, combinations
 from typing import NamedTuple
 
 WINDOW_TOKENS, SAMPLE_MODULUS = 30, 3
-MIN_SHARED, MIN_SHARE, ALWAYS_REPORT_SHARED = 25, 0.2, 100
+MIN_SHARED, MIN_SHARE, ALWAYS_REPORT_SHARED = 40, 0.2, 100
 """Thresholds for reporting two teams' code as similar.
 
 The teams need at least `MIN_SHARED` common fingerprints (hashes of short code passages). These must
 make up at least the fraction `MIN_SHARE` of one team's fingerprints. Teams with
 `ALWAYS_REPORT_SHARED` common fingerprints are always reported.
 """
-MIN_COMMONPLACE = 50
+MIN_COMMONPLACE = 60
 """The fingerprints needed instead of `MIN_SHARED` for code that other uploads have too.
 
 People who write a breadth-first search on their own arrive at the same ten lines.

@@ -67,12 +67,12 @@ class SampleFile(NamedTuple):
 class Verdict(NamedTuple):
     """The code of the sample files, by the strength of the evidence that it was handed out.
 
-    `in_references` may be another course's sample team or a public solution, so staff must judge
-    it. `undecided` names the other files that two independent uploads have, by those uploads.
+    `doubtful` code may be a sample team or a solution that has spread, so staff must judge it.
+    `undecided` names the other files that two independent uploads have, by those uploads.
     """
 
     handed_out: list[SampleFile]
-    in_references: set[int]
+    doubtful: set[int]
     undecided: dict[frozenset[Upload], str]
 
 
@@ -126,8 +126,8 @@ class SampleFiles:
             if len(own) == MIN_TEAMS or (is_supported and has_unused):
                 verdict.handed_out.append(SampleFile(name, code, paths.keys()))
                 known |= code
-            elif is_supported:
-                verdict.in_references.update(code)
+            elif is_supported or sum(one in self._unused for one in paths.items()) >= MIN_TEAMS:
+                verdict.doubtful.update(code)
             else:
                 for both in combinations([*own, *outside], 2):
                     verdict.undecided[frozenset(both)] = name
@@ -135,12 +135,18 @@ class SampleFiles:
         return verdict
 
     def _unedited(self) -> Iterator[tuple[str, dict[Upload, str]]]:
-        """Yield each version that several uploads have, unless more teams have another version."""
+        """Yield the repeated versions. If teams repeat any, only their most frequent one counts.
+
+        In a tie, that is the shortest, because students add their solutions to a sample team.
+        """
         for name, versions in sorted(self._versions.items()):
-            most = max(map(_count_teams, versions.values()))
-            for paths in versions.values():
-                if len(paths) > 1 and most <= max(_count_teams(paths), 1):
-                    yield name, paths
+            ranks = {
+                digest: (count, -len(self._team_code[digest]))
+                for digest, paths in versions.items()
+                if (count := _count_teams(paths)) > 1
+            }
+            chosen = [max(ranks, key=ranks.__getitem__)] if ranks else versions
+            yield from ((name, versions[one]) for one in chosen if len(versions[one]) > 1)
 
     def _in_most_teams(
         self, teams: Mapping[int, Collection[int]], known: set[int]

@@ -35,5 +35,5 @@ def write_similarity(
         result.groups and f"{counted(len(result.groups), 'group')} of widely shared code",
     )
     summary = ", ".join(str(one) for one in parts if one) or "nothing found"
-    ignored = listed([one.name for one in result.samples], _MAX_NAMED)
+    ignored = listed(sorted({one.name for one in result.samples}), _MAX_NAMED)
     return f"{summary}, apart from the code of {ignored}" if ignored else summary

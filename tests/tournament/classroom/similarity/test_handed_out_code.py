@@ -8,14 +8,13 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
-from pacman_engine.cli.local.new import starter
 from tests import made_up_classes as made_up
 from tests.made_up_classes import COURSE_STARTER, SAMPLE_TEAM, SEARCH, functions
 from tests.made_up_solutions import solution
 from tests.tournament.classroom.rosters.import_helpers import text_of
 from tests.tournament.classroom.similarity.test_references import PAGE, add, compared, match_url
 from tests.tournament.factories import enter_teams, make_tournament
-from tests.tournament.pipeline.submissions.upload_factories import upload_agent, zipped
+from tests.tournament.pipeline.submissions.upload_factories import SOURCE, upload_agent, zipped
 from tournament.classroom.similarity import sample_teams, sources, starter_files
 from tournament.classroom.similarity.comparison import Comparison
 from tournament.classroom.similarity.fingerprints import compare, fingerprints_of
@@ -185,10 +184,16 @@ class TestSampleTeamInTheUploads:
         hidden = (extends(COPY, seed, baselineTeam=COPY) for seed in (1, 2))
         assert sorted(found(enter(*hidden, {"myTeam.py": COPY}))) == [(1, 2), (1, 3), (2, 3)]
 
-    def test_a_version_that_fewer_teams_have_is_an_edit(self, enter):
+    def test_three_teams_that_only_tuned_it_are_one_group(self, enter):
+        tuned = (SAMPLE_TEAM.replace("7", digit) for digit in "123")
+        teams = ({"myTeam.py": one, "baselineTeam.py": SAMPLE_TEAM} for one in tuned)
+        assert found(enter(*teams, *unrelated(3))) == [(1, 2, 3)]
+
+    @pytest.mark.parametrize("others", [3, 4])
+    def test_a_longer_version_that_no_more_teams_have_is_an_edit(self, enter, others):
         edited = SAMPLE_TEAM + functions("shared")
         sharers = (extends(IMPORTS, seed, baselineTeam=edited) for seed in "abc")
-        staff = enter(*sharers, *map(carries, range(4)))
+        staff = enter(*sharers, *map(carries, range(others)))
         assert sorted(found(staff)) == [(1, 2), (1, 3), (2, 3)]
 
     def test_forks_do_not_vouch_for_a_solution_that_is_written_into_it(self, enter):
@@ -267,21 +272,21 @@ class TestUploadedStarterCode:
 class TestCommonplaceCode:
     @pytest.mark.parametrize(
         ("shared", "elsewhere", "is_listed"),
-        [(24, 0, False), (25, 0, True), (49, 1, False), (50, 1, True)],
+        [(39, 0, False), (40, 0, True), (59, 1, False), (60, 1, True)],
     )
     def test_more_is_needed_if_another_upload_has_it_too(self, shared, elsewhere, is_listed):
         code, third = range(shared), [("third", range(shared))] * elsewhere
         assert bool(compare({1: code, 2: code}, set(), third).pairs) == is_listed
         assert bool(compare({1: code}, set(), [("source", code), *third]).matches) == is_listed
 
-    @pytest.mark.parametrize(("shared", "groups"), [(49, 0), (50, 1)])
+    @pytest.mark.parametrize(("shared", "groups"), [(59, 0), (60, 1)])
     def test_a_few_lines_in_many_teams_are_no_group(self, shared, groups):
         overlap = compare(dict.fromkeys(range(6), range(shared)), set())
         assert len(groups_of(overlap.widespread)) == groups
 
     def test_a_breadth_first_search_is_no_finding(self, enter):
         assert len(fingerprints_of({"": SEARCH})) >= 15
-        assert found(enter(*[{"myTeam.py": starter("classic") + SEARCH}] * 2)) == []
+        assert found(enter(*[{"myTeam.py": SEARCH + SOURCE.decode()}] * 2)) == []
 
 
 @pytest.mark.parametrize("seed", range(6))
