@@ -178,7 +178,7 @@ def inputs_digest(course: int, entries: Sequence[Entry], references: References)
     inputs = (
         sorted((entry.number, entry.agent.sha256) for entry in entries),
         [agent.sha256 for agent in published_in(course)],
-        list(baselines_in(course).values_list("team__name", "sha256")),
+        [(agent.team.name, agent.sha256) for agent in baselines_in(course)],
         list(starter_code_of(course).values_list("key", flat=True)),
         library_digests(course),
         references.version,

@@ -42,9 +42,11 @@ def write_sources(file: BinaryIO, tournament: Tournament) -> None:
         for entry in entries_of(tournament):
             for name, data in _archive(entry.agent).files.items():
                 archive.writestr(f"submissions/{entry.team.slug}/{name}", data)
-        others = _submissions(tournament.course_id, Q(published=True) | Q(team__is_baseline=True))
-        others = others.exclude(team__in=entries_of(tournament).values("team"))
-        for folder, given in _provided_code(others):
+        others = published_in(tournament.course_id).exclude(
+            team__in=entries_of(tournament).values("team")
+        )
+        opponents = (one for one in baselines_in(tournament.course_id) if not one.published)
+        for folder, given in _provided_code([*others, *opponents]):
             for name, data in given.files.items():
                 archive.writestr(f"base/{folder}/{name}", data)
         for sha256 in library_digests(tournament.course_id):
@@ -88,9 +90,12 @@ def published_in(course: int) -> QuerySet[Agent]:
     return _submissions(course, Q(published=True))
 
 
-def baselines_in(course: int) -> QuerySet[Agent]:
-    """Earlier versions and retired baselines count, because students may have started from them."""
-    return _submissions(course, Q(team__is_baseline=True))
+def baselines_in(course: int) -> list[Agent]:
+    """Earlier versions and retired baselines count, because students may have started from them.
+
+    Staff cannot remove an old version, so one whose file is lost must not stop the check.
+    """
+    return [one for one in _submissions(course, Q(team__is_baseline=True)) if store.has(one.sha256)]
 
 
 def _submissions(course: int, condition: Q) -> QuerySet[Agent]:
@@ -102,7 +107,7 @@ def _all_fingerprints(archive: TeamArchive) -> Iterable[int]:
     return fingerprints_of(select(archive, unused_too=True).files)
 
 
-def _provided_code(published: QuerySet[Agent]) -> Iterator[tuple[str, TeamArchive]]:
+def _provided_code(agents: Iterable[Agent]) -> Iterator[tuple[str, TeamArchive]]:
     starters = {f"{style}.py": starter(style).encode() for style in STYLES}
     for style in STYLES:  # Up to release 0.13, the starters had no annotations.
         plain = starter(style).replace(": GameState", "").replace(", GameState", "")
@@ -111,7 +116,7 @@ def _provided_code(published: QuerySet[Agent]) -> Iterator[tuple[str, TeamArchiv
     stock = files("pacman_engine") / "agent_api" / "reflex_agents.py"
     yield "stock", TeamArchive({stock.name: stock.read_bytes()}, stock.name)
     yield from baselines().items()
-    for agent in published:
+    for agent in agents:
         yield f"{agent.team.slug}-v{agent.version}", _archive(agent)
 
 

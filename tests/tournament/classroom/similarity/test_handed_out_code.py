@@ -20,6 +20,7 @@ from tournament.classroom.similarity.comparison import Comparison
 from tournament.classroom.similarity.fingerprints import compare, fingerprints_of
 from tournament.classroom.similarity.groups import groups_of
 from tournament.classroom.similarity.models import SimilarityCheck, StarterCode
+from tournament.core.files import store
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
 from tournament.pipeline.submissions.uploads import upload
@@ -96,6 +97,14 @@ class TestBaselines:
         (row,) = staff.get(PAGE).context["samples"]
         page = text_of(staff.get(f"{PAGE}groups/{row.group.key}/"))
         assert all(word in page for word in ("Easy", "Team 1", "Team 2", "def step"))
+
+    def test_a_lost_file_counts_again_once_it_is_restored(self, staff):
+        file = store.path(Team.objects.get(is_baseline=True).agents.get().sha256)
+        data = file.read_bytes()
+        file.unlink()
+        assert found(staff) == [(1, 2)]
+        store.put(data)
+        assert found(staff) == []
 
     def test_a_retired_one_still_counts_and_is_exported_for_other_tools(self, staff):
         Team.objects.filter(is_baseline=True).update(retired=True)
