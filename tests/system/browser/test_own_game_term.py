@@ -78,7 +78,7 @@ def find_public_solution(page, file):
     file.write_bytes(zipped({"found/myTeam.py": course_teams.MINIMAX, "b/myTeam.py": solution(1)}))
     page.goto("/tournaments/own-game/similar/")
     page.get_by_role("link", name="Manage reference solutions").click()
-    page.get_by_label("A .zip file").set_input_files(file)
+    page.get_by_label("for each solution").set_input_files(file)
     press(page, "Add solutions")
     screenshot(page, "references")
     page.get_by_role("link", name="Show the comparison").click()
