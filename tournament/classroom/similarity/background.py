@@ -7,6 +7,7 @@ from datetime import timedelta
 from functools import partial
 
 from django.db import transaction
+from django.db.models import Q
 from django.utils import timezone
 
 from tournament.core.background import work
@@ -49,13 +50,22 @@ def result_of(check: SimilarityCheck) -> Comparison | None:
 
 
 def run(check: SimilarityCheck) -> None:
-    """A check whose inputs have changed is dropped, because the page then asks for another."""
-    rows = SimilarityCheck.objects.filter(tournament=check.tournament_id)
+    """Compare the present code, even if it or the version has changed since the check was queued.
+
+    The check is dropped if the page has already asked for another one, or its tournament is gone.
+    """
+    others = SimilarityCheck.objects.filter(tournament=check.tournament_id).exclude(pk=check.pk)
     if tournament := Tournament.objects.filter(pk=check.tournament_id).first():
         course = tournament.course_id
         inputs = (course, list(entries_of(tournament)), references_of(course))
-        if inputs_digest(*inputs) == check.inputs:
-            work.finish(check, result=compare_entries(*inputs).document())
-            rows.filter(state__in=(WorkState.DONE, WorkState.FAILED)).exclude(pk=check.pk).delete()
+        digest = inputs_digest(*inputs)
+        if not others.filter(inputs=digest).exists():
+            result = compare_entries(*inputs).document()
+            is_over = Q(state__in=(WorkState.DONE, WorkState.FAILED))
+            with transaction.atomic():
+                others.filter(is_over | Q(inputs=digest)).delete()
+                work.finish(check, inputs=digest, result=result)
             return
-    rows.filter(pk=check.pk).delete()
+    with transaction.atomic():
+        work.finish(check)
+        SimilarityCheck.objects.filter(pk=check.pk).delete()

@@ -106,6 +106,19 @@ def test_a_change_while_the_task_waits_is_compared_too(staff):
     assert SimilarityCheck.objects.count() == 1
 
 
+@pytest.mark.database
+@pytest.mark.parametrize("is_asked_again", [False, True])
+def test_a_check_that_an_earlier_version_queued_is_completed(staff, caplog, is_asked_again):
+    add(staff, public())
+    staff.get(PAGE)
+    SimilarityCheck.objects.update(inputs="earlier")
+    if is_asked_again:
+        staff.get(PAGE)
+    run_worker()
+    assert len(staff.get(PAGE).context["matches"]) == SimilarityCheck.objects.count() == 1
+    assert not [one for one in caplog.records if one.levelname == "ERROR"]
+
+
 def test_a_failed_comparison_is_reported_and_tried_again(staff, clock):
     add(staff, public())
     file = store.path(ReferenceSource.objects.get().sha256)
