@@ -32,6 +32,8 @@ MIN_COMMONPLACE = 60
 
 People who write a breadth-first search on their own arrive at the same ten lines.
 """
+MIN_WHOLE, WHOLE_SHARE = 25, 0.9
+"""The fingerprints that are enough if they are this fraction of a short team's code."""
 MAX_MATCHES_PER_TEAM = 3
 """A public solution often has many forks, which would otherwise fill the list."""
 _MIN_DISTINCT_TOKENS = 8  # a window with fewer distinct tokens is a data table
@@ -164,19 +166,20 @@ def compare(
         if len(owners) + len(outside.get(one, ())) == 2
     )
 
-    def is_long(count: int, *both: int | str) -> bool:
-        return count >= MIN_COMMONPLACE or only_theirs[both] >= MIN_SHARED
+    def is_long(count: int, size: int, *both: int | str) -> bool:
+        is_whole = count >= max(MIN_WHOLE, WHOLE_SHARE * size)
+        return is_whole or count >= MIN_COMMONPLACE or only_theirs[both] >= MIN_SHARED
 
     pairs = [
         Pair(a, b, n / min(len(own[a]), len(own[b])), n)
         for (a, b), n in shared.items()
-        if is_long(n, a, b)
+        if is_long(n, max(len(own[a]), len(own[b])), a, b)
     ]
     matches = [
         match
         for team, code in own.items()
         for match in _matches(team, code, outside)
-        if is_long(match.shared, team, match.reference)
+        if is_long(match.shared, len(code), team, match.reference)
     ]
     return Overlap(
         sorted(filter(_is_large, pairs), key=lambda x: (-x.share, -x.shared, x.first, x.second)),

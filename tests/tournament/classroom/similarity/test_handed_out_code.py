@@ -285,8 +285,17 @@ class TestCommonplaceCode:
     )
     def test_more_is_needed_if_another_upload_has_it_too(self, shared, elsewhere, is_listed):
         code, third = range(shared), [("third", range(shared))] * elsewhere
-        assert bool(compare({1: code, 2: code}, set(), third).pairs) == is_listed
-        assert bool(compare({1: code}, set(), [("source", code), *third]).matches) == is_listed
+        longer = range(2 * shared)
+        assert bool(compare({1: longer, 2: code}, set(), third).pairs) == is_listed
+        assert bool(compare({1: longer}, set(), [("source", code), *third]).matches) == is_listed
+
+    @pytest.mark.parametrize(
+        ("shared", "size", "is_listed"),
+        [(24, 24, False), (25, 25, True), (27, 30, True), (27, 31, False)],
+    )
+    def test_less_is_enough_for_a_whole_copy_of_a_short_team(self, shared, size, is_listed):
+        found = compare({1: range(size), 2: range(shared)}, set(), [("source", range(shared))])
+        assert bool(found.pairs) == (1 in [one.team for one in found.matches]) == is_listed
 
     @pytest.mark.parametrize(("shared", "groups"), [(59, 0), (60, 1)])
     def test_a_few_lines_in_many_teams_are_no_group(self, shared, groups):
@@ -295,7 +304,8 @@ class TestCommonplaceCode:
 
     def test_a_breadth_first_search_is_no_finding(self, enter):
         assert len(fingerprints_of({"": SEARCH})) >= 15
-        assert found(enter(*[{"myTeam.py": SEARCH + SOURCE.decode()}] * 2)) == []
+        own = ("\n".join(functions(seed, 1).splitlines()[:10]) for seed in (1, 2))
+        assert found(enter(*({"myTeam.py": SEARCH + SOURCE.decode() + one} for one in own))) == []
 
 
 @pytest.mark.parametrize("seed", range(6))
