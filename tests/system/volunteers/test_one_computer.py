@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import json
+import os
 import re
+import signal
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 import pytest
 
-from tests.pymw_bridge.boinc.real_client import RealClient
-from tests.system.volunteers.client_helpers import attach
+from tests.pymw_bridge.boinc.real_client import RealClient, Task
+from tests.system.volunteers.client_helpers import attach, task_in_progress
 from tests.system.volunteers.project_site import ProjectSite
 from tests.system.volunteers.visitor import Visitor
 
@@ -33,15 +37,30 @@ def shown_progress(site: ProjectSite, reader: Visitor, task: str) -> float:
     return float(found[1]) if found else 0.0
 
 
-def any_progress(site: ProjectSite, reader: Visitor, client: RealClient) -> float:
-    """Return the progress that the site shows for a task that the client has started, or 0.
+@contextmanager
+def unfinished_task(client: RealClient) -> Iterator[Task]:
+    """Yield a task that has reported some progress. Its process is stopped until the block ends.
 
-    The client is paused while it has a started task. Otherwise a fast computer could finish the job
-    between two requests to the site.
+    The client reads progress and suspends tasks only once a second, and a fast computer needs
+    little more than that for a whole job. The process therefore runs only while the client is being
+    asked for its tasks.
     """
-    task = next((task for task in client.tasks() if 0 < task.fraction_done < 1), None)
-    client.command("--set_run_mode", "never" if task else "always")
-    return shown_progress(site, reader, task.name) if task else 0.0
+
+    def running() -> Task | None:
+        return next((task for task in client.tasks() if task.active == "EXECUTING"), None)
+
+    pid = int(client.wait_for(running, "a task has started", TIMEOUT).fields["PID"])
+
+    def run_briefly() -> Task | None:
+        os.kill(pid, signal.SIGCONT)
+        task = task_in_progress(client)
+        os.kill(pid, signal.SIGSTOP)
+        return task
+
+    try:
+        yield client.wait_for(run_briefly, "the client shows progress", TIMEOUT)
+    finally:
+        os.kill(pid, signal.SIGCONT)
 
 
 def test_a_volunteers_computer_plays_a_complete_tournament(run_site, tmp_path):
@@ -56,10 +75,10 @@ def test_a_volunteers_computer_plays_a_complete_tournament(run_site, tmp_path):
         host = client.wait_for(lambda: site.host_of(key), "the project knows the host")
         ada.post(f"/volunteer/hosts/{host}/trust/")
         cup = site.start_tournament(200, "trusted")
-        progress = client.wait_for(
-            lambda: any_progress(site, ada, client), "client and site show progress", TIMEOUT
-        )
-        client.command("--set_run_mode", "always")
+        with unfinished_task(client) as task:
+            progress = client.wait_for(
+                lambda: shown_progress(site, ada, task.name), "the site shows progress"
+            )
         client.wait_for(site.is_finished, "the tournament is finished", TIMEOUT)
     assert 0 < progress < 1
     (server,) = site.rows("SELECT id FROM volunteers_host WHERE user_id IS NULL")[0]
