@@ -5,16 +5,65 @@ The error message cannot tell: a missing capsule and a hidden opponent are the s
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from copy import deepcopy
 from typing import Any
 
+from pacman_engine.check.report import Reporter
 from pacman_engine.match.referee import MatchRecord
-from pacman_engine.teams.diagnosis.hint_codes import HintCode
+from pacman_engine.teams.diagnosis.game_hints import NONE_WITH_FULL_SIGHT
+from pacman_engine.teams.diagnosis.hint_codes import HintCode, format_hint, parse_hint
 from pacman_engine.teams.faults import Side
 
 NONE_HINTS = (HintCode.ENEMY_OUT_OF_SIGHT, HintCode.NONE_VALUE)
 """The hints of crashes that a hidden opponent can cause."""
+MAX_PROBES = 2
 Fault = Mapping[str, Any]
+Probe = Callable[[], bool | None]
+"""Repeats a match that crashed with full sight, and returns the answer of `needs_sight`."""
+
+
+class Failures:
+    """The `failures` of a report: one entry for each layout on which the team failed.
+
+    Probes wait for `explain`, so that they do not delay the verdict.
+    """
+
+    def __init__(self, report: Reporter) -> None:
+        self._report = report
+        self._probes: dict[int, tuple[tuple[object, ...], Probe]] = {}
+
+    def clear(self) -> None:
+        self._probes.clear()
+        self._report.write(failures=[])
+
+    def add(self, layout: str, fault: Fault, probe: Probe | None) -> None:
+        code = parse_hint(fault.get("hint") or "").code
+        if probe and code in NONE_HINTS:
+            self._probes[len(self._report["failures"])] = crash_site(fault), probe
+        failure = {"board": layout, "hint": code and code.value, "needs_sight": None}
+        self._report.write(failures=[*self._report["failures"], failure])
+
+    def explain(self, is_stopped: Callable[[], bool]) -> None:
+        """Record which crashes a hidden opponent caused. Equal crashes share one probe."""
+        answers: dict[tuple[object, ...], bool | None] = {}
+        failures = deepcopy(self._report["failures"])
+        for index, (site, probe) in self._probes.items():
+            if is_stopped():
+                break
+            if site not in answers and len(answers) < MAX_PROBES:
+                answers[site] = probe()
+            failures[index]["needs_sight"] = answers.get(site)
+        if answers:
+            self._report.write(failures=failures)
+        if answers and failures[0]["needs_sight"] is False:
+            self._correct_hint()
+
+    def _correct_hint(self) -> None:
+        """Replace the first fault's hint, which blames a hidden opponent that was not the cause."""
+        for field in ("fault", "layout_fault"):
+            if fault := self._report[field]:
+                self._report.write(**{field: {**fault, "hint": format_hint(NONE_WITH_FULL_SIGHT)}})
 
 
 def crash_site(fault: Fault) -> tuple[object, ...]:

@@ -35,7 +35,7 @@ from pacman_engine.check.layout_selection import (
     some_layouts_failed_warning,
 )
 from pacman_engine.check.report import FirstSteps, Report, Reporter
-from pacman_engine.check.sight_probe import NONE_HINTS, crash_site, needs_sight
+from pacman_engine.check.sight_probe import Failures, needs_sight
 from pacman_engine.check.supervisor import Supervisor
 from pacman_engine.check.times import slow_moves_warning, summarise_times, time_limit_warnings
 from pacman_engine.layout import Layout
@@ -50,8 +50,6 @@ from pacman_engine.runtime.versions import version_of
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.backends import opener, require_backend, resolve_image
 from pacman_engine.teams.diagnosis.fault_messages import readable_fault
-from pacman_engine.teams.diagnosis.game_hints import NONE_WITH_FULL_SIGHT
-from pacman_engine.teams.diagnosis.hint_codes import format_hint, parse_hint
 from pacman_engine.teams.diagnosis.missing_modules import (
     missing_in_sandbox_note,
     unused_imports_note,
@@ -75,7 +73,6 @@ MATCH_SECONDS = 20.0
 FULL_MATCH_SECONDS = 80.0
 MAX_FAILING_SECONDS = 20.0
 """No further layout is tried once the team has spent this many seconds on failed layouts."""
-MAX_SIGHT_PROBES = 2
 _MAX_DETAIL_LENGTH = 200
 Document = dict[str, Any]
 OnStep = Callable[[Report], None]
@@ -179,7 +176,7 @@ class _Check:
         self._failed_layouts: list[tuple[str, Document]] = []
         self.is_decided = False
         self._last_crash: tuple[str, MatchRecord, float] | None = None
-        self._probes: list[tuple[tuple[object, ...], Callable[[], bool | None]] | None] = []
+        self._failures = Failures(reporter)
 
     def run(self) -> None:
         account = self._try_layouts()
@@ -198,29 +195,7 @@ class _Check:
         else:
             self.report.write(verdict="rejected")
         self.is_decided = True
-        self._explain_failures()
-
-    def _explain_failures(self) -> None:
-        """Find out which crashes a hidden opponent caused. The verdict does not wait for this."""
-        answers: dict[tuple[object, ...], bool | None] = {}
-        failures = deepcopy(self.report["failures"])
-        for failure, probe in zip(failures, self._probes, strict=False):
-            if probe is None or self.stopped.is_set():
-                continue
-            site, play = probe
-            if site not in answers and len(answers) < MAX_SIGHT_PROBES:
-                answers[site] = play()
-            failure["needs_sight"] = answers.get(site)
-        if answers:
-            self.report.write(failures=failures)
-        if answers and failures[0]["needs_sight"] is False:
-            self._correct_hint()
-
-    def _correct_hint(self) -> None:
-        """Replace the first fault's hint, which blames a hidden opponent that was not the cause."""
-        for field in ("fault", "layout_fault"):
-            if fault := self.report[field]:
-                self.report.write(**{field: {**fault, "hint": format_hint(NONE_WITH_FULL_SIGHT)}})
+        self._failures.explain(self.stopped.is_set)
 
     def _probe_sight(
         self, layout: Layout, step: str, crashed: MatchRecord, seconds: float
@@ -274,8 +249,8 @@ class _Check:
         """
         failures: list[tuple[Report, TimeUsage]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
-        self._failed_layouts, self._probes, self.locate_timeout = [], [], None
-        self.report.write(failures=[])
+        self._failed_layouts, self.locate_timeout = [], None
+        self._failures.clear()
         for layout in self.layouts:
             self.report.restart(self.backend, layout.name, warnings)
             account = self._all_steps(layout)
@@ -283,7 +258,8 @@ class _Check:
             if fault is None:
                 return account
             failures.append((self.report.document(), account))
-            self._record_failure(layout, fault)
+            probe = self._last_crash and partial(self._probe_sight, layout, *self._last_crash)
+            self._failures.add(layout.name, fault, probe)
             spent += sum(account.calls.values())
             if spent > MAX_FAILING_SECONDS or not may_depend_on_layout(account.fault):
                 break
@@ -291,15 +267,6 @@ class _Check:
             self._failed_layouts.append((layout.name, fault))
         self.report.restore(failures[0][0])
         return failures[0][1]
-
-    def _record_failure(self, layout: Layout, fault: Document) -> None:
-        code = parse_hint(fault.get("hint") or "").code
-        failure = {"board": layout.name, "hint": code and code.value, "needs_sight": None}
-        probe = None
-        if code in NONE_HINTS and self._last_crash:
-            probe = crash_site(fault), partial(self._probe_sight, layout, *self._last_crash)
-        self._probes.append(probe)
-        self.report.write(failures=[*self.report["failures"], failure])
 
     def _all_steps(self, layout: Layout) -> TimeUsage:
         """Run all steps on one layout until a fault. Return the last step's time usage."""
