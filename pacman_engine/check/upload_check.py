@@ -42,6 +42,7 @@ from pacman_engine.layout import Layout
 from pacman_engine.match.fault_text import describe_fault, own_move_number
 from pacman_engine.match.game import DEFAULT_GAME, Game
 from pacman_engine.match.log import LogDoc
+from pacman_engine.match.recorded_opponent import with_recorded_moves
 from pacman_engine.match.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.match.replay import Replay
 from pacman_engine.match.timeout_search import MAX_CPU_SECONDS, TeamTimeouts, is_timeout
@@ -200,11 +201,18 @@ class _Check:
     def _probe_sight(
         self, layout: Layout, step: str, crashed: MatchRecord, seconds: float
     ) -> bool | None:
-        """Play a step that crashed after `seconds` again, with every opponent visible."""
+        """Repeat the moves of a step that crashed after `seconds`, with every opponent visible.
+
+        The match then goes on, because sight may only delay a crash. The later the crash was, the
+        longer it may take to recur.
+        """
         own = opener(self.backend, self.archive, self.image)
         others = {"self": own, "baseline": opener(self.backend, self.baseline, self.image)}
-        teams = RecordingOpener(own), RecordingOpener(others.get(step, IdleTeam))
-        moves = len(crashed.replay["moves"]) + MATCH_MOVES
+        teams = [
+            RecordingOpener(with_recorded_moves(one, crashed.replay))
+            for one in (own, others.get(step, IdleTeam))
+        ]
+        moves = 4 * len(crashed.replay["moves"]) + MATCH_MOVES
         record = self._play(
             (Contestant("your agent", teams[0], {}), Contestant("opponent", teams[1], {})),
             layout,

@@ -94,6 +94,16 @@ class RecordedMatch:
         )
 
 
+def with_recorded_moves(open_team: Opener, replay: Replay) -> Opener:
+    """Return a factory for a team that runs on every turn, but makes the moves of `replay`.
+
+    Its own choices count only after the last recorded move. It therefore reaches the same position
+    even under rules that would make it choose differently.
+    """
+    recording = _Recording(replay)
+    return _WrappingOpener(open_team, lambda setup: _OverriddenTeam(open_team(setup), recording))
+
+
 def find_divergence(recorded: Replay, played: Replay, side: Side) -> Divergence | None:
     """Return where the team on `side` first deviated from `recorded`, or None if it has not.
 
@@ -199,6 +209,12 @@ class _TrackedTeam:
         action, taken = self._team.act(agent, observation, seconds)
         self._recording.is_followed &= action == self._recording.action(observation.state)
         return action, taken
+
+
+class _OverriddenTeam(_TrackedTeam):
+    def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
+        action, taken = super().act(agent, observation, seconds)
+        return self._recording.action(observation.state) or action, taken
 
 
 class _RecordedTeam(IdleTeam):

@@ -86,6 +86,28 @@ def test_only_a_crash_that_full_sight_prevents_needs_sight(value, needs_sight, w
         assert ("out of sight" in report["fault"]["hint"]) == needs_sight
 
 
+def test_an_own_bug_does_not_need_sight_because_sight_leads_the_team_elsewhere():
+    team = attacker("""
+        if state.getAgentPosition(agent.index) != state.getInitialAgentPosition(agent.index):
+            return {}.get(1)[0]
+        if state.getAgentPosition(agent.getOpponents(state)[0]):
+            return 'Stop'
+        return min(set(state.getLegalActions(agent.index)) - {'Stop'})
+    """)
+    report, _ = checked(team)
+    assert report["failures"][0]["needs_sight"] is False
+
+
+def test_an_own_bug_that_sight_only_delays_does_not_need_sight():
+    team = attacker("""
+        agent.turns = getattr(agent, 'turns', 0) + 1
+        is_seen = state.getAgentPosition(agent.getOpponents(state)[0])
+        return {}.get(1)[0] if agent.turns > (60 if is_seen else 20) else 'Stop'
+    """)
+    report, _ = checked(team)
+    assert report["failures"][0]["needs_sight"] is False
+
+
 @pytest.mark.parametrize(
     "use", ["{{p: 1 for p in state.getWalls().asList(False)}}[{}]", "max(*{})"]
 )

@@ -33,7 +33,10 @@ from tournament.processes.run.options import Options
 Report = Mapping[str, Any]
 _MISSING_MODULE = re.compile(r"No module named '(\w+)")
 _USE_LIBRARY = "Put your course's pure-Python modules in a folder, and use --library FOLDER."
-_USE_LAYOUTS = "If the teams were written for your course's layouts, give those with --layouts."
+_USE_LAYOUTS = (
+    "Each team's check shows the error. If the teams were written for your course's layouts, give "
+    "those with --layouts."
+)
 _USE_NATIVE = (
     "Install such packages with `pip install --target FOLDER`, set NATIVE_PACKAGES=FOLDER, and use "
     "--sandbox native."
@@ -45,7 +48,7 @@ _MIN_SHARE = 0.1
 class _Cause(Enum):
     """The cause of a forfeit. A value completes the sentence that names the teams."""
 
-    HIDDEN = ", because an opponent was hidden"
+    HIDDEN = ", probably because an opponent was hidden"
     NO_READINGS = ", because there were no distance readings"
     UNCERTAIN = ", on a None that may be the position of a hidden opponent"
     OTHER = ""

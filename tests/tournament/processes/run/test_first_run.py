@@ -90,7 +90,7 @@ def test_a_crash_on_some_layouts_is_sorted_by_its_cause(
 def test_a_single_team_is_named_with_its_cause():
     report = passed_on("second", first=HintCode.ENEMY_OUT_OF_SIGHT)
     assert advice.layout_notes({"Owls": report}, ["first", "second"]) == [
-        "Owls forfeited on first, because an opponent was hidden."
+        "Owls forfeited on first, probably because an opponent was hidden."
     ]
 
 
