@@ -116,8 +116,8 @@ class Overlap(NamedTuple):
 
     - `pairs` and `matches` begin with the most similar.
     - `widespread` has the teams of each fingerprint that occurs in more than five teams and more
-      than a tenth of all teams, or in as many of the references. It counts for no pair or match,
-      because it may be starter code, and because pairs grow quadratically.
+      than a tenth of all teams, in as many of the references, or in most of a small class. It
+      counts for no pair or match, because it may be starter code and pairs grow quadratically.
     - `references` has the reference solutions of each widespread fingerprint.
     - `ignored` has the teams' fingerprints that are given or widespread.
     """
@@ -155,6 +155,7 @@ def compare(
         for one, owners in holders.items()
         if one in doubtful
         or _are_many(len(owners), len(teams))
+        or are_most(len(owners), len(teams))
         or _are_many(len(outside.get(one, ())), count)
     }
     own = {team: set(teams[team]) - given - widespread.keys() for team in teams}
@@ -192,6 +193,11 @@ def compare(
 
 def _are_many(holders: int, total: int) -> bool:
     return holders > max(5, total / 10)
+
+
+def are_most(holders: int, total: int) -> bool:
+    """Two students and the team that they copied from are three, so it takes one team more."""
+    return holders > max(3, total / 2)
 
 
 def _is_large(found: Pair | Match) -> bool:

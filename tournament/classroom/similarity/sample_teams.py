@@ -21,7 +21,7 @@ from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 
 from .code_selection import MAX_CHARACTERS
-from .fingerprints import MIN_SHARED, Files, fingerprints_of
+from .fingerprints import MIN_SHARED, Files, are_most, fingerprints_of
 
 MIN_TEAMS, MIN_REFERENCES = 3, 2
 """Two students could hide a copy by both saving it as `baselineTeam.py`, so two are not enough."""
@@ -151,10 +151,7 @@ class SampleFiles:
     def _in_most_teams(
         self, teams: Mapping[int, Collection[int]], known: set[int]
     ) -> Iterator[SampleFile]:
-        """Yield the code that several teams have in a sample file, and most teams in any file.
-
-        Two students and the team that they copied from are three, so it takes one team more.
-        """
+        """Yield the code that several teams have in a sample file, and most teams in any file."""
         files = [
             (name, team, self._team_code[digest])
             for name, versions in sorted(self._versions.items())
@@ -169,7 +166,7 @@ class SampleFiles:
         counts = Counter({one: count for one, count in counts.items() if count > 1})
         for team, used in teams.items() if counts else ():
             counts.update((counts.keys() & used) - saved[team])
-        left = {one for one, n in counts.items() if n > max(MIN_TEAMS, len(teams) / 2)}
+        left = {one for one, n in counts.items() if are_most(n, len(teams))}
         for name, rows in groupby(files, itemgetter(0)):
             parts = [(team, part) for _, team, code in rows if (part := left & code)]
             if found := set().union(*(part for _, part in parts)):

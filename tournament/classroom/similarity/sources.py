@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import zipfile
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from importlib.resources import files
 from typing import BinaryIO
 
+from django.conf import settings
 from django.db.models import Q, QuerySet
 
 from pacman_engine.cli.local.new import STYLES, starter
@@ -26,6 +28,8 @@ from .library_code import (
 )
 from .models import StarterCode
 from .sample_teams import sample_files, usual_fingerprints
+
+_PYTHON_BLOCK = re.compile(r"```python\n(.*?)```", re.DOTALL)
 
 
 def entries_of(tournament: Tournament) -> QuerySet[Entry]:
@@ -115,9 +119,20 @@ def _provided_code(agents: Iterable[Agent]) -> Iterator[tuple[str, TeamArchive]]
     yield "starters", TeamArchive(starters, min(starters))
     stock = files("pacman_engine") / "agent_api" / "reflex_agents.py"
     yield "stock", TeamArchive({stock.name: stock.read_bytes()}, stock.name)
+    yield "guide", _guide_examples()
     yield from baselines().items()
     for agent in agents:
         yield f"{agent.team.slug}-v{agent.version}", _archive(agent)
+
+
+def _guide_examples() -> TeamArchive:
+    """The guide tells students to start from its first team, and to paste its recipes."""
+    examples = {
+        f"{page.stem}.py": "\n".join(blocks).encode()
+        for page in sorted((settings.PAGES / "docs").glob("*.md"))
+        if (blocks := _PYTHON_BLOCK.findall(page.read_text("utf-8")))
+    }
+    return TeamArchive(examples, min(examples))
 
 
 def _archive(agent: Agent) -> TeamArchive:

@@ -87,11 +87,14 @@ def groups_in(teams):
     return [set(one.teams) for one in groups_of(compare(teams, set()).widespread)]
 
 
-@pytest.mark.parametrize(("copies", "pairs", "groups"), [(5, 10, 0), (6, 0, 1), (200, 0, 1)])
-def test_copies_are_listed_as_pairs_or_as_one_group(copies, pairs, groups):
-    teams = dict.fromkeys(range(copies), range(300))
+@pytest.mark.parametrize(
+    ("copies", "size", "pairs"),
+    [(3, 3, 3), (4, 7, 0), (4, 8, 6), (5, 9, 0), (5, 10, 10), (6, 30, 0), (200, 200, 0)],
+)
+def test_copies_are_listed_as_pairs_or_as_one_group(copies, size, pairs):
+    teams = {team: range(300 * (team < copies)) for team in range(size)}
     assert len(compare(teams, set()).pairs) == pairs
-    assert groups_in(teams) == [set(teams)] * groups
+    assert groups_in(teams) == ([] if pairs else [set(range(copies))])
 
 
 @pytest.mark.parametrize("kept", [0.97, 0.6])

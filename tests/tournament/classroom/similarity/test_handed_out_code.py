@@ -2,6 +2,7 @@
 
 import io
 import random
+import re
 import zipfile
 
 import pytest
@@ -81,6 +82,20 @@ def test_the_usual_sample_teams_are_known_by_their_hashes(course):
     teams = {team: [*usual, *range(team * 100, team * 100 + 50)] for team in (1, 2)}
     assert len(compare(teams, set()).pairs) == 1
     assert compare(teams, set(sources.given_fingerprints(course.pk))).pairs == []
+
+
+@pytest.mark.parametrize("page", ["getting-started", "recipes"])
+def test_the_guides_examples_are_no_finding(enter, settings, page):
+    text = (settings.PAGES / "docs" / f"{page}.md").read_text("utf-8")
+    examples = "".join(re.findall(r"```python\n(.*?)```", text, re.DOTALL))
+    teams = [{"myTeam.py": code} for code in (examples, examples + COPY) for _ in range(2)]
+    assert found(enter(*teams, *unrelated(4))) == [(3, 4)]
+
+
+@pytest.mark.parametrize(("users", "others"), [(4, 0), (4, 3), (5, 1)])
+def test_a_starter_that_most_of_a_small_class_uses_is_one_group(enter, users, others):
+    teams = [extends(COURSE_STARTER, seed) for seed in (1, *range(1, users))]
+    assert found(enter(*teams, *unrelated(others))) == [(1, 2), tuple(range(1, users + 1))]
 
 
 class TestBaselines:
@@ -219,7 +234,7 @@ class TestMarking:
 
     def test_a_pairs_code_is_ignored_for_everyone_until_it_is_unmarked(self, enter):
         teams = [extends(COURSE_STARTER, seed) for seed in (1, 2, 3)]
-        staff = enter(*teams, teams[2])
+        staff = enter(*teams, teams[2], *unrelated(4))
         before = found(staff)
         self.mark(staff, f"{PAGE}1-2/")
         assert (len(before), found(staff)) == (6, [(3, 4)])
