@@ -31,12 +31,19 @@ class Stopwatch:
 
     def start(self) -> None:
         self._cpu_seconds = None
-        self._began, self._waited_before = monotonic(), self._waiting()
+        self._began = monotonic()
+        self._worked_before, self._waited_before = self._counts()
 
     def seconds(self) -> float:
-        """Return the seconds since `start`, excluding the time spent waiting for a CPU."""
-        waited = self._waiting() - self._waited_before
-        return max(monotonic() - self._began - waited, 0.0)
+        """Return the seconds since `start`, excluding the time spent waiting for a CPU.
+
+        The kernel records a wait when it ends, including any part from before `start`. Subtracting
+        that part could hide the process's work, so its CPU time is the lower bound.
+        """
+        worked, waited = self._counts()
+        elapsed = monotonic() - self._began
+        cpu_seconds = min(worked - self._worked_before, elapsed)
+        return max(elapsed - (waited - self._waited_before), cpu_seconds)
 
     def is_exact(self) -> bool:
         """Return True if `seconds()` has subtracted all the time that the process waited for a CPU.
@@ -56,10 +63,6 @@ class Stopwatch:
         with contextlib.suppress(OSError), open(f"/proc/{self._process}/stat") as file:
             return file.read().rsplit(")", 1)[1].split()[0] == "R"
         return False
-
-    def _waiting(self) -> float:
-        """Return the total seconds that the process has spent waiting for a CPU."""
-        return self._counts()[1]
 
     def _counts(self) -> tuple[float, float]:
         """Return the process's total `(CPU seconds, seconds waiting for a CPU)` from `/proc`."""

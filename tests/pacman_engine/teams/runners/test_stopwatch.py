@@ -72,6 +72,26 @@ def test_the_reading_is_inexact_while_a_wait_is_in_progress(watched):
     assert not watch.is_exact()  # the process may be waiting again
 
 
+@pytest.mark.parametrize(
+    ("cpu_seconds", "waited", "expected"),
+    [
+        pytest.param(0.5, 1.0, 1.0, id="slept"),
+        pytest.param(0.5, 1.5, 0.5, id="waited only after the start"),
+        pytest.param(0.5, 3.0, 0.5, id="waited since before the start"),
+        pytest.param(2.5, 0.0, 2.0, id="computed since before the start"),
+    ],
+)
+def test_a_reading_is_between_the_cpu_time_and_the_wall_time(
+    watched, monkeypatch, cpu_seconds, waited, expected
+):
+    watch, readings = watched
+    monkeypatch.setattr("pymw_bridge.interpreter.native.stopwatch.monotonic", lambda: 5.0)
+    watch.start()
+    monkeypatch.setattr("pymw_bridge.interpreter.native.stopwatch.monotonic", lambda: 7.0)
+    readings["counts"] = (1.0 + cpu_seconds, waited)
+    assert watch.seconds() == expected
+
+
 def test_the_reading_is_exact_for_a_sleeping_process(watched):
     watch, readings = watched
     readings["ready"] = False
