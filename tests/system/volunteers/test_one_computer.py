@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import signal
-from collections.abc import Iterator
-from contextlib import contextmanager
 
 import pytest
 
-from tests.pymw_bridge.boinc.real_client import RealClient, Task
-from tests.system.volunteers.client_helpers import attach, task_in_progress
+from tests.pymw_bridge.boinc.real_client import RealClient
+from tests.system.volunteers.client_helpers import attach, unfinished_task
 from tests.system.volunteers.project_site import ProjectSite
 from tests.system.volunteers.visitor import Visitor
 
@@ -37,32 +33,6 @@ def shown_progress(site: ProjectSite, reader: Visitor, task: str) -> float:
     return float(found[1]) if found else 0.0
 
 
-@contextmanager
-def unfinished_task(client: RealClient) -> Iterator[Task]:
-    """Yield a task that has reported some progress. Its process is stopped until the block ends.
-
-    The client reads progress and suspends tasks only once a second, and a fast computer needs
-    little more than that for a whole job. The process therefore runs only while the client is being
-    asked for its tasks.
-    """
-
-    def running() -> Task | None:
-        return next((task for task in client.tasks() if task.active == "EXECUTING"), None)
-
-    pid = int(client.wait_for(running, "a task has started", TIMEOUT).fields["PID"])
-
-    def run_briefly() -> Task | None:
-        os.kill(pid, signal.SIGCONT)
-        task = task_in_progress(client)
-        os.kill(pid, signal.SIGSTOP)
-        return task
-
-    try:
-        yield client.wait_for(run_briefly, "the client shows progress", TIMEOUT)
-    finally:
-        os.kill(pid, signal.SIGCONT)
-
-
 def test_a_volunteers_computer_plays_a_complete_tournament(run_site, tmp_path):
     site = run_site()
     ada = site.people()
@@ -75,7 +45,7 @@ def test_a_volunteers_computer_plays_a_complete_tournament(run_site, tmp_path):
         host = client.wait_for(lambda: site.host_of(key), "the project knows the host")
         ada.post(f"/volunteer/hosts/{host}/trust/")
         cup = site.start_tournament(200, "trusted")
-        with unfinished_task(client) as task:
+        with unfinished_task(client, TIMEOUT) as task:
             progress = client.wait_for(
                 lambda: shown_progress(site, ada, task.name), "the site shows progress"
             )

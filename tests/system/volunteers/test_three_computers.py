@@ -19,7 +19,13 @@ from pymw_bridge.boinc.transfer.tokens import public_name
 from pymw_bridge.boinc.worker_build_folder import WorkerFolder
 from tests.packaging.native_worker import LINUX
 from tests.pymw_bridge.boinc.real_client import RealClient, Task
-from tests.system.volunteers.client_helpers import attach, project_folder, task_in_progress
+from tests.system.volunteers.client_helpers import (
+    attach,
+    project_folder,
+    running_tasks,
+    task_in_progress,
+    unfinished_task,
+)
 from tests.system.volunteers.forger import corrupt
 from tests.system.volunteers.project_site import ProjectSite
 from tests.system.volunteers.visitor import Visitor
@@ -34,7 +40,7 @@ TEAMS = (
     ("lee", "Moon Rats", "greedy"),
 )
 JOBS = 6
-# The client takes a second or two to suspend a task, so a job must last well beyond that.
+# The client reads progress once a second, so a job must last longer than that.
 MATCH_LENGTH = 800
 ONE_JOB_ONLY = {"fetch_minimal_work": "1"}
 VALID = (Outcome.SUCCESS, ValidateState.VALID)
@@ -128,9 +134,9 @@ def _host(site: ProjectSite, key: str) -> int:
 
 def suspend_one(client: RealClient, url: str) -> str:
     """Suspend a task that is in progress, and return the task's name."""
-    task = client.wait_for(lambda: task_in_progress(client), "a task is under way", TIMEOUT)
-    client.task(url, task.name, "suspend")
-    client.wait_for(lambda: not is_running(client, task.name), "it has stopped")
+    with unfinished_task(client, TIMEOUT) as task:
+        client.task(url, task.name, "suspend")
+        client.wait_for(lambda: not is_running(client, task.name), "it is told to quit")
     return str(task.name)
 
 
@@ -138,8 +144,7 @@ def abort_another(client: RealClient, url: str, suspended: str) -> str:
     """Abort the task that the client runs in place of the suspended one, and return its name."""
 
     def another() -> Task | None:
-        others = (task for task in client.tasks() if task.name != suspended)
-        return next((task for task in others if task.active == "EXECUTING"), None)
+        return next((task for task in running_tasks(client) if task.name != suspended), None)
 
     task = client.wait_for(another, "another task is computed meanwhile")
     client.task(url, task.name, "abort")
@@ -151,7 +156,7 @@ def workunit_of(task: str) -> str:
 
 
 def is_running(client: RealClient, name: str) -> bool:
-    return any(task.name == name and task.active == "EXECUTING" for task in client.tasks())
+    return any(task.name == name for task in running_tasks(client))
 
 
 def cut_power(client: RealClient, aborted: str) -> str:
