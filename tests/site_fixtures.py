@@ -26,7 +26,7 @@ from tests.migrated_db import copy_migrated_db
 from tests.saved_databases import dump_tables, migrate_once, run_script, server_name
 from tournament import celery_app
 from tournament.core import cache
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.failures import blame, outages, self_test
 from tournament.processes import sandbox_images
 
@@ -158,10 +158,10 @@ def finish_work() -> Callable[[], int]:
 
     def finish() -> int:
         done = 0
-        for kind in work.worker_kinds():
+        for kind in work_queue.worker_kinds():
             waiting = kind.model._default_manager.filter(state=work.WorkState.QUEUED)
             for pk in list(waiting.order_by("pk").values_list("pk", flat=True)):
-                work.run(kind.name, pk)
+                work_queue.run(kind.name, pk)
                 done += 1
         return done
 

@@ -97,9 +97,9 @@ def upload() -> Step:
 def compare() -> Step:
     from tournament.classroom.similarity.background import KIND
     from tournament.classroom.similarity.models import SimilarityCheck
-    from tournament.core.background import work
+    from tournament.core.background import work_queue
 
-    return lambda: work.run(KIND, SimilarityCheck.objects.get().pk)
+    return lambda: work_queue.run(KIND, SimilarityCheck.objects.get().pk)
 
 
 def page() -> Step:

@@ -25,7 +25,7 @@ def scheduled_tournament() -> Measurements:
 
     from benchmarks.load.tournament_history import create_nightly_series, create_teams_and_users
     from tests.tournament import simulated_term
-    from tournament.core.background import work
+    from tournament.core.background import work_queue
     from tournament.domain.accounts.models import User
     from tournament.domain.agents.models import Team
     from tournament.pipeline.dispatch import result_storage
@@ -61,7 +61,7 @@ def scheduled_tournament() -> Measurements:
         simulated_term.play_jobs(crashes=Team.objects.all()[::10])
         tick()
         for mail in NoticeMail.objects.all():
-            timed("mails", work.run)("notices", mail.pk)
+            timed("mails", work_queue.run)("notices", mail.pk)
     jobs = spent.pop("jobs") - spent["errors"]
     name = "overhead of a scheduled tournament"
     yield {"name": name, "value": spent.total(), "unit": "s of CPU", "at_most": 5.0}

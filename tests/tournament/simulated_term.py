@@ -13,7 +13,7 @@ from django.utils import timezone
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.job_results import made_up_result
 from tests.tournament.pipeline.real_tournament import LAYOUTS
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.selectors import completed_tournaments
@@ -114,7 +114,7 @@ def play_to_completion(play=play_jobs, **how):
 def run_queued_rating_updates():
     """Run the rating updates that are queued now, but not those that they queue for the trends."""
     for key in Refresh.objects.filter(state="queued").values_list("pk", flat=True):
-        work.run(queue.KIND, key)
+        work_queue.run(queue.KIND, key)
 
 
 def update_ratings():

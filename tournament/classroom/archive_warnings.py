@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.grades.selectors import preview_of
-from tournament.classroom.lti import status as sent_grades
+from tournament.classroom.lti import notifications as sent_grades
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
 from tournament.domain.tournaments.selectors import TodoItem

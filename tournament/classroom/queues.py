@@ -14,7 +14,7 @@ from django.utils import timezone
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.practice.models import Practice, PracticeState
 from tournament.classroom.practice.selectors import running_tournaments
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.background.backlog import Backlog, unfinished
 from tournament.core.background.mail import Mail
 from tournament.core.background.work import WorkState
@@ -65,7 +65,7 @@ class BackgroundQueue(Queue):
     `empty_at` is the last time that the queue was seen with no waiting task.
     """
 
-    def __init__(self, kind: work.Kind, backlog: Backlog, empty_at: datetime | None) -> None:
+    def __init__(self, kind: work_queue.Kind, backlog: Backlog, empty_at: datetime | None) -> None:
         self.kind = kind
         queued = kind.model._default_manager.filter(state=WorkState.QUEUED)
         due = kind.due(queued).aggregate(size=Count("pk"), oldest=Min("created_at"))
@@ -103,7 +103,7 @@ def trials_idle_since(course: Course) -> datetime | None:
     oldest = own.aggregate(oldest=Min("created_at"))["oldest"]
     if oldest is None or work.is_backing_off(Trial):
         return None
-    kinds = (kind for kind in work.kinds() if kind.model in (Trial, Check))
+    kinds = (kind for kind in work_queue.kinds() if kind.model in (Trial, Check))
     empty_at = QueueSweep.objects.filter(kind=TRIALS).values_list("empty_at", flat=True).first()
     return latest(oldest, empty_at, *map(_last_activity, kinds))
 
@@ -175,7 +175,7 @@ class DisputeQueue(Queue):
 
 def all_queues() -> list[Queue]:
     used = {queue.name: queue for queue in background_queues(unfinished())}
-    background = [used.get(kind.name, Queue(kind.name)) for kind in work.kinds()]
+    background = [used.get(kind.name, Queue(kind.name)) for kind in work_queue.kinds()]
     return [*background, _jobs(), PracticeQueue(), DisputeQueue(), _volunteers(), _validation()]
 
 
@@ -185,17 +185,17 @@ def background_queues(backlogs: list[Backlog]) -> list[BackgroundQueue]:
     by_kind = {backlog.kind: backlog for backlog in backlogs}
     return [
         BackgroundQueue(kind, by_kind[kind.name], empty_at.get(kind.name))
-        for kind in work.kinds()
+        for kind in work_queue.kinds()
         if kind.name in by_kind
     ]
 
 
 def last_worker_activity() -> datetime | None:
     """Return the time at which a worker last started or finished any background task."""
-    return max(filter(None, map(_last_activity, work.worker_kinds())), default=None)
+    return max(filter(None, map(_last_activity, work_queue.worker_kinds())), default=None)
 
 
-def _last_activity(kind: work.Kind) -> datetime | None:
+def _last_activity(kind: work_queue.Kind) -> datetime | None:
     """Return the time of the last activity for one kind of task, which is now if one is running.
 
     A task that started more than `work.LEASE` ago does not count as running, unless its kind is

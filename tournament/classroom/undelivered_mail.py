@@ -16,7 +16,7 @@ from django.urls import reverse
 from tournament.classroom import password_reset as password_resets
 from tournament.classroom.courses import invitations as course_invitations
 from tournament.classroom.teams import invitations as team_invitations
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.background.mail import UNDELIVERED, Mail, send_again
 from tournament.core.background.work import WorkState
 from tournament.core.plurals import counted
@@ -111,7 +111,7 @@ def send_all_again(emails: list[Email]) -> int:
     """Queue the emails for another delivery attempt, and return how many were queued."""
     queued = [email for email in emails if email.send_again()]
     for kind in {email.source.kind for email in queued}:
-        work.wake_next(kind)
+        work_queue.wake_next(kind)
     return len(queued)
 
 

@@ -35,7 +35,7 @@ from pacman_engine.teams.diagnosis.timeout_location import Location
 from pacman_engine.teams.faults import FaultKind, Side
 from pacman_engine.teams.upload.archive import read_archive
 from pymw_bridge.interpreter.timers import wall_timer
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Trial
@@ -72,7 +72,7 @@ def queue(*, tournament: Tournament) -> None:
     ).exclude(entry__in=waiting.values("entry"))
     if entries := sorted(faults.order_by().values_list("entry", flat=True).distinct()):
         TimeoutSearch.objects.bulk_create(TimeoutSearch(entry_id=entry) for entry in entries)
-        transaction.on_commit(lambda: work.wake_next(KIND))
+        transaction.on_commit(lambda: work_queue.wake_next(KIND))
 
 
 def startable_searches(waiting: QuerySet[TimeoutSearch]) -> QuerySet[TimeoutSearch]:
@@ -98,7 +98,7 @@ def run_search(search: TimeoutSearch) -> None:
         _search_next(search, work.postpone, give_way)
     except work.Preempted:
         work.postpone(search)
-    work.wake_next(KIND)
+    work_queue.wake_next(KIND)
 
 
 def run_whole_search(search: TimeoutSearch) -> None:
@@ -111,7 +111,7 @@ def _has_other_work() -> bool:
     return (
         Tournament.objects.filter(state=TournamentState.RUNNING).exists()
         or Trial.objects.filter(state__in=_UNFINISHED).exists()
-        or any(work.has_due_rows(kind) for kind in work.kinds() if kind.name != KIND)
+        or any(work_queue.has_due_rows(kind) for kind in work_queue.kinds() if kind.name != KIND)
     )
 
 

@@ -23,7 +23,7 @@ from tournament.classroom.lti.models import Transfer
 from tournament.classroom.similarity import background as similarity
 from tournament.classroom.similarity.models import SimilarityCheck
 from tournament.classroom.teams import invitations as team_invitations
-from tournament.core.background import mail, work
+from tournament.core.background import mail, work_queue
 from tournament.core.database import folding, json_columns
 from tournament.domain.accounts.models import PasswordResetMail
 from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
@@ -59,10 +59,10 @@ def register_work() -> None:
         course_invitations.compose,
         label="course invitation emails",
     )
-    work.register(
+    work_queue.register(
         checks.KIND, Check, checks.run_check, label="submission checks", is_long_running=True
     )
-    work.register(
+    work_queue.register(
         rechecks.KIND,
         Recheck,
         rechecks.run_recheck,
@@ -70,31 +70,33 @@ def register_work() -> None:
         due=rechecks.startable_rechecks,
         is_long_running=True,
     )
-    work.register(trials.KIND, Trial, None, label="trial matches", due=trials.startable_trials)
+    work_queue.register(
+        trials.KIND, Trial, None, label="trial matches", due=trials.startable_trials
+    )
     mail.register(
         team_invitations.KIND,
         TeamInvitationMail,
         team_invitations.compose,
         label="team invitation emails",
     )
-    work.register(queue.KIND, Refresh, recompute.refresh)
-    work.register(calculated.KIND, Recalculation, calculated.run, label="grade calculations")
-    work.register(
+    work_queue.register(queue.KIND, Refresh, recompute.refresh)
+    work_queue.register(calculated.KIND, Recalculation, calculated.run, label="grade calculations")
+    work_queue.register(
         transfers.KIND,
         Transfer,
         sender.run,
         label="grade transfers to learning platforms",
         due=sender.due,
     )
-    work.register(
+    work_queue.register(
         similarity.KIND,
         SimilarityCheck,
         similarity.run,
         label="comparisons with reference solutions",
         is_long_running=True,
     )
-    work.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
-    work.register(
+    work_queue.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
+    work_queue.register(
         timeout_searches.KIND,
         TimeoutSearch,
         timeout_searches.run_search,

@@ -11,7 +11,7 @@ from threading import Event, Thread
 
 from django.db import connections
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.failures import outages
 from tournament.processes.sandbox_images import NumpyBuilder
 from tournament.web.stalls.background import record_sweep
@@ -52,7 +52,7 @@ def _sweep(everything: bool) -> bool:
         record_sweep()
     sent = None
     with outages.attempt("looking for pending tasks"):
-        sent = work.sweep(everything=everything)
+        sent = work_queue.sweep(everything=everything)
     connections.close_all()
     if sent and not outages.has_any():
         log.info("Sent pending or interrupted tasks to the background workers: %s", sent)

@@ -19,7 +19,7 @@ from tests.system.volunteers import play_locally
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Check, Team, Trial
 from tournament.domain.courses.models import FIRST
@@ -128,7 +128,7 @@ class Course:
         """Trials of replaced submissions come last, and hundreds of them would take an hour."""
         kinds = [
             kind.label
-            for kind in work.kinds()
+            for kind in work_queue.kinds()
             if any(map(_is_awaited, kind.model.objects.filter(state__in=_UNFINISHED)))
         ]
         graded = all(map(calculated.is_current, Grading.objects.all()))
@@ -149,7 +149,7 @@ class Course:
     def awaiting_a_person() -> Iterator[str]:
         for job in Job.objects.filter(state=JobState.UNDECIDED):
             yield f"Pairing {job.key} needs a decision: {job.reason}"
-        for kind in work.kinds():
+        for kind in work_queue.kinds():
             for row in kind.model.objects.filter(state=work.WorkState.FAILED):
                 yield f"{kind.label} {row.pk} failed: {row.error}"
 

@@ -36,7 +36,7 @@ READERS = (
     "classroom/release.py",
     "classroom/retention/*.py",
     "domain/tournaments/labels.py",
-    "pipeline/controls.py",
+    "pipeline/*controls.py",
     "pipeline/planning/seeding.py",
     "results/standings/*.py",
     "volunteers/**/*.py",

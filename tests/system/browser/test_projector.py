@@ -250,7 +250,7 @@ def test_the_static_reports_view_plays_from_disk(new_page, hall, tmp_path):
 
 DISQUALIFY_FINALIST = """
 from tournament.domain.tournaments.models import Tournament
-from tournament.pipeline.controls import remove_entry
+from tournament.pipeline.entry_controls import remove_entry
 from tournament.results.standings.knockout import Knockout
 knockout = Knockout.of(Tournament.objects.get(slug="final").in_full())
 entry = knockout.entries[knockout.bracket.final.teams[{half}]]
@@ -258,7 +258,7 @@ remove_entry(entry=entry, state="disqualified", reason="", actor=None)
 """
 REINSTATE = """
 from tournament.domain.tournaments.models import Entry
-from tournament.pipeline.controls import reinstate
+from tournament.pipeline.entry_controls import reinstate
 reinstate(entry=Entry.objects.get(state="disqualified"), actor=None)
 """
 

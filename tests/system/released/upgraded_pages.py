@@ -62,12 +62,12 @@ def store_again(grading):
 
 def differences():
     from tournament.classroom.grades import calculated
-    from tournament.core.background import work
+    from tournament.core.background import work_queue
 
     for grading in calculated.schemes_to_check():
         calculated.enqueue_if_outdated(grading)
     for row in apps.get_model("grades.Recalculation").objects.filter(state="queued"):
-        work.run(calculated.KIND, row.pk)
+        work_queue.run(calculated.KIND, row.pk)
     leagues = apps.get_model("grades.Grading").objects.exclude(series=None)
     pages = {one for grading in leagues for one in visits(grading)}
     upgraded = {one: shown(*one) for one in pages}

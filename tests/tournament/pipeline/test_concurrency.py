@@ -12,7 +12,7 @@ from tests.tournament.pipeline.job_results import made_up_result
 from tests.tournament.threads import BLOCKED_AFTER, run_concurrently
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 from tournament.pipeline.dispatch import claims, result_storage
 
 pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
@@ -40,10 +40,12 @@ def test_a_team_can_be_removed_while_a_rerun_job_is_being_stored(ada, monkeypatc
 
     def take_out() -> None:
         written.wait(LONG_TIMEOUT)
-        controls.remove_entry(entry=job.first, state=EntryState.WITHDRAWN, reason="", actor=ada)
+        entry_controls.remove_entry(
+            entry=job.first, state=EntryState.WITHDRAWN, reason="", actor=ada
+        )
 
     monkeypatch.setattr(result_storage, "describe_change", slowly)
-    monkeypatch.setattr(controls, "reject_if_cancelled", announced)
+    monkeypatch.setattr(entry_controls, "reject_if_cancelled", announced)
     run_concurrently(write, take_out)
     job.refresh_from_db()
     assert (job.state, job.first.state) == (JobState.DONE, EntryState.WITHDRAWN)

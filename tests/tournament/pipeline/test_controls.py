@@ -15,7 +15,7 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tournament.domain.tournaments.models import Fault, Job, Match
 from tournament.domain.tournaments.states import EntryState, JobState, JobWinner, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.dispatch import claims
 from tournament.results.exports.tables import jobs_rows
 from tournament.results.replays.models import Gif
@@ -69,13 +69,13 @@ def test_a_cancelled_tournament_rejects_further_actions(act, tournament, ada):
     with pytest.raises(IllegalTransition):
         act(tournament=tournament, actor=ada)
     with pytest.raises(IllegalTransition):
-        controls.requeue(job=tournament.jobs.first(), actor=ada)
+        job_controls.requeue(job=tournament.jobs.first(), actor=ada)
 
 
 def test_requeueing_a_job_deletes_its_matches_faults_and_gif(tournament, ada):
     job = finish_job(tournament.jobs.first(), faults=["crash"])
     add_gifs(tournament)
-    controls.requeue(job=job, actor=ada)
+    job_controls.requeue(job=job, actor=ada)
     job.refresh_from_db()
     assert (job.state, job.outcome, job.representative) == (JobState.WAITING, "", None)
     assert not Match.objects.exists()
@@ -88,7 +88,7 @@ def test_requeueing_a_job_reopens_a_finished_tournament(tournament, ada):
     for job in tournament.jobs.all():
         finish_job(job)
     assert controls.finish_if_complete(tournament=tournament)
-    controls.requeue(job=tournament.jobs.first(), actor=ada)
+    job_controls.requeue(job=tournament.jobs.first(), actor=ada)
     tournament.refresh_from_db()
     assert (tournament.state, tournament.finished_at) == (TournamentState.RUNNING, None)
 
@@ -96,16 +96,16 @@ def test_requeueing_a_job_reopens_a_finished_tournament(tournament, ada):
 def test_an_undecided_job_can_be_annulled(tournament, ada):
     job = tournament.jobs.first()
     Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED)
-    controls.annul_job(job=job, actor=ada)
+    job_controls.annul_job(job=job, actor=ada)
     job.refresh_from_db()
     assert job.state == JobState.CANCELLED
 
 
 def test_only_an_ended_job_can_be_annulled_and_only_an_annulled_job_restored(tournament, ada):
     with pytest.raises(IllegalTransition):
-        controls.annul_job(job=tournament.jobs.first(), actor=ada)
+        job_controls.annul_job(job=tournament.jobs.first(), actor=ada)
     with pytest.raises(IllegalTransition):
-        controls.restore_job(job=finish_job(tournament.jobs.first()), actor=ada)
+        job_controls.restore_job(job=finish_job(tournament.jobs.first()), actor=ada)
 
 
 def test_a_finished_job_can_be_annulled_with_a_reason_and_restored(tournament, client_of, ada, bob):
@@ -135,8 +135,8 @@ def test_a_job_is_requeued_with_the_same_seeds_or_new_ones(client_of, ada):
     cup = started_tournament(make_teams(2))
     job = finish_job(cup.jobs.get())
     spec = job.spec
-    controls.annul_job(job=job, actor=ada, reason="a power cut")
-    controls.requeue(job=job, actor=None, why="Its replays are lost.")
+    job_controls.annul_job(job=job, actor=ada, reason="a power cut")
+    job_controls.requeue(job=job, actor=None, why="Its replays are lost.")
     job.refresh_from_db()
     assert (job.spec, job.annulled) == (spec, "a power cut")
     finish_job(job)
@@ -153,7 +153,7 @@ def test_the_jobs_of_a_removed_team_count_for_neither_side(tournament, ada, stat
     for job in tournament.jobs.all():
         finish_job(job, JobWinner.DRAW)
     entry = tournament.entries.first()
-    controls.remove_entry(entry=entry, state=state, reason="copied", actor=ada)
+    entry_controls.remove_entry(entry=entry, state=state, reason="copied", actor=ada)
     lines = standings(tournament)
     assert [line.tally.jobs for line in lines] == [1, 1, 0]
     assert (lines[-1].entry, lines[-1].entry.reason) == (entry, "copied")
@@ -162,17 +162,17 @@ def test_the_jobs_of_a_removed_team_count_for_neither_side(tournament, ada, stat
 
 def test_removing_a_team_cancels_its_open_jobs_and_reinstating_requeues_them(tournament, ada):
     entry = tournament.entries.first()
-    controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    entry_controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
     assert sorted(states(tournament)) == ["cancelled", "cancelled", "waiting"]
-    controls.reinstate(entry=entry, actor=ada)
+    entry_controls.reinstate(entry=entry, actor=ada)
     assert states(tournament) == ["waiting"] * 3
 
 
 def test_a_reinstated_team_does_not_play_a_team_that_is_still_removed(tournament, ada):
     first, second, _ = tournament.entries.all()
     for entry in (first, second):
-        controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
-    controls.reinstate(entry=first, actor=ada)
+        entry_controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    entry_controls.reinstate(entry=first, actor=ada)
     assert sorted(states(tournament)) == ["cancelled", "cancelled", "waiting"]
 
 
@@ -192,9 +192,9 @@ def test_every_action_is_logged_with_its_actor(tournament, ada):
     entry = tournament.entries.last()
     controls.pause(tournament=tournament, actor=ada)
     controls.resume(tournament=tournament, actor=ada)
-    controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
-    controls.reinstate(entry=entry, actor=ada)
-    controls.requeue(job=finish_job(tournament.jobs.first()), actor=ada)
+    entry_controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    entry_controls.reinstate(entry=entry, actor=ada)
+    job_controls.requeue(job=finish_job(tournament.jobs.first()), actor=ada)
     controls.cancel(tournament=tournament, actor=ada)
     actions = [event.action for event in tournament.events.all()]
     assert actions == ["cancel", "requeue", "reinstate", "withdrawn", "resume", "pause"]

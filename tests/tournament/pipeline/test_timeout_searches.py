@@ -13,7 +13,7 @@ from pacman_engine.teams.library import Library
 from tests.pacman_engine.match.timeout_teams import assert_names_line, marked_line, team
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.disputes.services import open_dispute
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.files import store
 from tournament.domain.agents.models import Membership, Trial
 from tournament.domain.tournaments.models import Fault, Job, Match, TimeoutSearch, Tournament
@@ -155,7 +155,7 @@ def test_other_work_has_priority(tournament, searched, finish_work):
     assert timeout_searches.startable_searches(TimeoutSearch.objects.all())
 
     def is_waiting():
-        work.run(timeout_searches.KIND, search.pk)
+        work_queue.run(timeout_searches.KIND, search.pk)
         startable = timeout_searches.startable_searches(TimeoutSearch.objects.all())
         return len(searched) == count and not startable
 

@@ -18,7 +18,7 @@ from tests.tournament.pipeline.real_tournament import (
     run_master,
     started_tournament,
 )
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.files import store
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Match
@@ -90,11 +90,11 @@ def test_gifs_are_rendered_after_the_last_match_or_when_first_viewed(
     anonymous, monkeypatch, django_capture_on_commit_callbacks
 ):
     woken = []
-    monkeypatch.setattr(work, "wake", lambda kind, pk: kind == "ratings" or woken.append(pk))
+    monkeypatch.setattr(work_queue, "wake", lambda kind, pk: kind == "ratings" or woken.append(pk))
     tournament = make_tournament(state="running")
     jobs = enter_teams(tournament, make_teams(3))
     looked_at, other = (request_gif(match=finish_job(job).matches.first()) for job in jobs[:2])
-    work.sweep()
+    work_queue.sweep()
     assert woken == []
     with django_capture_on_commit_callbacks(execute=True):
         anonymous.get(looked_at.match.job.get_absolute_url())
@@ -103,7 +103,7 @@ def test_gifs_are_rendered_after_the_last_match_or_when_first_viewed(
     with django_capture_on_commit_callbacks(execute=True):
         assert finish_if_complete(tournament=tournament)
     assert woken[1:] == [looked_at.pk, other.pk]
-    work.sweep()
+    work_queue.sweep()
     assert woken[3:] == [looked_at.pk, other.pk]
 
 

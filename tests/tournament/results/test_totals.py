@@ -25,7 +25,7 @@ from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.states import EntryState, JobState, JobWinner, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.models import (
     EntryTotals,
@@ -107,27 +107,27 @@ def end(rng):
 def take_out(rng):
     state = rng.choice([EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
     entry = rng.choice(list(Entry.objects.all()))
-    controls.remove_entry(entry=entry, state=state, reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state=state, reason="", actor=None)
 
 
 def reinstate(rng):
-    controls.reinstate(entry=rng.choice(list(Entry.objects.all())), actor=None)
+    entry_controls.reinstate(entry=rng.choice(list(Entry.objects.all())), actor=None)
 
 
 def requeue(rng):
-    controls.requeue(job=rng.choice(list(Job.objects.all())), actor=None)
+    job_controls.requeue(job=rng.choice(list(Job.objects.all())), actor=None)
 
 
 def distrust(rng):
-    controls.reset_job(job=rng.choice(list(Job.objects.all())), actor=None, why="")
+    job_controls.reset_job(job=rng.choice(list(Job.objects.all())), actor=None, why="")
 
 
 def drop(rng):
-    controls.annul_job(job=rng.choice(list(Job.objects.all())), actor=None)
+    job_controls.annul_job(job=rng.choice(list(Job.objects.all())), actor=None)
 
 
 def count_again(rng):
-    controls.restore_job(job=rng.choice(list(Job.objects.exclude(annulled=""))), actor=None)
+    job_controls.restore_job(job=rng.choice(list(Job.objects.exclude(annulled=""))), actor=None)
 
 
 def cancel(rng):
@@ -165,7 +165,7 @@ def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed)
 def test_a_reopened_tournament_has_no_totals_until_it_finishes_again():
     tournament = make_played_tournament(3)
     before = leaderboard(course=FIRST)
-    controls.requeue(job=tournament.jobs.first(), actor=None)
+    job_controls.requeue(job=tournament.jobs.first(), actor=None)
     assert leaderboard(course=FIRST) == []
     assert sum(line.tally.jobs for line in standings(tournament)) == 4
     finish_job(tournament.jobs.first(), JobWinner.DRAW)

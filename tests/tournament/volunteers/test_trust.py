@@ -15,7 +15,8 @@ from tests.tournament.factories import make_played_tournament
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import AuditEvent, Job
-from tournament.pipeline.controls import cancel, requeue
+from tournament.pipeline.controls import cancel
+from tournament.pipeline.job_controls import requeue
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Device, Host, ProjectEvent, Result, Workunit
 from tournament.volunteers.project import project_settings

@@ -11,7 +11,7 @@ from django.db.models import Q
 from django.template.loader import render_to_string
 from django.utils import timezone
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.background.mail import UNDELIVERED, send_again
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.enrolled_people import invitation_text, unclaimed_entries
@@ -44,7 +44,7 @@ def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
         InvitationMail(enrolment_id=pk, is_reminder=state == WorkState.DONE)
         for pk, state in before.items()
     )
-    transaction.on_commit(lambda: work.wake_next(KIND))
+    transaction.on_commit(lambda: work_queue.wake_next(KIND))
     return retried + len(before)
 
 

@@ -21,7 +21,7 @@ from pacman_engine.match.replay import Replay
 from pacman_engine.match.rerun import first_difference, fuel_note
 from pacman_engine.runtime.pinned import with_own_fuel_table
 from pacman_engine.runtime.versions import METERED_BACKEND
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.failures import blame
 from tournament.core.failures.causes import SiteError
 from tournament.core.files import store
@@ -85,7 +85,7 @@ class DisputeRunner:
         except ObjectDoesNotExist:  # the tournament has just been deleted
             pass
         except Exception as error:
-            work.record_error(contest, error)
+            work_queue.record_error(contest, error)
         return True
 
     def _start(self, contest: Contest) -> None:
@@ -146,7 +146,7 @@ def _record_outcome(rerun: _Rerun) -> None:
         difference = _difference(rerun, played)
     except Exception as error:
         if cause := blame.site_cause(error):
-            work.record_error(contest, SiteError(cause))
+            work_queue.record_error(contest, SiteError(cause))
             return
         log.warning("Could not re-run the match for the %s", contest, exc_info=error)
         work.fail(contest, "A server error occurred.")

@@ -16,7 +16,7 @@ from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Sum
 from django.utils import timezone
 
 from tournament.classroom.marks.text import rounded
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.background.work import WorkState
 from tournament.core.cache import TimedCache
 from tournament.core.database.locks import lock_rows
@@ -165,7 +165,7 @@ def enqueue_scheme(pk: int) -> None:
     # Add a row even if another is waiting, because that row may start before this transaction
     # commits.
     row = Recalculation.objects.create(grading_id=pk)
-    transaction.on_commit(partial(work.wake, KIND, row.pk))
+    transaction.on_commit(partial(work_queue.wake, KIND, row.pk))
 
 
 def schemes_to_check() -> QuerySet[Grading]:

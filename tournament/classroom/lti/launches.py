@@ -21,12 +21,10 @@ from tournament.core.errors import Refusal
 
 from . import tokens
 from .errors import require_library
-from .messages import Launch, read_launch
+from .messages import CLOCK_TOLERANCE, Launch, read_launch
 from .models import Platform
-from .platforms import site_url
+from .platform_urls import site_url
 
-CLOCK_TOLERANCE = 60
-"""Seconds by which a platform's clock may differ from ours."""
 LIFETIME = timedelta(minutes=10)
 LOGIN_FIELDS = ("iss", "client_id", "login_hint", "lti_message_hint")
 EXPIRED = "This link has expired or has already been used. Open it again in your learning platform."

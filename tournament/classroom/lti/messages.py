@@ -14,6 +14,8 @@ from tournament.classroom.tables.identifiers import extract_email
 from tournament.core.digests import repr_digest
 from tournament.domain.courses.models import MAX_TEXT
 
+CLOCK_TOLERANCE = 60
+"""Seconds by which a platform's clock may differ from ours."""
 CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
 _GRADES_CLAIM = "https://purl.imsglobal.org/spec/lti-ags/claim/endpoint"
 _MEMBERS_CLAIM = "https://purl.imsglobal.org/spec/lti-nrps/claim/namesroleservice"

@@ -2,72 +2,25 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from datetime import timedelta
-from ipaddress import ip_address
-from urllib.parse import urlencode, urlsplit
+from urllib.parse import urlsplit
 
-from django.conf import settings
 from django.db import transaction
-from django.urls import reverse
 
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
 
 from . import connections, tokens
-from .models import MAX_ISSUER, Connection, Platform, Product
+from .errors import require_library
+from .models import MAX_ISSUER, Platform
+from .platform_urls import checked_origin, site_url
 
 REGISTRATION = "registration"
 LINK_LIFETIME = timedelta(days=7)
+LINK_USED = "This link has expired or has already been used. Ask the site's operator for a new one."
 ENDPOINTS = ("auth_url", "token_url", "key_set_url")
-_DEFAULT_PORTS = {"http": 80, "https": 443}
-
-
-def site_url(name: str) -> str:
-    return settings.SITE_URL + reverse(f"lti:{name}")
-
-
-def origin_of(url: str) -> str:
-    """Return the scheme, host and port of a plain HTTP URL in one spelling, or else ""."""
-    try:
-        parts = urlsplit(url)
-        host, port = (parts.hostname or "").encode("idna").decode(), parts.port
-    except ValueError:
-        return ""
-    if parts.scheme not in _DEFAULT_PORTS or not host or set(parts.netloc) & set("@\\ "):
-        return ""
-    suffix = "" if port in (None, _DEFAULT_PORTS[parts.scheme]) else f":{port}"
-    return f"{parts.scheme}://{f'[{host}]' if ':' in host else host}{suffix}"
-
-
-def checked_origin(url: str) -> str:
-    """Return the origin of a platform's URL. A site with HTTPS sends nothing unencrypted."""
-    origin = origin_of(url)
-    if not origin or (origin.startswith("http:") and settings.HTTPS and not _is_loopback(origin)):
-        raise Refusal(f"{url[:200]!r} is not a URL that begins with https://.")
-    return origin
-
-
-def activity_page(connection: Connection) -> str:
-    """Return the page that starts a launch, which LTI lets no tool do. Only Moodle has one."""
-    root, is_moodle, _ = connection.platform.auth_url.partition("/mod/lti/")
-    is_known = is_moodle and connection.link_id.isdecimal()
-    return f"{root}/mod/lti/view.php?l={connection.link_id}" if is_known else ""
-
-
-def course_page(connection: Connection) -> str:
-    platform = connection.platform
-    if platform.product == Product.MOODLE:
-        root = platform.auth_url.partition("/mod/lti/")[0]
-        return f"{root}/course/view.php?{urlencode({'id': connection.context_id})}"
-    # Canvas has its login on a shared host, and its services on the institution's.
-    url = connection.members_url or connection.columns_url
-    if origin_of(url) not in platform.origins:
-        return origin_of(platform.auth_url)
-    course = re.match(r"/api/lti(/courses/[0-9]+)/", urlsplit(url).path)
-    return origin_of(url) + (course[1] if course else "")
 
 
 def create_link(urls: Iterable[str]) -> str:
@@ -75,6 +28,28 @@ def create_link(urls: Iterable[str]) -> str:
     origins = [checked_origin(url if "://" in url else f"https://{url}") for url in urls]
     # The token is in the query string, because the site's logs leave that out.
     return f"{site_url('register')}?link={tokens.issue(REGISTRATION, origins, LINK_LIFETIME)}"
+
+
+def register(link: str, configuration_url: str, registration_token: str | None) -> Platform:
+    """Register this site in a platform. The link stays valid if that fails."""
+    require_library()
+    from .remote import dynamic_registration
+
+    if not (row := tokens.find(REGISTRATION, link)):
+        raise Refusal(LINK_USED)
+    if not configuration_url:
+        raise Refusal(
+            "This link is not meant to be opened in a browser. An administrator of the learning"
+            " platform must paste it there, as the URL for the dynamic registration of an LTI tool."
+        )
+    if not tokens.use(REGISTRATION, link):
+        raise Refusal(LINK_USED)
+    try:
+        found = dynamic_registration.register(row.data, configuration_url, registration_token)
+    except Refusal:
+        tokens.remember(REGISTRATION, link, row.expires_at, row.data)
+        raise
+    return save(**found)
 
 
 @transaction.atomic
@@ -117,11 +92,3 @@ def remove(platform: Platform) -> None:
     lock_rows(Platform.objects.filter(pk=platform.pk))
     connections.mark_removed(platform.connections.all())
     Platform.objects.filter(pk=platform.pk).update(is_removed=True)
-
-
-def _is_loopback(origin: str) -> bool:
-    host = urlsplit(origin).hostname or ""
-    try:
-        return ip_address(host).is_loopback
-    except ValueError:
-        return host == "localhost"

@@ -16,7 +16,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from tournament.classroom.marks.text import plain, rounded
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
@@ -26,7 +26,7 @@ from .comparison import Comparison, Row
 from .errors import PlatformError, PlatformUnavailable
 from .grade_plan import Selection
 from .models import Connection, Product, SentGrade, Transfer
-from .status import notify_if_incomplete
+from .notifications import notify_if_incomplete
 from .transfers import KIND, State
 
 if TYPE_CHECKING:
@@ -96,7 +96,7 @@ def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -
     if min(failures) and not fields["retry_at"]:
         fields["retry_at"] = timezone.now() + MIN_DELAY * 2 ** min(min(failures) - 1, 4)
     work.postpone(transfer, **fields)
-    transaction.on_commit(lambda: work.wake(KIND, transfer.pk))
+    transaction.on_commit(lambda: work_queue.wake(KIND, transfer.pk))
 
 
 def _withdraw_overwritten(

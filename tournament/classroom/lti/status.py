@@ -24,12 +24,9 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.released import Values
 from tournament.classroom.marks.text import plain, rounded
 from tournament.core.errors import Refusal
-from tournament.core.plurals import counted, listed
-from tournament.domain.courses.models import TEACHING, Course, GradesSent
-from tournament.domain.tournaments.selectors import TodoItem
-from tournament.results.notices.services import Notification, notify_users
+from tournament.core.plurals import counted
+from tournament.domain.courses.models import Course, GradesSent
 
-from . import connections
 from .comparison import NO_GRADE
 from .models import Connection, SentGrade, Transfer
 from .sections import Placement
@@ -228,53 +225,3 @@ class _Ledger:
             return None
         reason, state = row.reason or "Not confirmed.", row.state
         return Gap(person, value, reason, False, state == State.WAITING, state == State.DECLINED)
-
-
-def notify_if_incomplete(ending: Transfer) -> None:
-    """Tell the instructors once the last section is done, as they may have left its page."""
-    course, key = ending.connection.course, ending.grading_id
-    outcome = progress(course, [key]).get(key)
-    if not outcome or ending.is_superseded:
-        return
-    if outcome.gaps and all(one.is_over or one == ending for one in outcome.transfers):
-        title, path = ending.column_label[:60], outcome.url.removeprefix("/")
-        notice = Notification(f"transfer-{ending.pk}", title, f"{outcome}.", path, "View reasons")
-        users = course.enrolments.filter(role__in=TEACHING).values_list("user", flat=True)
-        notify_users(course.pk, dict.fromkeys(users, notice))
-
-
-def todo_items(
-    course: Course,
-    columns: list[Grading],
-    sent: dict[int | None, Progress] | None = None,
-    *,
-    is_final: bool = False,
-) -> list[TodoItem]:
-    """Return what the platform lacks of the released `columns`, even if they were never sent.
-
-    Pass the course's `progress` as `sent` if you have it. Only the final check before archiving has
-    the grades that need no action, such as an excusal.
-    """
-    columns = [one for one in columns if one.published_at]
-    if not (columns and (sections := connections.of_course(course))):
-        return []
-    sent, link = progress(course) if sent is None else sent, f"Send to {sections[0].platform}"
-    items = [
-        TodoItem(
-            f"“{one.name}” needs to be sent again: {one}."
-            if one.outdated
-            else f"{one.name}: {one}.",
-            one.url,
-            link=link,
-        )
-        for one in sent.values()
-        if one.needs_action or (is_final and one.gaps)
-    ]
-    is_covered = course.grades_sent == GradesSent.TOTAL and None in sent
-    if not is_covered and any(one.grade_scopes for one in sections):
-        unsent = [one for one in columns if one.pk not in sent]
-        if names := listed([f"“{one}”" for one in unsent]):
-            text = f"The {names} grades have not been sent to {sections[0].platform}."
-            key = [] if is_sent_in_total(course, unsent[0], sent) else [unsent[0].pk]
-            items.append(TodoItem(text, reverse("grades:send", args=key), link=link))
-    return items

@@ -8,7 +8,7 @@ from functools import partial
 from django.db import transaction
 
 from tournament.classroom.grades.models import Grading
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.background.work import WorkState
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
@@ -101,7 +101,7 @@ def _queue(selection: Selection, part: SectionPlan, grades: list[SentGrade]) -> 
     for grade in grades:
         grade.transfer = transfer
     SentGrade.objects.bulk_create(grades, batch_size=200)
-    transaction.on_commit(partial(work.wake, KIND, transfer.pk))
+    transaction.on_commit(partial(work_queue.wake, KIND, transfer.pk))
 
 
 def _grades(part: SectionPlan, ticked: Collection[str]) -> list[SentGrade]:

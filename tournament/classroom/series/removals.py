@@ -16,7 +16,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import Entry
 from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 
 
 def remove(*, entry: Entry, state: EntryState, reason: str, actor: User | None) -> None:
@@ -25,7 +25,7 @@ def remove(*, entry: Entry, state: EntryState, reason: str, actor: User | None) 
     def remove_from(one: Entry) -> None:
         with controls.locked_tournament(one.tournament):
             with suppress(IllegalTransition):  # the run is cancelled, or the team is already out
-                controls.remove_entry(entry=one, state=state, reason=reason, actor=actor)
+                entry_controls.remove_entry(entry=one, state=state, reason=reason, actor=actor)
             Entry.objects.filter(pk=one.pk).update(is_out_of_series=True)
 
     pending = list(_entries(entry))
@@ -41,7 +41,7 @@ def reinstate(*, entry: Entry, actor: User | None) -> None:
     def reinstate_in(one: Entry) -> None:
         with controls.locked_tournament(one.tournament):
             with suppress(IllegalTransition):  # the run is cancelled
-                controls.reinstate(entry=one, actor=actor)
+                entry_controls.reinstate(entry=one, actor=actor)
             Entry.objects.filter(pk=one.pk).update(is_out_of_series=False)
 
     for one in _entries(entry).filter(is_out_of_series=True):

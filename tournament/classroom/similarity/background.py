@@ -10,7 +10,7 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils import timezone
 
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.background.work import WorkState
 from tournament.core.cache import cached
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -41,7 +41,7 @@ def current_check(
     check, is_new = SimilarityCheck.objects.get_or_create(tournament=tournament, inputs=inputs)
     is_old = check.finished_at is not None and check.finished_at < timezone.now() - RETRY_AFTER
     if is_new or (is_old and work.retry(check)):
-        transaction.on_commit(partial(work.wake, KIND, check.pk))
+        transaction.on_commit(partial(work_queue.wake, KIND, check.pk))
     return check
 
 

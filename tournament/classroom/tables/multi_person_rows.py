@@ -12,7 +12,8 @@ from tournament.core.plurals import counted
 from .heading_phrases import parse_heading
 from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning
 from .import_questions import Questions, examples
-from .table_reader import EMAIL_ADDRESS, Table, parse_recipients
+from .recipient_lists import EMAIL_ADDRESS, parse_recipients
+from .table_reader import MAX_LINES, Table
 from .team_cells import has_team_word
 
 Columns = dict[Meaning, int]
@@ -101,7 +102,7 @@ def _extra_addresses(table: Table, meanings: Sequence[Meaning], at: int) -> list
 def _address_default(table: Table, meanings: Sequence[Meaning], at: int) -> str:
     heading = parse_heading(table.header[at])
     cells = [row[at] for _, row in table.rows if row[at]]
-    is_prose = 2 * sum(bool(parse_recipients(cell)) for cell in cells) < len(cells)
+    is_prose = 2 * sum(bool(parse_recipients(cell, MAX_LINES)) for cell in cells) < len(cells)
     if heading.is_third_party or heading.is_secondary or is_prose:
         return "ignore"
     return "teammate" if Meaning.TEAM in meanings and not NAMES.intersection(meanings) else ""
@@ -319,7 +320,7 @@ def _split(person: Person) -> list[Person]:
             continue  # the values cannot be matched to the people
         for one, part in zip(people, parts, strict=False):
             one[meaning] = part
-    listed = parse_recipients(person.get(Meaning.EMAIL, ""))
+    listed = parse_recipients(person.get(Meaning.EMAIL, ""), MAX_LINES)
     if len(listed) == count:
         for one, (_, (name, _address)) in zip(people, listed, strict=True):
             if name and not NAMES.intersection(one):

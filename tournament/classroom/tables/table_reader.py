@@ -17,13 +17,13 @@ import unicodedata
 from collections import Counter
 from contextlib import suppress
 from dataclasses import dataclass, field
-from email.utils import parseaddr
 from itertools import islice
 from typing import NamedTuple
 
 from . import xlsx_reader
 from .heading_phrases import TEAM_WORDS, parse_heading
 from .headings import PERSONAL, PRIVATE, Meaning, meaning_of, normalise, normalised_words
+from .recipient_lists import EMAIL_ADDRESS, parse_recipients, team_lines
 
 MAX_LINES, MAX_BYTES, MAX_UNRECOGNISED_COLUMNS = 5_000, 4_000_000, 30
 MAX_ADDRESSES, MAX_WIDTH = 20_000, 1_000
@@ -60,14 +60,10 @@ _INVISIBLE_CHARACTERS = re.compile(
     "[\x00-\x08\x0e-\x1f\x7f-\x9f\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]"
 )
 _GARBLED_LETTERS = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters decoded as cp1252
-EMAIL_ADDRESS = re.compile(r"(?<![\w.+'%-])[\w.+'%-]++@[\w-]++(?:\.[\w-]++)++")
 EMPTY_MARKS = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 SPREADSHEET_ERROR = re.compile(
     r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|CALC|ERROR|BEZUG|WERT|ZAHL)!|#NAME\?|#N/A|#NV|Err:\d{3}"
     f"|{xlsx_reader.NOT_CALCULATED}"
-)
-_RECIPIENT = re.compile(
-    r'[\s,;]*+(?:("[^"]*+"\s*+|[^<>@;\n]*+)<([^<>]++)>|([^\s<>,;"@]++@[^\s<>,;"]++))[\s,;]*+'
 )
 
 csv.field_size_limit(max(csv.field_size_limit(), MAX_BYTES))  # a cell may hold a whole essay
@@ -153,9 +149,9 @@ def _parse_text(text: str) -> Rows:
         ("%pdf", "<?xml", "<!doc", "<html", "<table")
     ):
         raise Unreadable(_NO_TABLE)
-    if teams := _team_lines(text):
+    if teams := team_lines(text, MAX_LINES):
         return [(0, ["Team", "Email"]), *teams]
-    if listed := parse_recipients(text):
+    if listed := parse_recipients(text, MAX_LINES):
         return [(0, ["Name", "Email"]), *listed]
     text, separator = _detect_separator(text)
     rows = _rows(text, separator, 2 * MAX_LINES)
@@ -261,36 +257,6 @@ def read_workbook(data: bytes, *, as_shown: bool = False) -> Workbook:
         if rows
     } or {"": []}
     return Workbook(sheets, found["unread"], found["hidden"], found["is_as_shown"])
-
-
-def parse_recipients(text: str) -> Rows:
-    """Parse text that is a list of recipients, as in the "To" field of an email.
-
-    Returns a [name, email address] row for each recipient, or no rows if the text has any other
-    form.
-    """
-    text = re.sub(r"(?im)^(to|cc|bcc|an):", "", text)
-    rows: Rows = []
-    at = 0
-    while len(rows) <= MAX_LINES and (found := _RECIPIENT.match(text, at)):
-        name = (found[1] or "").strip()
-        name = parseaddr(f"{name} <a@b>")[0] if name.startswith('"') else name
-        rows.append((len(rows) + 1, ["" if "@" in name else name, found[2] or found[3]]))
-        at = found.end()
-    return rows if at == len(text) or len(rows) > MAX_LINES else []
-
-
-def _team_lines(text: str) -> Rows:
-    """Return [team, addresses] rows if every line looks like "Owls: a@x.edu, b@x.edu", else []."""
-    rows: Rows = []
-    for number, line in enumerate(text.splitlines(), 1):
-        team, _, members = line.partition(": ")
-        if line.strip() and (
-            re.search(r"(?i)[@,;\t]|^(to|b?cc|an)$", team) or not parse_recipients(members)
-        ):
-            return []
-        rows += [(number, [team, members])] if members else []
-    return rows if any(members.count("@") > 1 for _, (_, members) in rows) else []
 
 
 def _detect_separator(text: str) -> tuple[str, str]:

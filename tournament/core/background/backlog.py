@@ -7,7 +7,7 @@ from typing import Any
 
 from django.db.models import Count, Max, Q, QuerySet, Value
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.background.mail import Mail
 from tournament.core.background.work import WorkState
 from tournament.core.database.prepared import fetch_prepared
@@ -34,21 +34,23 @@ class Backlog:
         Failed emails are left out of the general failure reports. They are reported separately,
         with the mail server's replies.
         """
-        return any(kind.name == self.kind and issubclass(kind.model, Mail) for kind in work.kinds())
+        return any(
+            kind.name == self.kind and issubclass(kind.model, Mail) for kind in work_queue.kinds()
+        )
 
 
 def unfinished() -> list[Backlog]:
     """Return the kinds of work that have queued, running or failed tasks."""
-    rows = fetch_prepared(_all_counts, *work.kinds())
+    rows = fetch_prepared(_all_counts, *work_queue.kinds())
     return [Backlog(*row[:-1]) for row in sorted(rows) if row[-1]]
 
 
-def _all_counts(*kinds: work.Kind) -> QuerySet[Any, Any]:
+def _all_counts(*kinds: work_queue.Kind) -> QuerySet[Any, Any]:
     first, *others = map(_counts, kinds)
     return first.union(*others)
 
 
-def _counts(kind: work.Kind) -> QuerySet[Any, Any]:
+def _counts(kind: work_queue.Kind) -> QuerySet[Any, Any]:
     waiting = Q(state=WorkState.QUEUED)
     states = (WorkState.QUEUED, WorkState.RUNNING, WorkState.FAILED)
     undone = kind.model._default_manager.filter(state__in=states)

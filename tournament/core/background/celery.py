@@ -29,7 +29,7 @@ def _acknowledge_locally(source: Any, **kwargs: Any) -> None:
 
     Without the emulation, lost messages are not redelivered. Nor does a worker try to give back the
     messages that it holds, which an outage would turn into an error report. That is safe, because
-    `work.sweep` periodically sends new messages for queued tasks.
+    `work_queue.sweep` periodically sends new messages for queued tasks.
     """
     if source.broker_url.startswith(("redis", "sentinel")):
         source.broker_transport_options["ack_emulation"] = False

@@ -24,7 +24,7 @@ from django.core.mail import EmailMessage
 from django.db import models
 from django.utils import timezone
 
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.background.smtp import Outcome, Status, Transfer, mail_domain
 from tournament.core.background.work import WorkState
 
@@ -121,17 +121,17 @@ def register(
             work.postpone(mail)
         else:
             _deliver(mail, message, in_request=in_request)
-        work.wake_next(kind)
+        work_queue.wake_next(kind)
 
     def due(waiting: models.QuerySet[Any]) -> models.QuerySet[Any]:
         return waiting.filter(only or models.Q()).exclude(retry_at__gt=timezone.now())
 
-    work.register(kind, model, run, label=label, due=due)
+    work_queue.register(kind, model, run, label=label, due=due)
 
 
 def send_now(kind: str, mail: Mail) -> None:
     """Make the first delivery attempt in this web request. Do not call it in a transaction."""
-    work.run(kind, mail.pk, in_request=True)
+    work_queue.run(kind, mail.pk, in_request=True)
 
 
 def send_again(mail: Mail) -> bool:
@@ -180,7 +180,7 @@ def _deliver(mail: Mail, message: EmailMessage | None, *, in_request: bool) -> N
         if outcome := transfer.send(message) or transfer.wait(wait):
             _record(mail, outcome)
         else:
-            work.continue_in_thread(mail, partial(_await_reply, transfer, waited=wait))
+            work_queue.continue_in_thread(mail, partial(_await_reply, transfer, waited=wait))
             cleanup.pop_all()
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tournament.core.background import wakeups, work
+from tournament.core.background import wakeups, work_queue
 from tournament.core.background.celery import app
 from tournament.core.failures import outages
 
@@ -14,4 +14,4 @@ def run_work(kind: str, pk: int) -> None:
     `kind` is the name of a registered kind of work, and `pk` is the primary key of the task's row.
     """
     with outages.attempt("claiming background tasks"):  # A later sweep sends the task again.
-        work.run(kind, pk)
+        work_queue.run(kind, pk)

@@ -1,6 +1,6 @@
 """Sending of wake-up messages: Celery messages that notify a background worker of a queued task.
 
-Callers never wait for a remote broker. If a message is lost, `work.sweep`, which runs periodically,
+Callers never wait for a remote broker. If a message is lost, the next `work_queue.sweep`
 sends it again.
 """
 

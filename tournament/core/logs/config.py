@@ -68,7 +68,7 @@ def logging_config(*, level: str, log_format: str, email: bool, sentry: bool) ->
             # Django relies on the server to drop the body of a HEAD response, and gunicorn warns
             # when it does.
             "gunicorn.http.wsgi": {"level": "ERROR"},
-            # Celery's log lines about tasks add nothing to those of core/background/work.py.
+            # Celery's log lines about tasks add nothing to those of `work_queue`.
             "celery.worker.strategy": {"level": "WARNING"},
             "celery.app.trace": {"level": "WARNING"},
         },

@@ -27,7 +27,7 @@ from tournament.domain.tournaments.entrants import removals_from_series
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Job, ReplacedSubmission, Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.job_specs import layouts_of, spec_of
 from tournament.pipeline.planning.pairing import Pairer
@@ -83,12 +83,12 @@ def enter(
     if entry.one_sided:
         _set_aside(entry, before)
     elif tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
-        controls.unpair(entry)  # its opponents were chosen for the old submission's strength
+        entry_controls.unpair(entry)  # its opponents were chosen for the old submission's strength
     else:
         # The pairer replaces the jobs that earlier one-sided entries have added or kept.
         regular = Q(extra=0, first_replaced=None, second_replaced=None)
-        controls.delete_jobs(controls.jobs_of(entry).exclude(regular))
-        controls.requeue_all(
+        job_controls.delete_jobs(entry_controls.jobs_of(entry).exclude(regular))
+        entry_controls.requeue_all(
             entry,
             lambda job: spec_of(
                 tournament,
@@ -185,7 +185,7 @@ def _submission_of(entry: Entry) -> dict[str, Any]:
 def _set_aside(entry: Entry, submission: dict[str, Any]) -> None:
     """Mark the entry's pairings as those of a replaced submission."""
     # The new row locks its submission, so the jobs and the team must be locked first.
-    lock_rows(controls.jobs_of(entry))
+    lock_rows(entry_controls.jobs_of(entry))
     lock_rows(Team.objects.filter(pk=entry.team_id))
     replaced = entry.replaced.create(**submission)
     entry.jobs_as_first.filter(first_replaced=None).update(first_replaced=replaced)

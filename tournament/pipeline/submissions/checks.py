@@ -23,7 +23,7 @@ from pacman_engine.teams.diagnosis.native_only import imports, may_use
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from tournament import __version__
 from tournament.core import lab_workers, native_packages
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
 from tournament.core.failures import blame
@@ -74,7 +74,7 @@ log = logging.getLogger(__name__)
 
 
 def queue(check: Check) -> None:
-    transaction.on_commit(lambda: work.wake(KIND, check.pk))
+    transaction.on_commit(lambda: work_queue.wake(KIND, check.pk))
 
 
 def run_check(check: Check, *, gif: bool = True) -> None:
@@ -95,7 +95,7 @@ def run_check(check: Check, *, gif: bool = True) -> None:
     if game_of(agent.team.course_id).document() != notes[GAME]:
         # The change of game has not queued a re-check, because there was no verdict yet.
         work.postpone(check, report={"main": inputs.archive.main, "warnings": notes["warnings"]})
-        work.wake(KIND, check.pk)
+        work_queue.wake(KIND, check.pk)
         return
     gif_sha256 = store_gif(result.get("replay"), check) if gif else ""
     with transaction.atomic():

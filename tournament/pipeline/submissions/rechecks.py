@@ -21,7 +21,7 @@ from django.utils import timezone
 
 from pacman_engine.check.report import Report
 from pacman_engine.teams.faults import FaultKind
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.background.work import WorkState
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import PLAYS, Agent, Check, Team
@@ -54,7 +54,7 @@ def queue(course: AnyCourse) -> int:
     keys = sorted({*rejected, *ready_agents(course).values_list("pk", flat=True)})
     rows = [Recheck(agent_id=key, was_rejected=key in rejected) for key in keys]
     Recheck.objects.bulk_create(rows, batch_size=200)
-    transaction.on_commit(lambda: work.wake_next(KIND), robust=True)
+    transaction.on_commit(lambda: work_queue.wake_next(KIND), robust=True)
     return len(rows)
 
 
@@ -81,7 +81,7 @@ def run_recheck(recheck: Recheck) -> None:
         work.postpone(recheck)
         return
     _store(recheck, inputs, result)
-    work.wake_next(KIND)
+    work_queue.wake_next(KIND)
 
 
 def _running() -> list[Recheck]:

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from django.conf import settings
 
 from tournament.core import memory
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.domain.agents.models import Check
 from tournament.pipeline.submissions.trials import has_tournament_jobs
 
@@ -68,7 +68,7 @@ class Capacity:
         free = max(memory.live_matches(), self._workers + 1) - jobs
         if free - settings.WORKER_PROCESSES >= self._workers + MAX_PAUSED:
             return free
-        large = (kind.model for kind in work.worker_kinds() if kind.is_long_running)
+        large = (kind.model for kind in work_queue.worker_kinds() if kind.is_long_running)
         running = (model._default_manager.filter(state=work.WorkState.RUNNING) for model in large)
         return max(0, free - min(settings.WORKER_PROCESSES, sum(rows.count() for rows in running)))
 

@@ -15,7 +15,7 @@ from pacman_engine.runtime.versions import METERED_BACKEND
 from pacman_engine.trials.plan import Document, most_matches_left, waiting_matches, with_result
 from pymw_bridge.errors import WorkerDied
 from pymw_bridge.task import Task
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.failures import blame, outages
 from tournament.core.failures.causes import SiteError, cause_of
 from tournament.core.files import store
@@ -124,7 +124,7 @@ class OpenTrial:
         elif cause:
             work.back_off(self.row, cause.sentence)
         else:
-            work.record_error(self.row, error)
+            work_queue.record_error(self.row, error)
 
     def _claim(self) -> bool:
         if not self.is_claimed and (row := work.claim(Trial, self.row.pk)):

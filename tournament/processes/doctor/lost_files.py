@@ -18,7 +18,7 @@ from tournament.domain.files.references import missing_files
 from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline.blockers import is_reproducible
-from tournament.pipeline.controls import requeue
+from tournament.pipeline.job_controls import requeue
 from tournament.results.replays.gif_rendering import regenerate_gif
 from tournament.results.replays.models import Gif
 

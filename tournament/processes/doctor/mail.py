@@ -10,7 +10,7 @@ from django.conf import settings
 from django.core.checks import CheckMessage, Warning
 from django.db import DatabaseError
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.background.mail import UNDELIVERED, Mail
 from tournament.core.background.smtp import describe, mail_connection
 from tournament.core.listen_address import is_loopback
@@ -27,13 +27,13 @@ def findings() -> list[CheckMessage]:
     if not settings.EMAIL_HOST:
         return []
     try:
-        undelivered = [finding for kind in work.kinds() for finding in _undelivered(kind)]
+        undelivered = [finding for kind in work_queue.kinds() for finding in _undelivered(kind)]
     except DatabaseError:  # other checks report a missing database or pending migrations
         undelivered = []
     return [*_check_connection(), *undelivered]
 
 
-def _undelivered(kind: work.Kind) -> list[CheckMessage]:
+def _undelivered(kind: work_queue.Kind) -> list[CheckMessage]:
     if not issubclass(kind.model, Mail):
         return []
     mails = kind.model._default_manager.filter(UNDELIVERED)

@@ -11,7 +11,7 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
 
@@ -78,7 +78,7 @@ def notify_users(
     if wanted:
         mails = [NoticeMail(notice=one) for one in existing if wanted.get(one.user_id) == one.key]
         NoticeMail.objects.bulk_create(mails, batch_size=BATCH_SIZE, ignore_conflicts=True)
-        transaction.on_commit(lambda: work.wake_next(mail.KIND))
+        transaction.on_commit(lambda: work_queue.wake_next(mail.KIND))
 
 
 def _reports_a_change(stored: str, new: str) -> bool:

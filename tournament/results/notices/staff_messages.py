@@ -10,7 +10,7 @@ from django.core.mail import EmailMessage
 from django.db import transaction
 from django.template.loader import render_to_string
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
@@ -73,7 +73,7 @@ def send(
         (StaffMessageMail(message=message, enrolment=person) for person in recipients),
         batch_size=BATCH_SIZE,
     )
-    transaction.on_commit(lambda: work.wake_next(KIND))
+    transaction.on_commit(lambda: work_queue.wake_next(KIND))
     return len(recipients)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.db import transaction
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.visibility import SETTLED
@@ -51,4 +51,4 @@ def _enqueue(**fields: object) -> None:
     # Add a row even if another is waiting, because that row may start before this transaction
     # commits.
     row = Refresh.objects.create(**fields)
-    transaction.on_commit(lambda: work.wake(KIND, row.pk))
+    transaction.on_commit(lambda: work_queue.wake(KIND, row.pk))

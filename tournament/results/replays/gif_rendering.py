@@ -10,7 +10,7 @@ from django.db.models import F, QuerySet
 
 from pacman_engine.match.replay import Replay, parse_replay
 from tournament.core import lab_workers
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.files import store
 from tournament.domain.files.references import release
 from tournament.domain.tournaments.models import Match, Tournament
@@ -45,7 +45,7 @@ def due(waiting: QuerySet[Gif]) -> QuerySet[Gif]:
 def render_now(*, gif: Gif) -> None:
     """Wake a background worker to render a GIF if it is still queued. Safe to call repeatedly."""
     if gif.state == work.WorkState.QUEUED:
-        transaction.on_commit(lambda: work.wake(KIND, gif.pk))
+        transaction.on_commit(lambda: work_queue.wake(KIND, gif.pk))
 
 
 def render_all(*, tournament: Tournament) -> None:

@@ -17,7 +17,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline.controls import reset_job
+from tournament.pipeline.job_controls import reset_job
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Host

@@ -15,7 +15,7 @@ from django.urls import reverse
 from tournament.classroom import due_releases, undelivered_mail
 from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.due_releases import Due
-from tournament.classroom.lti import status as sent_grades
+from tournament.classroom.lti import notifications as sent_grades
 from tournament.classroom.release import Source, schemes_of
 from tournament.core.background.backlog import Backlog
 from tournament.core.plurals import counted

@@ -60,6 +60,11 @@ def extra_time(posted: QueryDict, every_deadline: str) -> QueryDict:
     return data
 
 
+def new_series(posted: QueryDict, repeat: str) -> None:
+    """Add `repeat` to a post from the separate page for a new series, which had no such field."""
+    posted.setdefault("repeat", repeat)
+
+
 def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[str, Any]:
     """Return the `values` to save. A form without the weekly release does not remove it."""
     withholds = posted.get("results") in ("frozen", "hidden")
@@ -72,6 +77,16 @@ def grading_settings(posted: Mapping[str, Any], stored: Mapping[str, Any]) -> di
     """Return the stored settings that a post keeps because its form had no `seen` field."""
     newer = () if "seen" in posted else ("source", "is_shown_to_students")
     return {name: stored[name] for name in newer if name not in posted}
+
+
+def has_late_penalty(form: forms.Form) -> bool:
+    """Return True if a form for marks got a late penalty, so that it must show any error in it."""
+    return any(form.add_prefix(name) in form.data for name in ("late_penalty", "late_penalty_cap"))
+
+
+def allows_no_layout(cleaned: Mapping[str, Any]) -> bool:
+    """Return True for a game's form without `shown`, on which no ticked layout meant all."""
+    return not cleaned.get("shown")
 
 
 def regrading(posted: Any, first_run: str) -> Any:

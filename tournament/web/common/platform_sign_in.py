@@ -9,7 +9,7 @@ from django.http import HttpRequest
 
 from tournament.classroom.lti import connections
 from tournament.classroom.lti.models import Platform
-from tournament.classroom.lti.platforms import activity_page, course_page
+from tournament.classroom.lti.platform_urls import activity_page, course_page
 from tournament.domain.courses.models import Course
 from tournament.domain.permissions import course_access
 

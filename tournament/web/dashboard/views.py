@@ -12,7 +12,7 @@ from django.utils.http import urlencode
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.classroom.courses.checklist import checklist, is_being_set_up
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.background.backlog import unfinished
 from tournament.core.plurals import counted
 from tournament.domain.agents.selectors import failed_checks, teams_matching
@@ -130,8 +130,8 @@ def _attention_context(request: HttpRequest) -> dict[str, Any]:
 def retry_failed_work(request: HttpRequest) -> HttpResponse:
     """Requeue all failed background tasks of the kind named in the POST data."""
     kind = request.POST.get("kind", "")
-    if kind not in {known.name for known in work.kinds()}:
+    if kind not in {known.name for known in work_queue.kinds()}:
         raise Http404("Unknown kind of background task.")
-    count = work.retry_all(kind)
+    count = work_queue.retry_all(kind)
     messages.success(request, f"{counted(count, 'background task')} requeued.")
     return redirect("agents:instructor")

@@ -29,7 +29,7 @@ from tournament.domain.games.selectors import game_layout_names
 from tournament.domain.tournaments.settings_table import GAME, SETTINGS
 from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
 from tournament.pipeline.planning.setting_validation import validate_game
-from tournament.web.common import number_fields
+from tournament.web.common import earlier_posts, number_fields
 from tournament.web.tournaments.setting_fields import form_field
 
 _FROM_PRESET = "As in the rules"
@@ -83,7 +83,7 @@ class GameForm(forms.Form):
 
     # The `version_of` the game that the page showed.
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
-    # The number of layouts that the page showed. In earlier releases, none ticked meant all.
+    # The number of layouts that the page showed.
     shown = forms.IntegerField(required=False, widget=forms.HiddenInput)
     library = forms.FileField(required=False, max_length=1000)
     remove_library = forms.BooleanField(label="Remove the library", required=False)
@@ -134,7 +134,8 @@ class GameForm(forms.Form):
         data = self.cleaned_data
         if data.get("library") and data.get("remove_library"):
             self.add_error("remove_library", "Either upload a library or remove it, not both.")
-        if data.get("shown") and data.get("mazes") == [] and "layouts" in data:
+        needs_layout = data.get("mazes") == [] and not earlier_posts.allows_no_layout(data)
+        if needs_layout and "layouts" in data:
             if not data["layouts"]:
                 self.add_error("layouts", "Tick at least one layout, or enter a random maze.")
             elif len(data["layouts"]) == data["shown"] and self._may_follow(data["layouts"]):

@@ -15,7 +15,8 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook import listing, weights
 from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.table import load_rows
-from tournament.classroom.lti.status import Progress, is_sent_in_total, todo_items
+from tournament.classroom.lti.notifications import todo_items
+from tournament.classroom.lti.status import Progress, is_sent_in_total
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import GradesSent
 from tournament.domain.permissions import Resource

@@ -17,6 +17,7 @@ from tournament.classroom.marks.scheme import MAX_BEST_RUNS
 from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.formats import System
+from tournament.web.common import earlier_posts
 from tournament.web.common.number_fields import IntegerField
 
 from .late_rate_form import RATE_FIELDS, LateRateFields, is_edited_with_window
@@ -53,8 +54,7 @@ class MarksForm(PartsForm, LateRateFields):
 
     `run_days` has the dates of a repeating tournament, and may be assigned until validation. None
     means that the tournament runs once. `find_places` returns the ranks that a new tournament will
-    have. A text field that a post lacks keeps the value in
-    `grading`, because the forms of earlier releases had fewer fields.
+    have. A number or date that a post lacks keeps its value in `grading`.
     """
 
     best_runs = IntegerField(
@@ -123,9 +123,8 @@ class MarksForm(PartsForm, LateRateFields):
 
     @property
     def has_rate_fields(self) -> bool:
-        """A page of an earlier release may have posted them, with an error to correct."""
         is_here = self.offers_penalty and not is_edited_with_window(self.grading)
-        return is_here or any(map(self.was_posted, RATE_FIELDS))
+        return is_here or earlier_posts.has_late_penalty(self)
 
     @property
     def doubts(self) -> list[str]:

@@ -10,7 +10,7 @@ from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_GET, require_http_methods, require_safe
 
 from tournament.classroom.lti import keys as tool_keys
-from tournament.classroom.lti import launches
+from tournament.classroom.lti import launches, platforms
 from tournament.classroom.lti.errors import require_library
 from tournament.classroom.lti.models import Platform
 from tournament.core.errors import Refusal
@@ -87,10 +87,7 @@ def register(request: HttpRequest) -> HttpResponse:
     given = request.GET
     if "link" not in given:
         raise Http404("This page does not exist.")
-    require_library()
-    from tournament.classroom.lti.remote import dynamic_registration
-
-    platform = dynamic_registration.register(
+    platform = platforms.register(
         given["link"], given.get("openid_configuration", ""), given.get("registration_token")
     )
     text = f"Activate the tool in {platform}. Instructors can then add it to their courses."

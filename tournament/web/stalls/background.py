@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from tournament.classroom.queues import BackgroundQueue, background_queues, last_worker_activity
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.background.backlog import Backlog, unfinished
 from tournament.core.plurals import counted
 from tournament.core.times import age, latest
@@ -33,9 +33,9 @@ def record_sweep() -> None:
     """
     now = timezone.now()
     due = {queue.name for queue in background_queues(unfinished()) if queue.waiting}
-    empty = [kind.name for kind in work.kinds() if kind.name not in due]
+    empty = [kind.name for kind in work_queue.kinds() if kind.name not in due]
     known = set(QueueSweep.objects.values_list("kind", flat=True))
-    new = [QueueSweep(kind=kind.name) for kind in work.kinds() if kind.name not in known]
+    new = [QueueSweep(kind=kind.name) for kind in work_queue.kinds() if kind.name not in known]
     QueueSweep.objects.bulk_create(new, ignore_conflicts=True)
     QueueSweep.objects.update(swept_at=now)
     QueueSweep.objects.filter(kind__in=empty).update(empty_at=now)

@@ -1,4 +1,4 @@
-"""Pages for importing a download, uploading on behalf of a team, and the course's activity log.
+"""Pages for importing a download, and for uploading on behalf of a team.
 
 Start with `views.py`. The logic is in `tournament/classroom/submission_import/`.
 """

@@ -47,13 +47,13 @@ class Term:
         """Check the baselines, and give each team a submission. Without a roster, two form."""
         from tournament.classroom import accounts
         from tournament.classroom.teams.membership import create_team
-        from tournament.core.background import work
+        from tournament.core.background import work_queue
         from tournament.domain.agents.models import Check, Team
         from tournament.domain.courses.models import FIRST
         from tournament.pipeline.submissions import checks
 
         for pk in Check.objects.filter(state="queued").values_list("pk", flat=True):
-            work.run(checks.KIND, pk)
+            work_queue.run(checks.KIND, pk)
         teams = Team.objects.filter(is_baseline=False)
         for name in () if teams.exists() else ("Owls", "Hares"):
             user = accounts.sign_up(username=name, email=f"{name}@home.example", password=PASSWORD)
@@ -185,12 +185,12 @@ class Term:
 
     def calculate_grades(self) -> None:
         from tournament.classroom.grades import calculated
-        from tournament.core.background import work
+        from tournament.core.background import work_queue
 
         for grading in calculated.schemes_to_check():
             calculated.enqueue_if_outdated(grading)
         for pk in calculated.Recalculation.objects.filter(state="queued").values_list("pk"):
-            work.run(calculated.KIND, pk[0])
+            work_queue.run(calculated.KIND, pk[0])
 
     def _submit(self, *teams: str) -> None:
         from tests.tournament.factories import add_agent

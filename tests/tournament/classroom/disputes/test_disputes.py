@@ -23,7 +23,7 @@ from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Job, Match
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.replays.models import Gif
 from tournament.volunteers.jobs.workunit_terms import terms_of
@@ -172,7 +172,7 @@ def test_rulings_determine_the_job_outcome_and_can_be_undone(matches, anonymous)
 
 def test_a_match_keeps_its_ruling_if_a_requeue_gives_the_same_result(matches):
     decide(matches[0], "annulled")
-    controls.requeue(job=matches[0].job, actor=None)
+    job_controls.requeue(job=matches[0].job, actor=None)
     play_to_completion()
     assert (Job.objects.get().second_wins, Match.objects.first().ruling) == (2, "annulled")
 

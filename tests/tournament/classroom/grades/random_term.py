@@ -45,7 +45,7 @@ from tournament.domain.agents.models import Check, Team
 from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.models import HIDDEN, Job, Tournament
 from tournament.domain.tournaments.seed_sources import season_key
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
 from tournament.results.standings.selectors import standings
@@ -166,7 +166,7 @@ class Term(Facts, Releases):
         qualifier = self.play("Qualifier")
         out = teams.pop(self.random.randrange(len(teams)))
         entry = qualifier.entries.get(team=self.teams[out])
-        controls.remove_entry(entry=entry, state="disqualified", reason="", actor=self.ada)
+        entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=self.ada)
         knockout = {"system": "knockout", "top": top, "third_place": True, "layouts": LAYOUTS}
         final = create_tournament(
             course=self.course, name="Final", actor=None, seeded_from=qualifier.slug, **knockout

@@ -32,7 +32,7 @@ from tournament.classroom.teams import assignment
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Check, Team
 from tournament.domain.courses.enrolment import appoint
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 from tournament.pipeline.games import change_game
 from tournament.pipeline.planning import accommodations, extensions, late_entry
 from tournament.pipeline.submissions import late_choices
@@ -238,7 +238,7 @@ class Facts:
             (removals if in_all_runs else controls).reinstate(entry=entry, actor=self.ada)
             play_to_completion(play_quickly)
         else:
-            remove = removals.remove if in_all_runs else controls.remove_entry
+            remove = removals.remove if in_all_runs else entry_controls.remove_entry
             remove(entry=entry, state="disqualified", reason="", actor=self.ada)
         self.model.named.update(self.model.runs if in_all_runs else [run])
         changed = [one.disqualified for one in self.model.runs if team in one.code]

@@ -12,7 +12,7 @@ from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.domain.tournaments.models import Match, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.pipeline.planning.extensions import extend
 
 
@@ -56,9 +56,9 @@ def test_a_tie_is_not_enough_and_annulled_pairings_do_not_count(team, baseline):
     grade = grade_of(team, cup, baseline)
     assert (grade.value, "won 1, lost 1" in grade.reason) == (0, True)
     won, lost = cup.jobs.order_by("finished_at")
-    controls.annul_job(job=lost, actor=None, reason="")
+    job_controls.annul_job(job=lost, actor=None, reason="")
     assert grade_of(team, cup, baseline).value == 70
-    controls.annul_job(job=won, actor=None, reason="")
+    job_controls.annul_job(job=won, actor=None, reason="")
     grade = grade_of(team, cup, baseline)
     assert (grade.value, "no pairing counts" in grade.reason) == (0, True)
 

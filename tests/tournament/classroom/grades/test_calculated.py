@@ -11,10 +11,10 @@ from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated, schemes
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading, Recalculation
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.models import Participant
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.processes.periodic_tasks import run_due_actions
 from tournament.results.ratings.bradley_terry import Fit
 
@@ -34,7 +34,7 @@ def grading(rivals, vic):
 def run_background_work():
     run_due_actions()
     for pk in Recalculation.objects.filter(state="queued").values_list("pk", flat=True):
-        work.run(calculated.KIND, pk)
+        work_queue.run(calculated.KIND, pk)
 
 
 def rows(grades):
@@ -45,7 +45,7 @@ def annul_the_rivals_pairing(grading):
     job = grading.tournament.jobs.get(
         first__team__is_baseline=False, second__team__is_baseline=False
     )
-    controls.annul_job(job=job, actor=None)
+    job_controls.annul_job(job=job, actor=None)
 
 
 def replace_a_participant(grading):

@@ -39,7 +39,7 @@ from tournament.classroom.teams import assignment
 from tournament.domain.agents.models import Membership
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.planning import extensions
 
 IMPORT = "/instructor/people/import/"
@@ -122,7 +122,7 @@ def type_in(column, person, text, actor):
 
 def disqualify(column, team):
     entry = team.entries.get(tournament=column.tournament)
-    controls.remove_entry(entry=entry, state="disqualified", reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=None)
     return entry
 
 
@@ -301,7 +301,7 @@ def test_everyone_who_is_not_in_a_final_of_the_top_teams_gets_0(cup, staff, riva
     play_to_completion(play_quickly)
     column = Grading.objects.create(tournament=final, name="Final", for_playing=10)
     entry = final.entries.get(team=rivals[1])
-    controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
     play_to_completion(play_quickly)
     assert publish(staff, column) == {"bob": 10, "eve": 0, "vic": 0}
 
@@ -317,7 +317,7 @@ def test_a_disqualified_student_is_marked_until_the_team_is_reinstated(cup, staf
     entry = disqualify(cup, rivals[1])
     assert marks() == [True, True, 1]
     assert not selectors.grade_warnings(course.pk, preview(staff, cup).grades)
-    controls.reinstate(entry=entry, actor=None)
+    entry_controls.reinstate(entry=entry, actor=None)
     assert marks() == [False, False, 0]
 
 
@@ -352,7 +352,7 @@ def test_grades_are_out_of_date_exactly_while_they_differ(cup, staff, eve, rival
     assert not is_out_of_date()
     entry = disqualify(cup, rivals[1])
     assert is_out_of_date()
-    controls.reinstate(entry=entry, actor=None)
+    entry_controls.reinstate(entry=entry, actor=None)
     assert not is_out_of_date()
     Grading.objects.update(for_place=10)  # no event records this
     assert is_out_of_date()
@@ -361,7 +361,7 @@ def test_grades_are_out_of_date_exactly_while_they_differ(cup, staff, eve, rival
 def test_users_text_does_not_change_how_an_explanation_is_shown(cup, staff, eve, rivals):
     entry = rivals[1].entries.get()
     reason = "Run of the mill. Team override: none"
-    controls.remove_entry(entry=entry, state="disqualified", reason=reason, actor=None)
+    entry_controls.remove_entry(entry=entry, state="disqualified", reason=reason, actor=None)
     override(staff, cup, eve, 5, comment="See me. Run of 5 Nov")
     publish(staff, cup)
     first, second = cup.grades.get(person__user=eve).explanation.lines

@@ -23,7 +23,7 @@ from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import HIDDEN, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls, job_controls
 
 SCHEME_FORM = {"name": "Agent cup", "for_baselines": 40, "for_place": 30, "for_points": 20}
 SCHEME_FORM |= {"for_playing": 10, "confidence": 90}
@@ -68,7 +68,7 @@ def test_grades_are_explained_and_go_to_the_members_who_took_part(grading, eve, 
 
 def test_absent_students_get_no_grade_unless_the_scheme_gives_zero(grading, rivals, staff):
     for team, state in zip(rivals, ("withdrawn", "disqualified"), strict=True):
-        controls.remove_entry(entry=team.entries.get(), state=state, reason="", actor=None)
+        entry_controls.remove_entry(entry=team.entries.get(), state=state, reason="", actor=None)
     assert values(grading) == {"eve": 0}
     calculated.refresh(grading)
     assert "2 students did not take part" in staff.get(grading.get_absolute_url()).text
@@ -97,7 +97,7 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     seen = staff.get(f"/gradings/{grading.pk}/publish/").context["preview"].digest
     assert "2 new or changed" in publish(staff, grading, seen)
     job = grading.tournament.jobs.get(first__number__in=[2, 3], second__number__in=[2, 3])
-    controls.annul_job(job=job, actor=None, reason="Wrong board")
+    job_controls.annul_job(job=job, actor=None, reason="Wrong board")
     calculated.refresh(grading)
     page = staff.get(grading.get_absolute_url()).text
     assert re.search(r"<strong>100.00</strong>((?!</td>).)*released: 78.33", page, re.DOTALL)
@@ -117,7 +117,7 @@ def test_grades_of_a_hidden_or_unfinished_tournament_cannot_be_published(grading
     controls.set_visibility(tournament=grading.tournament, actor=None, shown_until=HIDDEN)
     assert "not public" in publish(staff, grading)
     assert values(Grading.objects.get())["bob"] == 100
-    controls.requeue(job=grading.tournament.jobs.first(), actor=None)
+    job_controls.requeue(job=grading.tournament.jobs.first(), actor=None)
     assert "not finished" in publish(staff, grading)
     assert not grading.grades.exists()
 

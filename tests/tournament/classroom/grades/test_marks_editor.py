@@ -19,7 +19,7 @@ from tournament.classroom.marks.scheme import MAX_ROWS
 from tournament.classroom.marks.templates import TEMPLATES
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls, job_controls
 
 NEW = "/tournaments/new/?preset=baselines"
 CURVE = {"measure": "matches", "against": "baselines", "lines": [[0, 0], [50, 8], [100, 10]]}
@@ -153,7 +153,7 @@ def test_the_preview_of_a_new_tournament_uses_the_latest_results(staff, cup, riv
 def test_the_form_names_a_team_whose_matches_do_not_count(staff, cup, rivals):
     for job in cup.jobs.all():
         if rivals[0] in (job.first.team, job.second.team):
-            controls.annul_job(job=job, actor=None, reason="")
+            job_controls.annul_job(job=job, actor=None, reason="")
     editor = Editor(staff, f"{cup.get_absolute_url()}grades/").press("template:curve")
     (warning,) = editor.form.preview.warnings
     assert rivals[0].name in warning
@@ -240,7 +240,7 @@ def test_grades_are_not_released_after_the_baseline_of_a_condition_was_removed(c
     condition = {"baseline": baselines[0].pk, "win_rate": 50}
     column = Grading(tournament=cup, parts=[CURVE | {"condition": condition}])
     assert not selectors.publication_blocker(column)
-    controls.remove_entry(
+    entry_controls.remove_entry(
         entry=baselines[0].entries.get(), state="withdrawn", reason="", actor=None
     )
     assert selectors.publication_blocker(column)

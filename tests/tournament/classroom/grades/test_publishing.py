@@ -35,7 +35,7 @@ from tournament.classroom.grades.selectors import (
 from tournament.classroom.series.models import Series
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import HIDDEN, Extension, Participant, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.planning.extensions import set_penalty
 
 
@@ -54,7 +54,9 @@ def grading(rivals, vic):
 
 
 def disqualify(team):
-    controls.remove_entry(entry=team.entries.get(), state="disqualified", reason="", actor=None)
+    entry_controls.remove_entry(
+        entry=team.entries.get(), state="disqualified", reason="", actor=None
+    )
 
 
 def lower_eves_result():

@@ -18,7 +18,7 @@ from tournament.classroom.grades.selectors import hidden, own_grades
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Membership
 from tournament.domain.tournaments.models import HIDDEN, Extension, Participant, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 
 
 def grades(grading):
@@ -95,7 +95,7 @@ def test_each_run_is_graded_with_the_team_that_the_student_was_in(runs, best_two
 
 def test_a_run_from_which_the_team_withdrew_is_missed(runs, best_two, rivals):
     entry = runs[1].entries.get(team=rivals[1])
-    controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
     assert values(best_two)["eve"] == 10
 
 
@@ -112,7 +112,7 @@ def test_only_the_highest_threshold_reached_counts(rivals):
     thresholds = [[weak.pk, "70"], [weakest.pk, "33.33"]]
     grading = Grading(tournament=cup, for_playing=10, thresholds=thresholds, confidence=60)
     assert (grading.most, values(grading)) == (80, {"bob": 80, "eve": 80})
-    controls.remove_entry(entry=weak.entries.get(), state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=weak.entries.get(), state="withdrawn", reason="", actor=None)
     assert values(grading) == {"bob": 43.33, "eve": 43.33}
     assert all(team.name in " ".join(describe(grading)) for team in (weak, weakest))
 

@@ -18,7 +18,7 @@ from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.selectors import publication_blocker
 from tournament.domain.agents.models import Membership
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls, job_controls
 from tournament.pipeline.planning.extensions import extend
 from tournament.results.standings.models import EntryTotals, SiteTotals
 from tournament.results.standings.selectors import standings
@@ -67,7 +67,7 @@ def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
 
     with_final = of_finalists()
     for job in tournament.jobs.filter(round__gt=tournament.rounds):
-        controls.annul_job(job=job, actor=None, reason="")
+        job_controls.annul_job(job=job, actor=None, reason="")
     assert all(a >= b for a, b in zip(with_final, of_finalists(), strict=True))
 
 
@@ -91,7 +91,7 @@ def test_grades_against_baselines_only_do_not_depend_on_classmates(with_students
         play_to_completion(upset=True)
         assert grade() == before
     entry = classmate.entries.get()
-    controls.remove_entry(entry=entry, state="disqualified", reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=None)
     assert grade() == before
 
 
@@ -108,7 +108,9 @@ def test_grades_cannot_be_published_after_the_last_baseline_is_removed(with_stud
     (team,), (baseline,) = with_students(1), make_baselines(1)
     scheme = Grading(tournament=finished([team, baseline], system="baselines"), for_points=1)
     assert not publication_blocker(scheme)
-    controls.remove_entry(entry=baseline.entries.get(), state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(
+        entry=baseline.entries.get(), state="withdrawn", reason="", actor=None
+    )
     assert publication_blocker(scheme)
 
 
@@ -122,10 +124,10 @@ def test_a_bye_counts_as_an_opponent_with_the_teams_own_points(db):
 def test_a_withdrawn_opponent_or_an_annulled_job_does_not_count_as_zero(db):
     tournament = finished(make_teams(4), system="swiss", rounds=3)
     first, _, third, last = (line.entry for line in standings(tournament))
-    controls.remove_entry(entry=last, state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=last, state="withdrawn", reason="", actor=None)
     assert [line.opponents for line in standings(tournament)[:3]] == [18] * 3
     job = tournament.jobs.get(first__in=[first, third], second__in=[first, third])
-    controls.annul_job(job=job, actor=None, reason="")
+    job_controls.annul_job(job=job, actor=None, reason="")
     rows = {line.entry: line for line in standings(tournament)}
     assert (rows[first].tally.points, rows[first].opponents) == (6, 18)
 
@@ -156,6 +158,6 @@ def test_a_withdrawal_does_not_lower_the_grades_of_its_group(with_students):
 
     grades_before, ranks_before = by_entry(), ranks()
     last = max(ranks_before, key=ranks_before.get)
-    controls.remove_entry(entry=last, state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=last, state="withdrawn", reason="", actor=None)
     del grades_before[last], ranks_before[last]
     assert (by_entry(), ranks()) == (grades_before, ranks_before)

@@ -12,7 +12,7 @@ from tournament.classroom.grades import override_services
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.lti import transfers
 from tournament.classroom.lti.models import Transfer
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.courses.models import Enrolment
 
 CREATED = ACTIVITY + 1
@@ -64,7 +64,7 @@ class Book:
     def run(self, transfer=None):
         transfer = transfer or Transfer.objects.get()
         self.clock.move_to(max(timezone.now(), transfer.retry_at or timezone.now()))
-        work.run(transfers.KIND, transfer.pk)
+        work_queue.run(transfers.KIND, transfer.pk)
 
     def status(self):
         return self.staff.get(GRADEBOOK).text

@@ -13,11 +13,12 @@ from tournament.classroom.grades.gradebook.exports import TOTAL_TITLE
 from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.platform_export.fill import EXCUSED_NOTE
-from tournament.classroom.lti import status
+from tournament.classroom.lti import notifications, status
 from tournament.classroom.lti.comparison import NO_GRADE
 from tournament.classroom.lti.models import Connection, Platform, Transfer
+from tournament.classroom.lti.notifications import todo_items
 from tournament.classroom.lti.sections import Placement
-from tournament.classroom.lti.status import Gap, Progress, progress, todo_items
+from tournament.classroom.lti.status import Gap, Progress, progress
 from tournament.domain.courses.models import Course, GradesSent
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.results.notices.models import Notice
@@ -294,10 +295,10 @@ def test_instructors_are_notified_of_gaps_when_the_last_section_ends(course, mon
     ada.enrolments.update(id=1000)  # By chance, it has the same ID as her account.
     first = send(add_section(course, "Friday"), essay, state="running")
     last = send(monday, essay, state="running", column_label="x" * 150)
-    status.notify_if_incomplete(first)
+    notifications.notify_if_incomplete(first)
     assert not Notice.objects.exists()
     Transfer.objects.filter(pk=first.pk).update(state="done")
-    status.notify_if_incomplete(last)
+    notifications.notify_if_incomplete(last)
     notice = Notice.objects.get()
     assert (notice.user, notice.key, notice.title) == (ada, f"transfer-{last.pk}", "x" * 60)
     assert (notice.path, facts(notice.sentence)) == (f"gradings/{essay.pk}/sent/", "0 1")
@@ -305,11 +306,11 @@ def test_instructors_are_notified_of_gaps_when_the_last_section_ends(course, mon
 
 def test_a_complete_or_superseded_sending_notifies_nobody(monday, anna, essay, ada):
     superseded = send(monday, essay, is_superseded=True)
-    status.notify_if_incomplete(superseded)
+    notifications.notify_if_incomplete(superseded)
     latest = send(monday, essay)
-    status.notify_if_incomplete(superseded)
+    notifications.notify_if_incomplete(superseded)
     latest.grades.create(person=anna, value=75, state="confirmed")
-    status.notify_if_incomplete(latest)
+    notifications.notify_if_incomplete(latest)
     assert not Notice.objects.exists()
 
 

@@ -22,7 +22,7 @@ from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.teams.membership import rename
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.tournaments.models import AuditEvent, Extension, Job
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls, job_controls
 from tournament.pipeline.planning.extensions import extend, revoke
 from tournament.results.notices.models import Notice
 from tournament.volunteers.services.hosts import _requeue_job
@@ -126,8 +126,10 @@ def test_a_reason_is_erased_although_the_team_was_renamed(
 
 def test_every_earlier_name_and_the_reason_for_a_removal_are_erased(job, ada, bob, bobs_team):
     old_name = bobs_team.name
-    controls.annul_job(job=job, actor=ada, reason="A broken layout.")
-    controls.remove_entry(entry=job.first, state="withdrawn", reason="Long illness", actor=ada)
+    job_controls.annul_job(job=job, actor=ada, reason="A broken layout.")
+    entry_controls.remove_entry(
+        entry=job.first, state="withdrawn", reason="Long illness", actor=ada
+    )
     rename(team=bobs_team, name="Larks")
     assert old_name in Notice.objects.exclude(user=bob).filter(key__startswith="job").get().sentence
     delete_person(user=bob)

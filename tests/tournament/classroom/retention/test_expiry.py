@@ -19,7 +19,7 @@ from tournament.core import env
 from tournament.core.files import store
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import HIDDEN, Extension, Job, Match, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import controls, job_controls
 from tournament.processes.pruning import sweep
 from tournament.results.replays.models import Gif
 
@@ -127,9 +127,9 @@ def test_a_questioned_pairing_keeps_its_files(run, action, clock):
     elif action == "ruling":
         apply_ruling(match=match, ruling="", reason="It was fair", actor=None)
     elif action == "annulment":
-        controls.annul_job(job=job, actor=None)
+        job_controls.annul_job(job=job, actor=None)
     else:
-        controls.requeue(job=job, actor=None)
+        job_controls.requeue(job=job, actor=None)
         play_jobs()
         tick()
     clock.shift(31 * DAY)

@@ -13,9 +13,9 @@ from tests.tournament.simulated_term import play_jobs, tick
 from tournament.classroom import retention
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.disputes.rerun import DisputeRunner
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.tournaments.models import Match
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.processes.doctor import lost_files
 from tournament.results import forfeits
 from tournament.results.replays.models import Gif
@@ -108,7 +108,7 @@ def test_forfeits_keep_their_source_line_but_have_no_links(match, run, bobs_team
 def test_no_gif_is_rendered_for_a_pruned_match(match, client_of, ada):
     client_of(ada).post(f"{match.get_absolute_url()}picture/")
     assert not Gif.objects.filter(match=match).exists()
-    work.run("gifs", Gif.objects.create(match=match).pk)
+    work_queue.run("gifs", Gif.objects.create(match=match).pk)
     assert not Gif.objects.filter(match=match).exists()
 
 
@@ -142,7 +142,7 @@ def test_a_dispute_compares_the_evidence_digest(match, is_same, client_of, bob):
 
 def test_a_rerun_restores_the_replays(match, run, anonymous):
     assert 'id="reproduce"' in anonymous.get(match.get_absolute_url()).text
-    controls.requeue(job=match.job, actor=None)
+    job_controls.requeue(job=match.job, actor=None)
     play_jobs()
     tick()
     url = match.job.matches.first().get_absolute_url()

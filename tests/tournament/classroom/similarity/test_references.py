@@ -24,7 +24,7 @@ from tournament.classroom.similarity.fingerprints import MIN_SHARED, compare
 from tournament.classroom.similarity.groups import groups_of
 from tournament.classroom.similarity.models import ReferenceSource, SimilarityCheck
 from tournament.classroom.submission_downloads.reader import read_downloads
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.enrolment import appoint
@@ -57,7 +57,7 @@ def add(staff, files):
 
 def run_worker():
     for pk in SimilarityCheck.objects.filter(state="queued").values_list("pk", flat=True):
-        work.run(background.KIND, pk)
+        work_queue.run(background.KIND, pk)
 
 
 def compared(staff):

@@ -9,7 +9,7 @@ import pytest
 from django.db import connection
 
 from tests.tournament.core.background.fake_work import Chore
-from tournament.core.background import work
+from tournament.core.background import work_queue
 
 
 @pytest.fixture(scope="session")
@@ -21,7 +21,7 @@ def django_db_setup(django_db_setup: None, django_db_blocker: Any) -> None:
 
 @pytest.fixture
 def fake_queue(db: None, monkeypatch: pytest.MonkeyPatch) -> Chores:
-    monkeypatch.setattr(work, "_kinds", {})
+    monkeypatch.setattr(work_queue, "_kinds", {})
     return Chores(monkeypatch)
 
 
@@ -32,7 +32,7 @@ class Chores:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.woken: list[int] = []
-        monkeypatch.setattr(work, "wake", lambda kind, pk: self.woken.append(pk))
+        monkeypatch.setattr(work_queue, "wake", lambda kind, pk: self.woken.append(pk))
 
     def set_runner(self, runner: Callable[[Chore], None]) -> None:
-        work.register("chores", Chore, runner)
+        work_queue.register("chores", Chore, runner)

@@ -76,8 +76,8 @@ def test_the_broker_folders_are_private(tmp_path):
 def test_sending_a_wake_up_does_not_block_on_an_unresponsive_broker(tmp_path):
     wakes = (
         "import django, signal; django.setup()\n"
-        "from tournament.core.background import work\n"
-        "work.wake('checks', 1); print('goes on', flush=True); signal.pause()"
+        "from tournament.core.background import work_queue\n"
+        "work_queue.wake('checks', 1); print('goes on', flush=True); signal.pause()"
     )
     with socket.create_server(("127.0.0.1", 0)) as silent:
         silent.settimeout(WAIT_TIMEOUT)
@@ -95,8 +95,8 @@ def test_wake_ups_resume_after_the_rabbitmq_connection_stalled(tmp_path):
     """
     sweeps = (
         "import django, time; django.setup()\n"
-        "from tournament.core.background import work\n"
-        "while True: work.wake('checks', time.monotonic_ns()); time.sleep(0.2)"
+        "from tournament.core.background import work_queue\n"
+        "while True: work_queue.wake('checks', time.monotonic_ns()); time.sleep(0.2)"
     )
     with running(RabbitMQ(tmp_path / "broker")) as server, FlakyProxy(server.url) as line:
         site = {"CELERY_BROKER_URL": line.url, "VAR_DIR": str(tmp_path / "var")}

@@ -25,13 +25,14 @@ django.setup()
 from django.core.management import call_command
 from tournament.domain.agents.models import Check
 from tournament.core.background import work
+from tournament.core.background import work_queue
 
 def run(check):
     while not Path(sys.argv[1]).exists():
         time.sleep(0.05)
     work.finish(check)
 
-work.register("checks", Check, run)
+work_queue.register("checks", Check, run)
 call_command("worker", "--skip-checks", "--processes", sys.argv[2])
 """
 UPLOADS = """

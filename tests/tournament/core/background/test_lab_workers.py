@@ -31,7 +31,7 @@ from tests.pymw_bridge.celery.in_process_worker import MEMORY, lab_machine
 from tests.pymw_bridge.master.conftest import wait_until
 from tests.tournament.pipeline.submissions.upload_factories import READY, upload_agent
 from tournament.core import lab_workers
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.failures import blame, self_test
 from tournament.pipeline.submissions import checks
 from tournament.processes.checks import check_lab
@@ -98,7 +98,7 @@ def test_a_lab_machine_checks_an_upload_and_reports_progress(
     monkeypatch.setattr(checks, "_save_progress", show)
     monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
     agent = upload_agent(bobs_team, bob)
-    work.run(checks.KIND, agent.check_row.pk)
+    work_queue.run(checks.KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
     assert agent.check_row.report["main"] == "myTeam.py"
@@ -187,6 +187,6 @@ def test_an_error_counts_against_a_check_only_if_the_server_can_play(
     monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
     monkeypatch.setattr(self_test, "TASK", self_test_task)
     check = upload_agent(bobs_team, bob).check_row
-    work.run(checks.KIND, check.pk)
+    work_queue.run(checks.KIND, check.pk)
     check.refresh_from_db()
     assert (check.state, check.attempt) == ("queued", attempts)

@@ -15,7 +15,7 @@ from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import TaskError
 from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.background.backlog import Backlog, unfinished
 from tournament.core.background.work import WorkState
 from tournament.core.failures.causes import Kind, cause_of
@@ -39,13 +39,13 @@ def test_a_full_disk_costs_no_attempt_and_the_work_resumes(fake_queue: Chores):
     chore = Chore.objects.create()
     fake_queue.set_runner(runner_raising(DISK_FULL))
     for _ in range(work.MAX_ATTEMPTS + 1):
-        work.run("chores", chore.pk)
+        work_queue.run("chores", chore.pk)
         end_back_off()
     chore.refresh_from_db()
     assert (chore.state, chore.attempt, chore.error) == ("queued", 0, "The disk is full.")
     fake_queue.set_runner(work.finish)
-    assert work.sweep() == 1
-    work.run("chores", fake_queue.woken.pop())
+    assert work_queue.sweep() == 1
+    work_queue.run("chores", fake_queue.woken.pop())
     chore.refresh_from_db()
     assert (chore.state, chore.error, chore.rests_until) == ("done", "", None)
 
@@ -53,22 +53,22 @@ def test_a_full_disk_costs_no_attempt_and_the_work_resumes(fake_queue: Chores):
 def test_a_back_off_pauses_all_work_of_the_same_kind(fake_queue: Chores):
     first, second = Chore.objects.create(), Chore.objects.create()
     fake_queue.set_runner(runner_raising(DISK_FULL))
-    work.run("chores", first.pk)
+    work_queue.run("chores", first.pk)
     fake_queue.set_runner(work.finish)
-    work.run("chores", second.pk)
-    assert work.sweep(everything=True) == 0
+    work_queue.run("chores", second.pk)
+    assert work_queue.sweep(everything=True) == 0
     assert set(Chore.objects.values_list("state", flat=True)) == {WorkState.QUEUED}
     end_back_off()
-    assert work.sweep() == 2
+    assert work_queue.sweep() == 2
 
 
 def test_setting_the_clock_back_extends_no_back_off_or_lease(fake_queue: Chores, time_machine):
     fake_queue.set_runner(work.finish)
     work.claim(Chore, Chore.objects.create().pk)
     work.back_off(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
-    assert work.sweep() == 0
+    assert work_queue.sweep() == 0
     time_machine.move_to(timezone.now() - timedelta(hours=1))
-    assert work.sweep() == 2
+    assert work_queue.sweep() == 2
 
 
 def test_a_worker_of_an_earlier_release_is_understood_without_a_code():
@@ -99,7 +99,7 @@ def test_all_failed_work_can_be_retried_at_once(fake_queue: Chores):
     fake_queue.set_runner(work.finish)
     for _ in range(3):
         work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", permanent=True)
-    assert work.retry_all("chores") == 3
+    assert work_queue.retry_all("chores") == 3
     assert len(fake_queue.woken) == 3
     assert set(Chore.objects.values_list("state", "attempt")) == {("queued", 0)}
 
@@ -129,10 +129,10 @@ def test_a_task_whose_commit_fails_is_queued_again_as_soon_as_the_database_is_ba
     threads = []
     monkeypatch.setattr(work.threading.Thread, "start", lambda thread: threads.append(thread))
     monkeypatch.setattr(work.connections, "close_all", lambda: None)
-    monkeypatch.setattr(work, "RELEASE_INTERVAL", 0.0)
+    monkeypatch.setattr(work_queue, "RELEASE_INTERVAL", 0.0)
     fake_queue.set_runner(runner)
     with ExitStack() as outage:
-        work.run("chores", Chore.objects.create().pk)
+        work_queue.run("chores", Chore.objects.create().pk)
     connection.needs_rollback = False  # The test's own transaction is not the worker's.
     threads.pop().run()
     assert Chore.objects.values_list("state", "attempt").get() == ("queued", 0)

@@ -14,7 +14,7 @@ from django.utils import timezone
 from tests.timeouts import LONG_TIMEOUT
 from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
-from tournament.core.background import lease_owner, wakeups, work
+from tournament.core.background import lease_owner, wakeups, work, work_queue
 from tournament.core.background.work import WorkState
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
@@ -99,7 +99,7 @@ def test_a_runner_error_requeues_the_row_and_the_third_fails_it(fake_queue: Chor
     chore = Chore.objects.create()
     states = []
     for _ in range(work.MAX_FAILURES):
-        work.run("chores", chore.pk)
+        work_queue.run("chores", chore.pk)
         chore.refresh_from_db()
         states.append(chore.state)
     assert states == [WorkState.QUEUED, WorkState.QUEUED, WorkState.FAILED]
@@ -109,7 +109,7 @@ def test_a_runner_error_requeues_the_row_and_the_third_fails_it(fake_queue: Chor
 def test_a_runner_that_forgets_to_finish_its_row_is_an_error(fake_queue: Chores):
     fake_queue.set_runner(lambda row: None)
     chore = Chore.objects.create()
-    work.run("chores", chore.pk)
+    work_queue.run("chores", chore.pk)
     chore.refresh_from_db()
     assert "did not finish its row" in chore.error
 
@@ -119,7 +119,7 @@ def test_a_failed_row_can_be_retried(fake_queue: Chores):
     work.fail(row, "broken", permanent=True)
     assert work.retry(row)
     fake_queue.set_runner(work.finish)
-    work.run("chores", row.pk)
+    work_queue.run("chores", row.pk)
     assert Chore.objects.get().state == WorkState.DONE
 
 
@@ -132,8 +132,8 @@ def test_a_duplicate_wake_up_runs_the_work_once(fake_queue: Chores):
 
     fake_queue.set_runner(count)
     chore = Chore.objects.create()
-    work.run("chores", chore.pk)
-    work.run("chores", chore.pk)
+    work_queue.run("chores", chore.pk)
+    work_queue.run("chores", chore.pk)
     assert runs == [chore.pk]
 
 
@@ -143,22 +143,22 @@ def test_the_sweeper_wakes_only_abandoned_and_queued_rows(fake_queue: Chores):
     abandon(lost)
     work.claim(Chore, running.pk)
     work.finish(work.claim(Chore, done.pk))
-    assert work.sweep() == 2
+    assert work_queue.sweep() == 2
     assert sorted(fake_queue.woken) == [waiting.pk, lost.pk]
 
 
 def test_a_sweep_is_capped_unless_it_is_a_full_sweep(fake_queue: Chores):
     fake_queue.set_runner(work.finish)
-    Chore.objects.bulk_create([Chore() for _ in range(work.WAKEUPS_PER_SWEEP + 5)])
-    assert work.sweep() == work.WAKEUPS_PER_SWEEP
-    assert work.sweep(everything=True) == work.WAKEUPS_PER_SWEEP + 5
+    Chore.objects.bulk_create([Chore() for _ in range(work_queue.WAKEUPS_PER_SWEEP + 5)])
+    assert work_queue.sweep() == work_queue.WAKEUPS_PER_SWEEP
+    assert work_queue.sweep(everything=True) == work_queue.WAKEUPS_PER_SWEEP + 5
 
 
 def test_a_row_that_kills_every_worker_finally_fails(fake_queue: Chores):
     fake_queue.set_runner(work.finish)
     chore = Chore.objects.create()
     abandon(chore, attempt=work.MAX_ATTEMPTS)
-    assert work.sweep() == 0
+    assert work_queue.sweep() == 0
     chore.refresh_from_db()
     assert chore.state == WorkState.FAILED
     assert "after 10 attempts" in chore.error
@@ -201,8 +201,8 @@ def test_the_lease_of_long_running_work_is_renewed_while_it_runs(fake_queue, mon
         assert renewed.wait(LONG_TIMEOUT)
         work.finish(row)
 
-    work.register("chores", Chore, runner, is_long_running=True)
-    work.run("chores", Chore.objects.create().pk)
+    work_queue.register("chores", Chore, runner, is_long_running=True)
+    work_queue.run("chores", Chore.objects.create().pk)
     assert Chore.objects.get().state == WorkState.DONE
 
 
@@ -213,6 +213,6 @@ def test_only_work_with_its_own_limits_may_outlast_a_lease(monkeypatch, settings
         limits[queue] = soft_time_limit or settings.CELERY_TASK_SOFT_TIME_LIMIT
 
     monkeypatch.setattr(wakeups.app, "send_task", send_task)
-    wakeups._publish((kind.name, 1) for kind in work.kinds())
+    wakeups._publish((kind.name, 1) for kind in work_queue.kinds())
     long = {kind for kind, seconds in limits.items() if seconds > work.LEASE.total_seconds()}
     assert long == {"checks", "rechecks", "timeouts", "similarity"}

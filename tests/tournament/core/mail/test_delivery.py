@@ -13,7 +13,7 @@ from tests.tournament.built_once import built_once
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry, text_of
 from tests.tournament.core.mail.smtp_server import HANG_UP, SILENCE
 from tests.tournament.simulated_term import DAY, HOUR
-from tournament.core.background import mail, smtp, wakeups, work
+from tournament.core.background import mail, smtp, wakeups, work, work_queue
 from tournament.domain.courses.models import InvitationMail
 
 UMA, YAN, ZOE = EVERYONE = [f"{name}@uni.example" for name in ("uma", "yan", "zoe")]
@@ -34,9 +34,9 @@ def sweep(monkeypatch):
     monkeypatch.setattr(wakeups, "send", lambda *wake: woken.append(wake))
 
     def run():
-        work.sweep()
+        work_queue.sweep()
         while woken:
-            work.run(*woken.pop(0))
+            work_queue.run(*woken.pop(0))
 
     return run
 
@@ -65,9 +65,11 @@ def join_waiting_threads():
 def test_a_temporary_failure_delays_only_that_email(server, sweep, clock, staff, step, reply):
     server.replies[step, UMA] = reply
     sweep()
-    work.run("mails", umas_email().pk)  # a duplicate wake-up does not cut the delay short
+    work_queue.run("mails", umas_email().pk)  # a duplicate wake-up does not cut the delay short
     assert (server.recipients(), server.attempts.count(UMA)) == ([YAN, ZOE], 1)
-    assert not work.has_due_rows(next(kind for kind in work.kinds() if kind.name == "mails"))
+    assert not work_queue.has_due_rows(
+        next(kind for kind in work_queue.kinds() if kind.name == "mails")
+    )
     assert reply == HANG_UP or reply in text_of(staff.get(PAGE))
     server.replies.clear()
     clock.shift(3 * MINUTE)
@@ -158,7 +160,7 @@ def test_a_killed_worker_neither_loses_nor_repeats_an_email(
     server, sweep, clock, owner, name, is_unconfirmed
 ):
     with patch.object(owner, name, side_effect=SystemExit), pytest.raises(SystemExit):
-        work.run("mails", umas_email().pk)
+        work_queue.run("mails", umas_email().pk)
     clock.shift(HOUR)
     sweep()
     assert server.recipients() == EVERYONE
@@ -174,7 +176,7 @@ def test_a_worker_that_lost_its_lease_does_not_complete_the_message(server):
         keep(row, **fields)
 
     with patch.object(work, "renew_lease", taken_over):
-        work.run("mails", pk)
+        work_queue.run("mails", pk)
     assert (server.attempts, server.received) == ([UMA], [])
 
 

@@ -21,7 +21,7 @@ from tournament.core.files import store
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, job_controls
 from tournament.pipeline.dispatch import claims, job_tasks
 from tournament.pipeline.dispatch import dispatcher as dispatch
 from tournament.pipeline.dispatch.dispatcher import Dispatcher
@@ -261,7 +261,7 @@ def test_requeueing_a_running_job_restarts_it(machine, dispatcher, ada):
     machine("endless")
     tournament = started_tournament(make_builtin_teams("baseline", "greedy"), length=12)
     dispatcher.step()
-    controls.requeue(job=tournament.jobs.get(), actor=ada)
+    job_controls.requeue(job=tournament.jobs.get(), actor=ada)
     dispatcher.step()
     job = tournament.jobs.get()
     assert (job.state, job.attempt, dispatcher.in_flight) == (JobState.RUNNING, 2, 1)
@@ -357,7 +357,7 @@ def test_requeueing_during_a_step_cancels_the_old_task(ada, monkeypatch):
     made = Dispatcher(pymw=pymw, checker=None, owner=owner, workers=1, computed_by=lambda key: [])
     made.step()
     job = Job.objects.get()
-    monkeypatch.setattr(made, "_advance_all", lambda: controls.requeue(job=job, actor=ada))
+    monkeypatch.setattr(made, "_advance_all", lambda: job_controls.requeue(job=job, actor=ada))
     made.step()
     assert [task.cancelled for task in pymw.tasks] == [True, False]
     made.abandon()

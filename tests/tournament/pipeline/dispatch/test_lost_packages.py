@@ -12,7 +12,7 @@ from tests.tournament.pipeline.dispatch.test_auto_pause import PAUSED, status_of
 from tests.tournament.pipeline.real_tournament import run_master, started_tournament
 from tests.tournament.pipeline.submissions.test_checks import SOURCE, upload_agent
 from tournament.core import native_packages
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.agents.models import Check
 from tournament.domain.tournaments.models import Match
 from tournament.pipeline.dispatch import auto_pause
@@ -34,7 +34,7 @@ def folder(settings, monkeypatch, tmp_path):
 @pytest.fixture
 def teams(folder, runtime_image, bob, bobs_team, eve, eves_team):
     for team, user, source in ((bobs_team, bob, USES_SCIPY + SOURCE), (eves_team, eve, SOURCE)):
-        work.run(checks.KIND, upload_agent(team, user, source).check_row.pk)
+        work_queue.run(checks.KIND, upload_agent(team, user, source).check_row.pk)
     return [bobs_team, eves_team]
 
 

@@ -34,7 +34,7 @@ from tournament.core.files import store
 from tournament.domain.tournaments import master_lease
 from tournament.domain.tournaments.models import HIDDEN, Failure, Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, job_controls
 from tournament.pipeline.dispatch import auto_pause, heartbeat, job_tasks, starter
 from tournament.pipeline.dispatch import dispatcher as dispatch
 from tournament.pipeline.dispatch.dispatcher import Dispatcher
@@ -278,7 +278,7 @@ def test_a_tournament_in_which_nothing_was_played_is_not_finished(cup, monkeypat
         run_master(workers=1)
     state, _, _, message = status_of(cup)
     assert (state, "no memory left" in message) == (TournamentState.PAUSED, True)
-    controls.annul_job(job=Job.objects.get(), actor=ada)
+    job_controls.annul_job(job=Job.objects.get(), actor=ada)
     run_master(workers=1)
     assert is_finished(cup)
 

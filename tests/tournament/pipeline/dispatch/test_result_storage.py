@@ -11,7 +11,7 @@ from tests.tournament.pipeline.job_results import made_up_result
 from tournament.core.files import store
 from tournament.domain.tournaments.models import Fault, Job, Match
 from tournament.domain.tournaments.states import JobState, JobWinner, TournamentState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, job_controls
 from tournament.pipeline.dispatch import claims
 from tournament.pipeline.dispatch.result_storage import (
     MAX_FAILURES,
@@ -159,7 +159,7 @@ def test_a_failure_reported_twice_counts_once(job):
 
 def test_requeueing_resets_the_failure_count(job, ada):
     fail(job, permanent=True)
-    controls.requeue(job=job, actor=ada)
+    job_controls.requeue(job=job, actor=ada)
     job.refresh_from_db()
     assert (job.state, job.failures, job.reason) == (JobState.WAITING, 0, "")
 

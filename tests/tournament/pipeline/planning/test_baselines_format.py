@@ -15,7 +15,7 @@ from tests.tournament.simulated_term import (
 )
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.progress import progress
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.errors import NO_BASELINE, NO_STUDENT_TEAM, CannotStart, size_error
 from tournament.pipeline.planning.extensions import extend
 from tournament.results.exports.tables import standings_rows
@@ -52,7 +52,7 @@ def points(cup):
 
 
 def withdraw(cup, name):
-    controls.remove_entry(entry=entry_of(cup, name), state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=entry_of(cup, name), state="withdrawn", reason="", actor=None)
 
 
 def enter_late(cup, team, **options):
@@ -102,7 +102,7 @@ def test_a_reinstated_baseline_plays_the_teams_that_joined_in_the_meantime(cup):
     withdraw(cup, "Easy")
     enter_late(cup, *make_teams(1, "Late"))
     assert points(cup) == {"Strong": 6, "Middle": 0, "Weak": 0, "Late": 0}
-    controls.reinstate(entry=entry_of(cup, "Easy"), actor=None)
+    entry_controls.reinstate(entry=entry_of(cup, "Easy"), actor=None)
     play_to_completion(play_quickly)
     assert points(cup) == {"Strong": 12, "Middle": 6, "Weak": 0, "Late": 0}
     assert [line.tally.jobs for line in tables(cup)[""]] == [4] * 4

@@ -14,7 +14,7 @@ from tournament.domain.agents.models import Agent, Check, Membership
 from tournament.domain.tournaments import late_window
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import HIDDEN, Tournament
-from tournament.pipeline import controls, reveal
+from tournament.pipeline import controls, entry_controls, reveal
 from tournament.pipeline.planning import extensions, late_entry
 from tournament.pipeline.planning.drafts import update_draft
 from tournament.pipeline.planning.start import start_tournament
@@ -260,7 +260,7 @@ def test_the_preview_of_a_replaced_submission_equals_its_restoration(make_cup, s
     play_to_completion(upset=True)
     run, column = Tournament.objects.get(), cup.run.gradings.get()
     removed = run.entries.exclude(team=cup.team).last()
-    controls.remove_entry(entry=removed, state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=removed, state="withdrawn", reason="", actor=None)
     previews = []
     for version in (1, 2):
         entry = run.entries.get(team=cup.team)

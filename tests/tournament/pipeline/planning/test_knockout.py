@@ -41,7 +41,7 @@ from tournament.domain.tournaments.models import HIDDEN, AutomaticAnnulment
 from tournament.domain.tournaments.progress import progress
 from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.dispatch.claims import claim_jobs
 from tournament.pipeline.dispatch.result_storage import Claim, record_failure
 from tournament.pipeline.errors import CannotStart
@@ -63,7 +63,7 @@ def seeded(tournament):
 
 def remove(tournament, team, state):
     entry = tournament.entries.get(team=team)
-    controls.remove_entry(entry=entry, state=state, reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state=state, reason="", actor=None)
 
 
 @pytest.fixture
@@ -195,11 +195,13 @@ def test_if_both_teams_forfeit_every_match_the_higher_seed_advances():
 def test_a_removal_replays_later_rounds_and_reinstating_restores_them(cup):
     champion, original = cup.entries.get(number=1), set(cup.jobs.values_list("pk", "generation"))
     rated = pairs_of(cup)
-    controls.remove_entry(entry=champion, state=EntryState.DISQUALIFIED, reason="", actor=None)
+    entry_controls.remove_entry(
+        entry=champion, state=EntryState.DISQUALIFIED, reason="", actor=None
+    )
     play_knockout(max)
     assert ranks(cup) == [None, 2, 3, 1]
     assert job_between(cup, 3, 4).is_superseded
-    controls.reinstate(entry=champion, actor=None)
+    entry_controls.reinstate(entry=champion, actor=None)
     play_knockout(max)
     assert (ranks(cup), cup.state) == ([1, 2, 3, 4], "finished")
     assert set(cup.jobs.filter(annulled="").values_list("pk", "generation")) == original
@@ -219,17 +221,17 @@ def test_a_correction_changes_later_rounds_only_if_it_changes_the_winner(cup):
 
 @pytest.mark.parametrize(("winner_of", "final_ranks"), [(min, [1, 2, 3, 4]), (max, [4, 2, 3, 1])])
 def test_a_re_run_keeps_later_rounds_if_the_winner_stays(cup, winner_of, final_ranks):
-    controls.requeue(job=job_between(cup, 1, 4), actor=None, new_seeds=True)
+    job_controls.requeue(job=job_between(cup, 1, 4), actor=None, new_seeds=True)
     play_knockout(winner_of)
     assert ranks(cup) == final_ranks
     assert cup.jobs.count() == (4 if winner_of is min else 6)
 
 
 def test_an_annulled_pairing_counts_as_a_draw(cup):
-    controls.annul_job(job=job_between(cup, 1, 2), actor=None, reason="A fault")
+    job_controls.annul_job(job=job_between(cup, 1, 2), actor=None, reason="A fault")
     play_knockout(max)
     assert ranks(cup) == [2, 1, 3, 4]
-    controls.restore_job(job=job_between(cup, 1, 2), actor=None)
+    job_controls.restore_job(job=job_between(cup, 1, 2), actor=None)
     play_knockout()
     assert (ranks(cup), job_between(cup, 2, 1).counts) == ([1, 2, 3, 4], False)
 
@@ -240,7 +242,7 @@ def test_a_pairing_that_cannot_be_played_pauses_the_knockout():
     record_failure(claim=Claim.of(job), reason="No memory", permanent=True)
     play_knockout()
     assert (winners(tournament), tournament.state) == ([None], "paused")
-    controls.requeue(job=job, actor=None)
+    job_controls.requeue(job=job, actor=None)
     controls.resume(tournament=tournament, actor=None)
     play_knockout()
     assert (winners(tournament), tournament.state) == ([1], "finished")
@@ -271,11 +273,13 @@ def test_after_any_changes_exactly_the_brackets_pairings_count(seed):
     out = {"state": EntryState.WITHDRAWN, "reason": "", "actor": None}
     changes = [
         *(play, play, tick, lambda: play_jobs(1)),
-        lambda: controls.remove_entry(entry=one_of(cup.entries), **out),
-        *[lambda: controls.reinstate(entry=one_of(cup.entries), actor=None)] * 3,
-        lambda: controls.requeue(job=one_of(cup.jobs), actor=None, new_seeds=rng.random() < 0.5),
-        lambda: controls.annul_job(job=one_of(cup.jobs), actor=None, reason="A fault"),
-        lambda: controls.restore_job(job=one_of(cup.jobs), actor=None),
+        lambda: entry_controls.remove_entry(entry=one_of(cup.entries), **out),
+        *[lambda: entry_controls.reinstate(entry=one_of(cup.entries), actor=None)] * 3,
+        lambda: job_controls.requeue(
+            job=one_of(cup.jobs), actor=None, new_seeds=rng.random() < 0.5
+        ),
+        lambda: job_controls.annul_job(job=one_of(cup.jobs), actor=None, reason="A fault"),
+        lambda: job_controls.restore_job(job=one_of(cup.jobs), actor=None),
     ]
     for _ in range(40):
         with suppress(IllegalTransition):
@@ -292,7 +296,7 @@ def test_after_any_changes_exactly_the_brackets_pairings_count(seed):
 
 def test_an_instructors_reason_is_never_read_as_a_code(cup):
     job = cup.jobs.first()
-    controls.annul_job(job=job, actor=None, reason=AutomaticAnnulment.SUPERSEDED.label)
+    job_controls.annul_job(job=job, actor=None, reason=AutomaticAnnulment.SUPERSEDED.label)
     play_knockout()
     job.refresh_from_db()
     assert (job.counts, job.is_superseded) == (False, False)

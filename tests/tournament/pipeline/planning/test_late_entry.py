@@ -19,7 +19,7 @@ from tournament.classroom.disputes.services import preview
 from tournament.classroom.grades.results.baseline_comparison import comparisons
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Match, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.dispatch.claims import claim_jobs
 from tournament.pipeline.dispatch.result_storage import Claim, assimilate
 from tournament.pipeline.planning.extension_preview import possible_changes
@@ -88,7 +88,7 @@ def test_other_teams_results_stand(db, system, seed):
     play_to_completion(play_randomly)
     if seed == 2:
         entry = cup.entries.get(team=teams.pop())
-        controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
+        entry_controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
     pairings = {line.entry.team: line.tally.jobs for line in standings(cup)}
     steps = [*late, *rng.sample(teams, 2)]
     rng.shuffle(steps)

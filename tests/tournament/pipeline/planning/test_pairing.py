@@ -17,7 +17,7 @@ from tests.tournament.simulated_term import make_baselines, play_quickly, play_t
 from tournament.domain.tournaments.formats import Schedule
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.progress import progress
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 from tournament.pipeline.errors import size_error
 from tournament.pipeline.planning import job_creation, swiss
 from tournament.pipeline.planning.extensions import extend
@@ -77,10 +77,10 @@ def test_swiss_rounds_rank_the_best_first_and_give_all_equally_many_jobs(db, ano
 def test_removing_and_reinstating_a_swiss_team_costs_nobody_a_job(db):
     cup = started_tournament(make_teams(12), system="swiss", rounds=3)
     entry = cup.entries.first()
-    controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
     play_to_completion(play_quickly)
     assert [line.tally.jobs for line in standings(cup)] == [3] * 11 + [0]
-    controls.reinstate(entry=entry, actor=None)
+    entry_controls.reinstate(entry=entry, actor=None)
     play_to_completion(play_quickly)
     assert [line.tally.jobs for line in standings(cup)] == [3] * 12
 

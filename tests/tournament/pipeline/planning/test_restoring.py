@@ -6,7 +6,7 @@ from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_jobs, play_to_completion
 from tournament.core.errors import Refusal
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.planning import extensions, late_entry
 from tournament.results.standings.selectors import standings
 
@@ -99,6 +99,6 @@ def test_results_that_are_gone_and_removed_teams_are_refused():
             restore(cup, teams[0], version)
     replace(cup, teams[1])
     entry = cup.entries.get(team=teams[1])
-    controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
     with pytest.raises(Refusal, match="no longer"):
         restore(cup, teams[1], 1)

@@ -28,7 +28,7 @@ from tournament.core import sandbox_backends
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Match, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.pipeline.errors import CannotStart
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
@@ -240,6 +240,6 @@ def test_the_evidence_of_a_match_is_public(played, anonymous, runtime_image):
 @pytest.mark.django_db(transaction=True)
 def test_the_same_tournament_played_twice_has_the_same_evidence(played):
     before = list(Match.objects.values_list("number", "evidence_digest", "fuel"))
-    controls.requeue(job=played, actor=None)
+    job_controls.requeue(job=played, actor=None)
     run_master(workers=2)
     assert list(Match.objects.values_list("number", "evidence_digest", "fuel")) == before

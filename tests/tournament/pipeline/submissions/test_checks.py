@@ -22,7 +22,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
 )
 from tests.tournament.web.agents.html_checker import HtmlChecker
 from tests.tournament.web.layouts.sample_layout import make_layout
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.courses.models import FIRST
@@ -49,7 +49,7 @@ def patch_check(monkeypatch: pytest.MonkeyPatch, check_agent: Callable[..., Any]
 def test_a_valid_agent_passes_all_steps_and_gets_a_gif(
     agent: Agent, client_of: Any, bob: User
 ) -> None:
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent = Agent.objects.get()
     report = agent.check_row.report
     assert (agent.state, agent.check_row.state) == ("ready", "done")
@@ -67,7 +67,7 @@ def test_a_crashing_agent_is_rejected_with_the_line_of_its_own_file(
     bob: User, bobs_team: Any, client_of: Any
 ) -> None:
     agent = upload_agent(bobs_team, bob, CRASHING)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "rejected"
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
@@ -89,7 +89,7 @@ def test_the_page_shows_each_step_while_the_check_runs(
         return READY
 
     patch_check(monkeypatch, check_agent)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert all(
         f"step-{state}" in page for state, page in zip(("running", "passed"), pages, strict=True)
     )
@@ -126,7 +126,7 @@ def test_a_check_whose_worker_was_killed_is_run_again_and_decided_once(
     Check.objects.update(lease_until=killed.started_at)
     assert [row.pk for row in work.abandoned_rows(Check)] == [killed.pk]
     for _ in range(3):
-        work.run(KIND, killed.pk)
+        work_queue.run(KIND, killed.pk)
     check = Check.objects.get()
     assert (runs, check.state, check.attempt) == ([1], "done", 2)
     assert Agent.objects.get().state == "ready"
@@ -142,7 +142,7 @@ def test_a_long_check_renews_its_lease(agent: Agent, monkeypatch: pytest.MonkeyP
         return READY
 
     patch_check(monkeypatch, slow_check)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert left == []
     assert Agent.objects.get().state == "ready"
 
@@ -164,7 +164,7 @@ def test_checks_use_the_layouts_of_the_game_and_not_of_tournaments(
         return READY
 
     patch_check(monkeypatch, check_agent)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert given == ["Course board", "harbour"]
     matches = {one["board"]: one for one in Agent.objects.get().trial.report["matches"]}
     assert sorted(matches) == given
@@ -186,7 +186,7 @@ def test_a_worker_that_lost_its_lease_changes_nothing(
         return rejected
 
     patch_check(monkeypatch, slow_check)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert Agent.objects.get().state == "ready"
     assert Check.objects.get().report == READY
 
@@ -199,7 +199,7 @@ def test_a_server_error_is_tried_three_times_and_can_then_be_retried(
 
     patch_check(monkeypatch, break_down)
     for _ in range(work.MAX_FAILURES):
-        work.run(KIND, agent.check_row.pk)
+        work_queue.run(KIND, agent.check_row.pk)
     assert Check.objects.get().state == "failed"
     assert Agent.objects.get().state == "checking"
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
@@ -208,7 +208,7 @@ def test_a_server_error_is_tried_three_times_and_can_then_be_retried(
     assert "the disk is full" in client_of(ada).get("/instructor/").text
     patch_check(monkeypatch, lambda *args, **kwargs: READY)
     client_of(bob).post(f"/agents/{agent.pk}/again/")
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert Agent.objects.get().state == "ready"
 
 
@@ -230,7 +230,7 @@ def test_a_gif_rendering_error_does_not_fail_the_check(
     agent: Agent, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     patch_check(monkeypatch, lambda *args, **kwargs: {**READY, "replay": {"format": "broken"}})
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     check = Check.objects.get()
     assert (check.state, check.gif_sha256) == ("done", "")
 
@@ -259,7 +259,7 @@ def test_any_agent_output_can_be_stored_and_displayed_safely(
         "warnings": [hostile],
     }
     patch_check(monkeypatch, lambda *args, **kwargs: report)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     json.dumps(Check.objects.get().report, ensure_ascii=False).encode()
     for path in (f"/agents/{agent.pk}/", "/my-team/"):
         page = client_of(bob).get(path).text
@@ -274,7 +274,7 @@ def test_upload_warnings_stay_in_the_report(
     agent = upload_agent(bobs_team, bob, SOURCE + b"\ndef helper():\n    return 1\n")
     Check.objects.update(report={"warnings": ["a note"]})
     patch_check(monkeypatch, lambda *args, **kwargs: {**READY, "warnings": ["a slow move"]})
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert Check.objects.get().report["warnings"] == ["a note", "a slow move"]
 
 
@@ -282,7 +282,7 @@ def test_upload_warnings_stay_in_the_report(
 
 
 def test_the_report_plots_the_time_of_every_move(agent: Agent, client_of: Any, bob: User) -> None:
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert page.count('class="plot time-plot"') == 1
     assert "reference seconds" in page
@@ -293,7 +293,7 @@ def test_a_native_only_agent_is_rejected_if_the_site_is_sandbox_only(
     bob: User, bobs_team: Any, client_of: Any
 ) -> None:
     agent = upload_agent(bobs_team, bob, b"import scipy\nscipy.e\n" + SOURCE)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert (agent.state, agent.native_only) == ("rejected", True)
     text = "only in native tournaments, because the sandbox does not have scipy"
@@ -311,7 +311,7 @@ def test_a_trusted_server_checks_a_native_only_agent_natively(
     agent = upload_agent(
         bobs_team, bob, b"import sqlite3, curses.ascii\nsqlite3, curses\n" + SOURCE
     )
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert (agent.state, agent.native_only) == ("ready", True)
     assert agent.check_row.report["plays_in"] == ["native"]
@@ -325,7 +325,7 @@ def test_a_failed_native_check_does_not_claim_that_the_site_has_no_native_tourna
 ) -> None:
     settings.NATIVE_TRUSTED = True
     agent = upload_agent(bobs_team, bob, b"import curses.ascii\ncurses.typo\n" + SOURCE)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert (agent.state, agent.native_only) == ("rejected", True)
     assert "this site does not offer" not in client_of(bob).get("/my-team/").text
@@ -342,6 +342,6 @@ def test_a_slow_startup_is_shown_as_still_checking(
         return READY
 
     patch_check(monkeypatch, check_agent)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert "Still checking." in pages[0]
     assert "Still checking." not in client_of(bob).get(f"/agents/{agent.pk}/").text

@@ -16,7 +16,7 @@ from pymw_bridge.interpreter.build_status import SharedBuild
 from pymw_bridge.interpreter.images import ImageStore
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import SOURCE, upload_agent, zipped
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.sandbox_backends import current_image_or_none, missing_numpy
 from tournament.domain.accounts.models import User
 from tournament.pipeline.planning.pinned_versions import pins_for
@@ -56,14 +56,14 @@ def test_an_upload_that_imports_numpy_waits_for_the_build(
 ) -> None:
     agent = upload_agent(bobs_team, bob, IMPORTS_NUMPY)
     for _ in range(2 * work.MAX_ATTEMPTS):
-        work.run(KIND, agent.check_row.pk)
+        work_queue.run(KIND, agent.check_row.pk)
     agent.check_row.refresh_from_db()
     assert (agent.check_row.state, agent.check_row.attempt) == ("queued", 0)
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert "Waiting for numpy" in page
     assert STEP in page
     numpy(Phase.READY)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
     assert "Waiting for numpy" not in client_of(bob).get(f"/agents/{agent.pk}/").text
@@ -73,11 +73,11 @@ def test_only_an_upload_that_imports_numpy_triggers_the_build(
     numpy: Any, bobs_team: Any, eves_team: Any, bob: User, eve: User, anonymous: Any
 ) -> None:
     numpy(Phase.MISSING)
-    work.run(KIND, upload_agent(eves_team, eve).check_row.pk)
+    work_queue.run(KIND, upload_agent(eves_team, eve).check_row.pk)
     assert "first submission that uses numpy" in anonymous.get("/get-started/").text
     assert numpy_image.standing().phase == Phase.MISSING
     agent = upload_agent(bobs_team, bob, IMPORTS_NUMPY)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     assert numpy_image.standing().phase == Phase.WANTED
     agent.check_row.refresh_from_db()
     assert agent.check_row.report["waits_for_numpy"] == "about to start"
@@ -91,7 +91,7 @@ def test_a_check_does_not_wait_if_numpy_is_unused_or_its_build_failed(
 ) -> None:
     numpy(phase, "PyPI cannot be reached.")
     agent = upload_agent(bobs_team, bob, source)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
 
@@ -101,7 +101,7 @@ def test_agents_that_were_checked_with_numpy_do_not_start_without_it(
 ) -> None:
     numpy(Phase.READY)
     for team, user, source in ((bobs_team, bob, IMPORTS_NUMPY), (eves_team, eve, SOURCE)):
-        work.run(KIND, upload_agent(team, user, source).check_row.pk)
+        work_queue.run(KIND, upload_agent(team, user, source).check_row.pk)
     draft = make_tournament("Cup", state="draft")
     assert plan_of(draft).problem == ""
     numpy(Phase.MISSING)  # as after an upgrade of the site
@@ -135,10 +135,10 @@ def test_a_tournament_uses_the_plain_image_if_no_agent_needs_numpy(
     bobs_team: Any, eves_team: Any, bob: User, eve: User, files: dict[str, bytes], uses: bool,
 ) -> None:  # fmt: skip
     numpy(Phase.READY)
-    work.run(KIND, upload_agent(bobs_team, bob).check_row.pk)
+    work_queue.run(KIND, upload_agent(bobs_team, bob).check_row.pk)
     data = zipped({"myTeam.py": SOURCE, **files})
     other = upload(team=eves_team, user=eve, filename="team.zip", data=data)
-    work.run(KIND, other.check_row.pk)
+    work_queue.run(KIND, other.check_row.pk)
     with_numpy = ImageStore(tmp_path).add(b"\0asm", "another recipe")
     monkeypatch.setattr(numpy_image, "find", lambda: with_numpy)
     draft = make_tournament("Cup", state="draft", layouts=["harbour"])
@@ -152,7 +152,7 @@ def test_a_team_is_checked_in_the_image_that_it_will_play_in(
     broken = ImageStore(tmp_path).add(b"\0asm", "another recipe")
     monkeypatch.setattr(numpy_image, "find", lambda: broken)
     agent = upload_agent(bobs_team, bob)
-    work.run(KIND, agent.check_row.pk)
+    work_queue.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
 

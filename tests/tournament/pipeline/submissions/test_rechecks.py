@@ -27,7 +27,7 @@ from tournament.classroom.practice import opponents
 from tournament.classroom.practice.models import PracticeMatch
 from tournament.classroom.practice.services import practise
 from tournament.core import lab_workers
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.selectors import playing_agent
@@ -60,7 +60,7 @@ def startable():
 
 def run_rechecks():
     while waiting := startable():
-        work.run(rechecks.KIND, waiting[0].pk)
+        work_queue.run(rechecks.KIND, waiting[0].pk)
 
 
 @pytest.mark.database
@@ -97,7 +97,7 @@ def test_a_submission_that_breaks_stays_active_and_is_repaired_by_going_back(
 def test_a_rejected_submission_that_now_passes_is_accepted_with_its_own_time(
     course, ada, bob, bobs_team, django_capture_on_commit_callbacks, monkeypatch
 ):
-    monkeypatch.setattr(work, "wake", lambda *_: None)
+    monkeypatch.setattr(work_queue, "wake", lambda *_: None)
     older, newest = (complete_check(upload_agent(bobs_team, bob), REJECTED) for _ in range(2))
     change_game(course, ada, library=LIBRARY, announces=False)
     with django_capture_on_commit_callbacks(execute=True):
@@ -134,10 +134,10 @@ def test_a_check_starts_again_if_the_game_changes_while_it_runs(
         return READY
 
     monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
-    monkeypatch.setattr(work, "wake", lambda *_: None)
+    monkeypatch.setattr(work_queue, "wake", lambda *_: None)
     check = upload_agent(bobs_team, bob).check_row
     for state in ("checking", "ready"):
-        work.run(checks.KIND, check.pk)
+        work_queue.run(checks.KIND, check.pk)
         assert Agent.objects.get().state == state
     assert played == ["modern", "full-sight"]
 
@@ -154,7 +154,7 @@ def test_a_lab_machine_gets_the_game_and_the_server_steps_in_if_it_refuses(
 
     monkeypatch.setattr(lab_workers, "run_in_lab", refuse)
     change_game(course, None, rules="legacy", library=LIBRARY)
-    work.run(checks.KIND, upload_agent(bobs_team, bob).check_row.pk)
+    work_queue.run(checks.KIND, upload_agent(bobs_team, bob).check_row.pk)
     assert sent == [("legacy", f"{LIBRARY.sha256}.zip")]
     assert Agent.objects.get().state == "ready"
 
@@ -182,7 +182,7 @@ def test_a_team_that_needs_the_library_is_accepted_and_its_trial_keeps_the_game(
     settings.WHOLE_MATCHES = True
     change_game(course, ada, rules="full-sight", length=40, layouts=["glowworm"])
     code = b"import plans, capture\nassert capture.SIGHT_RANGE > 100 * plans.DEPTH\n" + SOURCE
-    work.run(checks.KIND, upload_agent(bobs_team, bob, code).check_row.pk)
+    work_queue.run(checks.KIND, upload_agent(bobs_team, bob, code).check_row.pk)
     assert Agent.objects.get().state == "rejected"
     change_game(course, ada, library=LIBRARY)
     run_rechecks()

@@ -17,7 +17,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
 )
 from tests.tournament.pipeline.trial_matches.real_trials import play_trials
 from tests.tournament.web.agents.html_checker import HtmlChecker
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, Check, Team, Trial
 from tournament.pipeline.submissions import checks, trials
@@ -76,7 +76,7 @@ def test_a_late_crash_is_reported_and_the_version_stays_ready(
     bobs_team: Team, bob: User, client_of: Any, runtime_image: Any
 ) -> None:
     agent = upload_agent(bobs_team, bob, CRASHES_LATE)
-    work.run(checks.KIND, agent.check_row.pk)
+    work_queue.run(checks.KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
     play_trials(lambda: Trial.objects.get().level)
@@ -134,13 +134,13 @@ def test_a_rejected_version_gets_no_trial(
     bobs_team: Team, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("pacman_engine.check.check_agent", lambda *a, **b: {"verdict": "rejected"})
-    work.run(checks.KIND, upload_agent(bobs_team, bob).check_row.pk)
+    work_queue.run(checks.KIND, upload_agent(bobs_team, bob).check_row.pk)
     assert Check.objects.get().state == "done"
     assert not Trial.objects.exists()
 
 
 def test_trials_are_a_registered_kind_of_work() -> None:
-    assert trials.KIND in {kind.name for kind in work.kinds()}
+    assert trials.KIND in {kind.name for kind in work_queue.kinds()}
 
 
 def test_trials_can_be_disabled(
@@ -148,5 +148,5 @@ def test_trials_can_be_disabled(
 ) -> None:
     settings.WHOLE_MATCHES = False
     agent = upload_agent(bobs_team, bob)
-    work.run(checks.KIND, agent.check_row.pk)
+    work_queue.run(checks.KIND, agent.check_row.pk)
     assert not Trial.objects.exists()

@@ -24,7 +24,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     upload_form,
     zipped,
 )
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
@@ -56,7 +56,7 @@ def test_the_check_is_woken_after_the_commit(
     client: Any, monkeypatch: pytest.MonkeyPatch, django_capture_on_commit_callbacks: Any
 ) -> None:
     woken: list[tuple[str, int]] = []
-    monkeypatch.setattr(work, "wake", lambda kind, pk: woken.append((kind, pk)))
+    monkeypatch.setattr(work_queue, "wake", lambda kind, pk: woken.append((kind, pk)))
     with django_capture_on_commit_callbacks(execute=True):
         client.post("/my-team/upload/", upload_form())
         assert woken == []

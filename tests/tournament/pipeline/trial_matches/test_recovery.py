@@ -12,7 +12,7 @@ from pacman_engine.trials.plan import MAX_MATCHES
 from pymw_bridge.errors import WorkerDied
 from pymw_bridge.task import Worker
 from tests.pacman_engine.trials.trial_results import earlier_trial, ended, released_trial
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.core.failures import blame, outages
 from tournament.core.failures.causes import Cause, Kind
 from tournament.domain.agents.models import Check, Trial
@@ -98,7 +98,7 @@ def test_a_server_error_is_not_blamed_on_the_agent_and_can_be_retried(site, clie
     assert "because of a server error" in page
     assert "a fault of ours" not in page
     assert "trial matches" in client_of(ada).get("/instructor/").text
-    assert work.retry_all(trials.KIND) == 1
+    assert work_queue.retry_all(trials.KIND) == 1
     assert site.finish(trial) == MAX_MATCHES
 
 
@@ -141,8 +141,8 @@ def test_a_half_done_trial_of_the_previous_release_is_finished(site):
 
 def test_a_message_of_the_previous_release_does_not_disturb_the_trial(site):
     trial = site.submit()
-    work.run(trials.KIND, trial.pk)
-    assert (work.sweep(), Trial.objects.get().attempt) == (0, 0)
+    work_queue.run(trials.KIND, trial.pk)
+    assert (work_queue.sweep(), Trial.objects.get().attempt) == (0, 0)
 
 
 def test_waiting_trials_are_blamed_on_the_master_and_not_on_the_worker(site, clock):

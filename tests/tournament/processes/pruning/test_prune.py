@@ -32,7 +32,7 @@ from tournament.domain.agents.models import Agent
 from tournament.domain.files.models import ReleasedFile
 from tournament.domain.files.references import files_of, missing_files
 from tournament.domain.tournaments.models import Job, Match
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.processes import subprocesses
 from tournament.processes.pruning import periodic
 from tournament.processes.pruning.sweep import prune
@@ -147,7 +147,7 @@ def test_a_requeued_job_frees_its_replays_but_not_its_submissions(rivals):
     started_tournament(rivals)
     play_jobs()
     assert len(dict(files_of(Match.objects.all()))) == 3
-    controls.requeue(job=Job.objects.get(), actor=None, new_seeds=True)
+    job_controls.requeue(job=Job.objects.get(), actor=None, new_seeds=True)
     prune(grace=timedelta(0))
     assert store.names() == {Agent.objects.first().sha256}
     assert not missing_files(store.names())

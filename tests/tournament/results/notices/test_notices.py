@@ -19,12 +19,12 @@ from tests.tournament.simulated_term import (
     tick,
 )
 from tournament.classroom.privacy.deletion import delete_person
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN
-from tournament.pipeline import controls
+from tournament.pipeline import controls, job_controls
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.extensions import extend
 from tournament.results.notices.models import NoticeMail
@@ -51,7 +51,7 @@ def mail(student, rivals):
 
 def send():
     for mail in NoticeMail.objects.order_by("pk"):
-        work.run("notices", mail.pk)
+        work_queue.run("notices", mail.pk)
 
 
 @pytest.mark.database
@@ -175,7 +175,7 @@ def test_a_subscriber_is_reminded_of_a_deadline_once(student, rivals, clock, mai
 
 def test_deleting_a_person_clears_their_data_from_notifications_and_reasons(mail, rivals, bob, eve):
     cup = mail.notice.tournament
-    controls.annul_job(job=cup.jobs.get(), actor=None, reason="Wrong board")
+    job_controls.annul_job(job=cup.jobs.get(), actor=None, reason="Wrong board")
     extend(tournament=cup, team=rivals[0], until=None, reason="had flu", actor=None)
     delete_person(user=bob)
     left = str([notifications_of(eve), *cup.extensions.values(), *cup.events.values()])

@@ -9,11 +9,11 @@ from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import HOUR, make_baselines, play_to_completion, update_ratings
 from tournament.classroom.disputes.services import apply_ruling
-from tournament.core.background import work
+from tournament.core.background import work, work_queue
 from tournament.domain.agents.models import Check
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN, Match, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.submissions.activation import choose
 from tournament.pipeline.submissions.checks import apply_verdict
 from tournament.results.ratings import queue
@@ -88,13 +88,15 @@ def test_hidden_requeued_and_removed_results_do_not_affect_ratings(rivals):
     update_ratings()
     assert leaderboard_ratings() == alone
     controls.set_visibility(tournament=second, actor=None)
-    controls.requeue(job=second.jobs.first(), actor=None)
+    job_controls.requeue(job=second.jobs.first(), actor=None)
     update_ratings()
     assert leaderboard_ratings() == alone
     play_to_completion(upset=True)
     play_and_rate(field, counts=False)
     assert leaderboard_ratings() == both
-    controls.remove_entry(entry=second.entries.last(), state="disqualified", reason="", actor=None)
+    entry_controls.remove_entry(
+        entry=second.entries.last(), state="disqualified", reason="", actor=None
+    )
     update_ratings()
     assert sorted(rating(team).matches for team in field) == [6, 9, 9]
 
@@ -132,7 +134,9 @@ def test_a_baseline_anchors_the_rating_scale_across_courses(rivals, robotics):
 
 def test_only_its_members_are_told_that_a_team_is_unranked(rivals, anonymous, client_of, bob, eve):
     cup = play_and_rate(rivals)
-    controls.remove_entry(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
+    entry_controls.remove_entry(
+        entry=cup.entries.first(), state="disqualified", reason="", actor=None
+    )
     update_ratings()
     page = text(anonymous, "/leaderboard/")
     assert "Night Owls \N{EN DASH} Unrated" in page
@@ -171,10 +175,10 @@ def test_one_worker_rates_a_course_at_a_time_and_lost_work_is_redone(rivals, clo
     lost = work.claim(Refresh, Refresh.objects.get(state="queued").pk)
     clock.shift(HOUR / 3600)
     queue.enqueue_for_version(rivals[0].agents.get())
-    work.run(queue.KIND, Refresh.objects.latest("pk").pk)
+    work_queue.run(queue.KIND, Refresh.objects.latest("pk").pk)
     assert rating(rivals[0]).matches == 3
     clock.shift(HOUR)
-    work.run(queue.KIND, lost.pk)
+    work_queue.run(queue.KIND, lost.pk)
     assert rating(rivals[0]).matches == 6
     assert Refresh.objects.count() == 1
 

@@ -16,7 +16,7 @@ from tests.tournament.simulated_term import FORM, play_to_completion
 from tests.tournament.web.api.clients import API, api_client
 from tournament.classroom.disputes.services import apply_ruling
 from tournament.domain.tournaments.models import Job, Match, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls, job_controls
 from tournament.pipeline.planning.seeding import seed_teams
 from tournament.processes.terminal import format_standings
 from tournament.results.standings.models import EntryTotals, TeamTotals
@@ -92,7 +92,7 @@ def test_an_annulled_match_is_no_draw(teams):
     migration = import_module("tournament.domain.tournaments.migrations.0026_scoring")
     migration.count_annulled_matches(apps, None)
     assert Job.objects.get().annulled_matches == 1
-    controls.requeue(job=Job.objects.get(), actor=None)
+    job_controls.requeue(job=Job.objects.get(), actor=None)
     assert Job.objects.get().annulled_matches == 0
 
 
@@ -122,7 +122,7 @@ def test_totals_of_an_earlier_release_can_still_change(teams):
     for row in (*EntryTotals.objects.all(), *TeamTotals.objects.all()):
         shorter = {team: numbers[:7] for team, numbers in row.against.items()}
         type(row).objects.filter(pk=row.pk).update(against=shorter)
-    controls.remove_entry(
+    entry_controls.remove_entry(
         entry=cup.entries.get(team=teams[3]), state="withdrawn", reason="", actor=None
     )
     assert [one.tally.matches_won for one in head_to_head(teams[0])] == [2, 2]

@@ -17,7 +17,7 @@ from tournament.domain.accounts.models import Role, User
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import AuditEvent, Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, job_controls
 from tournament.volunteers.jobs import interface
 from tournament.volunteers.models import Host, Result, Workunit
 from tournament.volunteers.services.hosts import distrust, trust
@@ -68,7 +68,7 @@ def test_volunteers_produce_the_same_results_as_the_server(project, master):
     assert [job.hosts for job in Job.objects.all()] == [sorted(host.hostid for host in hosts)]
     master.leave()
     for job in Job.objects.all():
-        controls.requeue(job=job, actor=instructor())
+        job_controls.requeue(job=job, actor=instructor())
     run_master()
     assert digests() == theirs
     assert [job.hosts for job in Job.objects.all()] == [[]]

@@ -22,7 +22,7 @@ from tests.tournament.simulated_term import HOUR, play_jobs, play_to_completion
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tournament.core.files import store
 from tournament.domain.tournaments.models import HIDDEN, Job, Match, ReplacedSubmission
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.web.api.match_documents import MatchReplay
 
 
@@ -115,7 +115,7 @@ def test_a_match_has_its_sides_errors_and_ruling(job, anonymous):
     assert (played["red"]["counts"], played["blue"]["counts"]) == (True, False)
     assert annulled["ruling"] == {"decision": "annulled", "reason": "Broken layout"}
     assert not annulled["blue"]["counts"]
-    controls.annul_job(job=job, actor=None, reason="Unfair")
+    job_controls.annul_job(job=job, actor=None, reason="Unfair")
     played = anonymous.get(f"{API}/matches/{first.pk}").json()
     assert (played["pairing"]["annulled"], played["red"]["counts"]) == ("Unfair", False)
 

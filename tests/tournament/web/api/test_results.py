@@ -20,7 +20,7 @@ from tests.tournament.simulated_term import (
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.domain.tournaments.states import EntryState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 from tournament.results.exports.leaderboard import leaderboard_rows
 from tournament.results.standings.selectors import tables
 
@@ -118,7 +118,9 @@ def test_groups_baselines_and_removed_teams_are_as_on_the_page(rivals, anonymous
     cup = started_tournament(teams, system="groups", group_size=3)
     play_to_completion()
     removed = cup.entries.get(team=teams[4])
-    controls.remove_entry(entry=removed, state=EntryState.DISQUALIFIED, reason="Copied", actor=None)
+    entry_controls.remove_entry(
+        entry=removed, state=EntryState.DISQUALIFIED, reason="Copied", actor=None
+    )
     cup.refresh_from_db()
     rows = {row["team"]["slug"]: row for row in anonymous.get(f"{CUP}/standings").json()["items"]}
     page = tables(cup)

@@ -13,7 +13,7 @@ from tests.tournament.factories import add_agent
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.privacy.export import write_personal_data
 from tournament.classroom.undelivered_mail import undelivered
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.accounts.models import no_address
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.models import Course
@@ -38,7 +38,7 @@ def filled_form(client, url=MISSING, **changes):
 
 def deliver():
     for mail in StaffMessageMail.objects.order_by("pk"):
-        work.run(staff_messages.KIND, mail.pk)
+        work_queue.run(staff_messages.KIND, mail.pk)
 
 
 def test_each_member_of_the_listed_teams_gets_one_email(

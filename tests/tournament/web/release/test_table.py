@@ -17,7 +17,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.classroom.teams import assignment
 from tournament.domain.tournaments.models import HIDDEN, Extension, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.web.release import table
 
 
@@ -124,7 +124,7 @@ def test_a_kept_grade_has_both_values_and_can_be_lowered_in_its_line(final, staf
     job = Tournament.objects.get(name="Run 1").jobs.get(
         first__team__in=rivals, second__team__in=rivals
     )
-    controls.annul_job(job=job, actor=None, reason="Wrong layout")
+    job_controls.annul_job(job=job, actor=None, reason="Wrong layout")
     page = open_page(staff, final)
     kept = lines_of(page)[rivals[0].name]
     assert (kept.new, kept.trend, kept.lower.label) == ("100.00", "kept", "Lower to 40.00")

@@ -12,7 +12,7 @@ from tests.tournament.web.season.league import DAYS, League, submit
 from tournament.classroom.grades import calculated
 from tournament.classroom.teams import assignment
 from tournament.domain.tournaments.models import Entry
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 
 CENT, MINUS = Decimal("0.01"), "\N{MINUS SIGN}"
 
@@ -125,7 +125,7 @@ def test_a_cell_lists_replaced_pairings_apart_and_says_why(clock, rivals, staff,
 def test_a_pairing_against_a_removed_team_says_so(league, rivals, ada):
     league.play(DAYS[0])
     entry = Entry.objects.get(team=rivals[1])
-    controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
+    entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
     calculated.refresh(league.grading)
     [row] = rows(league.staff, league.cell_url(DAYS[0], rivals[0]), "pairings")
     assert "Early Birds was disqualified" in text(row)

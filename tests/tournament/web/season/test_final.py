@@ -18,7 +18,7 @@ from tournament.classroom.series import removals
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.seed_sources import season_key
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 from tournament.pipeline.planning.seeding import seed_teams
 from tournament.pipeline.planning.start import start_tournament
 from tournament.results.standings.season import average_ranks
@@ -90,7 +90,7 @@ def test_the_season_must_be_public_and_finished(league, teams):
 def test_only_a_removal_from_all_runs_keeps_a_team_out(league, teams, source):
     runs = [play(league, teams[:4]) for _ in range(3)]
     once, always = (runs[0].entries.get(team=team) for team in teams[:2])
-    controls.remove_entry(entry=once, state="disqualified", reason="", actor=None)
+    entry_controls.remove_entry(entry=once, state="disqualified", reason="", actor=None)
     removals.remove(entry=always, state="disqualified", reason="", actor=None)
     update_ratings()
     found = seeding(league, teams[:4], source, top=4)

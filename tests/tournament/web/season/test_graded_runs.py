@@ -24,7 +24,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.seed_sources import season_key
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 from tournament.pipeline.planning import accommodations
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.seeding import seed_teams
@@ -218,7 +218,7 @@ def test_a_sanction_is_named_until_each_grade_that_it_concerns_is_released(
         return "eve" in " ".join(released.totals(course, missing_as_zero=True).warnings)
 
     entry = runs[0].entries.get(team=eves_team)
-    controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
+    entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
     assert warns() == [True, False]
     league.release()
     release(report, ada)
@@ -243,7 +243,7 @@ def test_release_gives_a_sanction_and_a_replacement_as_reasons(league, rivals, a
     league.play(DAYS[0], 2 * DAY)
     assert "v2 replaced v1" in confirm(league, steps(league)[0])
     entry = run.entries.get(team=third)
-    controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
+    entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
     play_to_completion()
     calculated.refresh(league.grading)
     assert "team disqualified" in confirm(league, steps(league)[0])

@@ -12,10 +12,10 @@ from tests.tournament.web.season.test_counted_runs import counted
 from tournament.classroom.grades import calculated, schemes
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Recalculation
 from tournament.classroom.teams import assignment
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import Entry
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.processes.periodic_tasks import run_due_actions
 
 pytestmark = pytest.mark.database
@@ -34,7 +34,7 @@ def master_round():
     run_due_actions()
     rows = list(Recalculation.objects.filter(state="queued"))
     for row in rows:
-        work.run(calculated.KIND, row.pk)
+        work_queue.run(calculated.KIND, row.pk)
     return len(rows)
 
 
@@ -90,7 +90,7 @@ def test_a_student_never_gets_marks_that_changed_after_the_release(
         league.play(day, upset=upset)
         league.release()
     entry = Entry.objects.get(team=eves_team, tournament__night=DAYS[0])
-    controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
+    entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
     upgrade(release)
     assert counted(client_of(eve), league)["Your marks"] == (marks, "60 grade so far")
 

@@ -17,7 +17,7 @@ from tests.tournament.factories import (
     make_tournament,
 )
 from tournament.domain.tournaments.states import EntryState, JobWinner, TournamentState
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls
 
 pytestmark = pytest.mark.django_db
 PAGE = "/tournaments/spring-cup/cross-table/"
@@ -123,7 +123,7 @@ def test_a_withdrawal_updates_the_table_immediately(anonymous):
         finish_job(job)
     before = _live(anonymous)
     entry = tournament.entries.first()
-    controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=None)
+    entry_controls.remove_entry(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=None)
     after = _live(anonymous, **{"if-none-match": before["ETag"]}).content.decode()
     assert entry.team.name in before.content.decode()
     assert entry.team.name not in after

@@ -12,7 +12,8 @@ from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import schemes, selectors, services
 from tournament.domain.tournaments.models import AuditEvent, Entry
-from tournament.pipeline.controls import UNPLAYED_FIELDS, jobs_of
+from tournament.pipeline.entry_controls import jobs_of
+from tournament.pipeline.job_controls import UNPLAYED_FIELDS
 
 pytestmark = pytest.mark.database
 OWLS, BIRDS = "Night Owls", "Early Birds"

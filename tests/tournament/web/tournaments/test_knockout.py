@@ -16,7 +16,7 @@ from tests.tournament.web.static_report.reports import broken_links, store_repla
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.bracket import DRAW_RULE
 from tournament.domain.tournaments.models import HIDDEN, Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import job_controls
 from tournament.web.static_report.report import write_report
 
 CUP = "/tournaments/tiny-cup/"
@@ -154,14 +154,14 @@ def test_students_follow_the_view_that_is_further_ahead(cup, staff, anonymous):
 def test_a_result_that_was_played_again_is_secret_again(cup, staff, anonymous):
     everything = {"count": 4, "version": version_of(staff)}
     staff.post(REVEAL, everything)
-    controls.requeue(job=job_between(cup, 1, 2), actor=None, new_seeds=True)
+    job_controls.requeue(job=job_between(cup, 1, 2), actor=None, new_seeds=True)
     play_knockout(max)
     assert staff.post(REVEAL, everything).status_code == 409
     assert results_on(anonymous.get(CUP)) == 3
 
 
 def test_the_last_slide_releases_nothing_while_a_pairing_is_played_again(cup, staff, anonymous):
-    controls.requeue(job=job_between(cup, 1, 2), actor=None, new_seeds=True)
+    job_controls.requeue(job=job_between(cup, 1, 2), actor=None, new_seeds=True)
     assert staff.post(REVEAL, {"release": ""}).status_code == 409
     assert results_on(anonymous.get(CUP)) == 0
 

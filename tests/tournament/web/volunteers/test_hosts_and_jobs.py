@@ -16,7 +16,7 @@ from tests.tournament.volunteers.boinc_factories import (
     purge_workunits,
 )
 from tournament.domain.tournaments.models import Job
-from tournament.pipeline.controls import requeue
+from tournament.pipeline.job_controls import requeue
 from tournament.volunteers.models import Result, Workunit
 from tournament.web.volunteers.status_text import explain_trust
 

@@ -12,10 +12,9 @@ from django.templatetags.static import static
 from pylti1p3.dynamic_registration import DynamicRegistration
 from pylti1p3.exception import LtiServiceException
 
-from tournament.classroom.lti import platforms, tokens
 from tournament.classroom.lti.messages import identifier
 from tournament.classroom.lti.models import Platform, Product
-from tournament.classroom.lti.platforms import REGISTRATION, origin_of, site_url
+from tournament.classroom.lti.platform_urls import origin_of, site_url
 from tournament.core.errors import Refusal
 
 from .services import GRADE_SCOPES, MEMBERS_SCOPE
@@ -29,27 +28,12 @@ _ENDPOINTS = {
     "token_url": "token_endpoint",
     "key_set_url": "jwks_uri",
 }
-LINK_USED = "This link has expired or has already been used. Ask the site's operator for a new one."
 
 
-def register(link: str, configuration_url: str, registration_token: str | None) -> Platform:
-    """Register this site in a platform. The link stays valid if that fails."""
-    if not (row := tokens.find(REGISTRATION, link)):
-        raise Refusal(LINK_USED)
-    if not configuration_url:
-        raise Refusal(
-            "This link is not meant to be opened in a browser. An administrator of the learning"
-            " platform must paste it there, as the URL for the dynamic registration of an LTI tool."
-        )
-    if not tokens.use(REGISTRATION, link):
-        raise Refusal(LINK_USED)
-    try:
-        with platform_errors(_NAME):
-            found: Any = _Registration(row.data, configuration_url, registration_token).register()
-    except Refusal:
-        tokens.remember(REGISTRATION, link, row.expires_at, row.data)
-        raise
-    return platforms.save(**found)
+def register(origins: Any, configuration_url: str, token: str | None) -> Any:
+    """Register this site in a platform, and return the arguments for `platforms.save`."""
+    with platform_errors(_NAME):
+        return _Registration(origins, configuration_url, token).register()
 
 
 class _Registration(DynamicRegistration):

@@ -19,10 +19,9 @@ from pylti1p3.service_connector import ServiceConnector, TServiceConnectorRespon
 
 from tournament.classroom.lti import keys, messages
 from tournament.classroom.lti.errors import PlatformError, PlatformUnavailable
-from tournament.classroom.lti.launches import CLOCK_TOLERANCE
-from tournament.classroom.lti.messages import Column, Member, Result
+from tournament.classroom.lti.messages import CLOCK_TOLERANCE, Column, Member, Result
 from tournament.classroom.lti.models import Connection, Platform, Product
-from tournament.classroom.lti.platforms import site_url
+from tournament.classroom.lti.platform_urls import site_url
 
 from .transport import open_session, platform_errors
 

@@ -15,7 +15,7 @@ from urllib3.exceptions import HTTPError
 from tournament import __version__
 from tournament.classroom.lti.errors import PlatformError, PlatformUnavailable
 from tournament.classroom.lti.messages import read_error
-from tournament.classroom.lti.platforms import origin_of
+from tournament.classroom.lti.platform_urls import origin_of
 
 TIMEOUT = 20.0
 """Seconds for one request, including its response."""

@@ -9,7 +9,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 from django.db.models import F
 
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match, Tournament
@@ -71,7 +71,7 @@ class Command(BaseCommand):
         for match in missing:
             if match.pk in gifs and gifs[match.pk].is_over:  # It failed, or its file was lost.
                 gifs[match.pk].delete()
-            work.run(gif_rendering.KIND, gif_rendering.get_or_queue_gif(match=match).pk)
+            work_queue.run(gif_rendering.KIND, gif_rendering.get_or_queue_gif(match=match).pk)
         if left := shown.exclude(gif__sha256__gt="").count():
             self.stderr.write(f"Warning: the report lacks {counted(left, 'GIF')}.")
 

@@ -10,7 +10,7 @@ from pacman_engine.cli.abbreviations import add_option
 from tournament.classroom.lti import keys, platforms
 from tournament.classroom.lti.errors import require_library
 from tournament.classroom.lti.models import Platform
-from tournament.classroom.lti.platforms import site_url
+from tournament.classroom.lti.platform_urls import site_url
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 

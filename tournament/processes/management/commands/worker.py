@@ -19,7 +19,7 @@ from pymw_bridge import InterfaceException
 from pymw_bridge.celery import reconnection_log
 from tournament import celery_app
 from tournament.core import memory
-from tournament.core.background import work
+from tournament.core.background import work_queue
 from tournament.processes import pool_watchdog, subprocesses
 from tournament.processes.backup import guard
 from tournament.processes.sandbox_images import NumpyBuilder, prepare_image
@@ -101,7 +101,7 @@ def worker_arguments(processes: int) -> list[str]:
 
     Each kind of work has its own queue, so that GIFs never delay submission checks.
     """
-    queues = ",".join(kind.name for kind in work.kinds()) or "none"
+    queues = ",".join(kind.name for kind in work_queue.kinds()) or "none"
     return [
         *("--quiet", "worker", "--pool", "prefork", "--concurrency", str(max(1, processes))),
         *("--queues", queues, "--loglevel", "INFO", "--hostname", "worker@%h"),

@@ -15,7 +15,7 @@ from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Entry
 from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline import controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.planning import late_entry
 from tournament.web.api.access import BearerToken
 from tournament.web.api.error_handlers import cleaned_data, invalid
@@ -60,7 +60,7 @@ def remove_team(request: SignedInRequest, slug: str, body: NewRemoval) -> Status
     entry = _entry(request, slug, body.team)
     if body.all_runs and not entry.tournament.series_id:
         raise invalid(("all_runs", "This tournament is not a run of a series."))
-    remove = removals.remove if body.all_runs else controls.remove_entry
+    remove = removals.remove if body.all_runs else entry_controls.remove_entry
     try:
         remove(
             entry=entry, state=EntryState(body.state), reason=given["reason"], actor=request.user
@@ -77,7 +77,7 @@ def remove_team(request: SignedInRequest, slug: str, body: NewRemoval) -> Status
 def reinstate_team(request: SignedInRequest, slug: str, team: str) -> Status[None]:
     """Reinstate a team. If it was removed from all runs, it returns to all of them."""
     entry = _entry(request, slug, team)
-    undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
+    undo = removals.reinstate if entry.is_out_of_series else entry_controls.reinstate
     try:
         undo(entry=entry, actor=request.user)
     except IllegalTransition as error:

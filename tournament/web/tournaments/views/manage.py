@@ -24,7 +24,7 @@ from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournam
 from tournament.domain.tournaments.selectors import entry_of
 from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
-from tournament.pipeline import controls
+from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.errors import CannotStart, NotADraft
 from tournament.pipeline.planning import late_entry
 from tournament.pipeline.planning.start import revert_to_draft, start_tournament
@@ -96,7 +96,7 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
         return redirect("tournaments:teams", slug)
     state = EntryState(form.cleaned_data["state"])
     in_all_runs = bool(tournament.series_id) and form.cleaned_data["runs"] == "all"
-    remove = removals.remove if in_all_runs else controls.remove_entry
+    remove = removals.remove if in_all_runs else entry_controls.remove_entry
     where = "all runs" if in_all_runs else "the tournament"
     reason = form.cleaned_data["reason"]
     change = partial(remove, entry=entry, state=state, reason=reason, actor=_actor(request))
@@ -121,7 +121,7 @@ def remove_entry(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     tournament = get_tournament(request, slug)
     entry = _entry(tournament, number)
-    undo = removals.reinstate if entry.is_out_of_series else controls.reinstate
+    undo = removals.reinstate if entry.is_out_of_series else entry_controls.reinstate
     change = partial(undo, entry=entry, actor=_actor(request))
     page = _confirm_state(
         request, entry, EntryState.ACTIVE, change, all_runs=entry.is_out_of_series
@@ -169,7 +169,7 @@ def requeue(request: HttpRequest, pk: int) -> HttpResponse:
     return _run_action(
         request,
         job,
-        lambda: controls.requeue(job=job, actor=_actor(request), new_seeds=new),
+        lambda: job_controls.requeue(job=job, actor=_actor(request), new_seeds=new),
         f"The pairing will be re-run{' with new seeds' if new else ''}.",
     )
 
@@ -182,7 +182,7 @@ def annul_job(request: HttpRequest, pk: int) -> HttpResponse:
     if job.state == JobState.DONE and not reason:
         messages.error(request, "Enter a reason for annulling the pairing. Both teams will see it.")
         return redirect(job)
-    change = partial(controls.annul_job, job=job, actor=_actor(request), reason=reason)
+    change = partial(job_controls.annul_job, job=job, actor=_actor(request), reason=reason)
     question = Question("Annul the pairing?", "Annul pairing", job.get_absolute_url(), True)
     page = confirmation_page(request, question, job.tournament, change)
     return page or _run_action(request, job, change, "Pairing annulled.")
@@ -192,7 +192,7 @@ def annul_job(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def restore_job(request: HttpRequest, pk: int) -> HttpResponse:
     job = _job(pk)
-    change = partial(controls.restore_job, job=job, actor=_actor(request))
+    change = partial(job_controls.restore_job, job=job, actor=_actor(request))
     question = Question("Count the pairing again?", "Restore pairing", job.get_absolute_url())
     page = confirmation_page(request, question, job.tournament, change)
     return page or _run_action(request, job, change, "Pairing restored.")

@@ -19,6 +19,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.errors import NotADraft
 from tournament.pipeline.planning.drafts import update_draft
 from tournament.pipeline.planning.setting_choices import stored_settings
+from tournament.web.common import earlier_posts
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
@@ -45,7 +46,7 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
     """
     data: QueryDict | None = request.POST.copy() if request.method == "POST" else None
     if data is not None and repeats:
-        data.setdefault("repeat", REPEATS)
+        earlier_posts.new_series(data, REPEATS)
     key = request.GET.get("preset", "")
     key = key if key in PRESETS else next(iter(PRESETS))
     preset, copied = PRESETS[key], _copied_settings(request)

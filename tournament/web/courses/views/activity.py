@@ -19,4 +19,4 @@ PER_PAGE = 50
 def index(request: HttpRequest) -> HttpResponse:
     events = course_of(request).events.select_related("actor", "agent__team")
     page = Paginator(events, PER_PAGE).get_page(request.GET.get("page"))
-    return render(request, "submission_import/activity.html", {"page": page})
+    return render(request, "courses/activity.html", {"page": page})
