@@ -24,7 +24,7 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
 TEAMS = os.environ.get("TERM_TEAMS", "60")
-NIGHTS = os.environ.get("TERM_NIGHTS", "61")
+TERM_RUNS = os.environ.get("TERM_NIGHTS", "61")
 STUDENTS = os.environ.get("TERM_STUDENTS", "500")
 MAX_STAFF_COST = 25.0
 """Maximum cost of a staff page in a large course, in guide pages."""
@@ -46,7 +46,7 @@ These lists grow from one row to a full page during a term.
 
 
 def run() -> Iterator[dict[str, Any]]:
-    one, term = _cost("1"), _cost(NIGHTS)
+    one, term = _cost("1"), _cost(TERM_RUNS)
     for name, ratio in term.items():
         yield {"name": f"{name}, after a term", "value": ratio, "unit": "guide pages"}
         growth = {"name": "… relative to one tournament", "value": ratio / one[name]}
@@ -55,7 +55,7 @@ def run() -> Iterator[dict[str, Any]]:
 
 
 def large_course() -> Iterator[dict[str, Any]]:
-    runs = str(int(NIGHTS) + 1)
+    runs = str(int(TERM_RUNS) + 1)
     with fresh_site() as python:
         python("-m", "benchmarks.load.page_costs", "course", STUDENTS, runs)
         python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")
@@ -66,10 +66,10 @@ def large_course() -> Iterator[dict[str, Any]]:
         yield {**figure, "at_most": limit}
 
 
-def _cost(nights: str) -> dict[str, float]:
-    """Return each page's CPU time as a multiple of `/guide/`'s, after `nights` tournaments."""
+def _cost(runs: str) -> dict[str, float]:
+    """Return each page's CPU time as a multiple of `/guide/`'s, after `runs` tournaments."""
     with fresh_site() as python:
-        python("-m", "benchmarks.load.page_costs", "fill", TEAMS, nights)
+        python("-m", "benchmarks.load.page_costs", "fill", TEAMS, runs)
         # Migrating also stores the totals that the generated tournaments lack.
         python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")
         costs: dict[str, float] = json.loads(python("-m", "benchmarks.load.page_costs", "pages"))

@@ -20,7 +20,7 @@ from benchmarks.pages import fresh_site
 from tests.tournament.results.ratings import simulation
 
 TERMS = int(os.environ.get("RATING_TERMS", "100"))
-NIGHTS = int(os.environ.get("TERM_NIGHTS", "62"))
+TERM_RUNS = int(os.environ.get("TERM_NIGHTS", "62"))
 COMPARISONS = 2000
 EVEN = (1, 1, 1)
 Measurements = Iterator[dict[str, Any]]
@@ -31,10 +31,10 @@ def run() -> Measurements:
         with fresh_site() as python:
             yield from json.loads(python("-m", "benchmarks.load.rating_costs", what))
     yield from _comparisons()
-    for nights in (1, NIGHTS):
-        for what, share in simulation.coverage(TERMS, 60, nights).items():
+    for runs in (1, TERM_RUNS):
+        for what, share in simulation.coverage(TERMS, 60, runs).items():
             coverage = {
-                "name": f"tournament {nights}: {what} inside the interval",
+                "name": f"tournament {runs}: {what} inside the interval",
                 "value": 100 * share,
                 "unit": "%",
             }

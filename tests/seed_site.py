@@ -13,7 +13,7 @@
 - `upload` uploads TEAM as a new submission of USER's team.
 - `start` starts a tournament between all submissions that are ready. WHO selects where it is
   computed: `server`, `trusted`, `volunteers` or `deadline`.
-- `add-scheme` creates an unpublished grading scheme for the tournament NAME, with a weight of 100.
+- `add-scheme` creates an unpublished grading for the tournament NAME, with a weight of 100.
   `remove-scheme` deletes it.
 """
 
@@ -133,11 +133,11 @@ def add_scheme(name: str) -> None:
     from tournament.domain.tournaments.models import Tournament
 
     graded = Tournament.objects.get(name=name)
-    scheme = Grading.objects.create(
+    grading = Grading.objects.create(
         course=graded.course, tournament=graded, name=name, for_points=100, weight=100
     )
     with transaction.atomic():
-        calculated.refresh(scheme)
+        calculated.refresh(grading)
 
 
 def remove_scheme(name: str) -> None:

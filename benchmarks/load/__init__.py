@@ -2,5 +2,5 @@
 
 Most of it is the load test in `benchmarks/volunteers.py`, where simulated BOINC clients send real
 requests to gunicorn and MariaDB. Start with `site.py` and `traffic.py`. The rest serves the
-`pages`, `nights`, `ratings` and `spectators` benchmarks.
+`pages`, `scheduled_runs`, `ratings` and `spectators` benchmarks.
 """

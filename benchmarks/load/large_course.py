@@ -33,12 +33,12 @@ OVERRIDES_PER_SCHEME = 5
 
 
 def create(students: int, runs: int) -> None:
-    """Create the course, with `runs` finished runs of one series and ten grading schemes."""
+    """Create the course, with `runs` finished runs of one series and ten gradings."""
     teams = int(students * (1 - WITHOUT_TEAM)) // TEAM_SIZE
     tournament_history.create_teams_and_users(teams)
     _add_students(students - teams)
     baselines = make_baselines(BASELINES)
-    tournament_history.create_nightly_series()
+    tournament_history.create_daily_series()
     tournament_history.add_finished_tournaments(runs, is_played=_is_played)
     _copy_participants()
     _add_schemes(baselines)
@@ -79,13 +79,13 @@ def _add_schemes(baselines: list[Team]) -> None:
     steps = [[team.pk, str(50 + 20 * number)] for number, team in enumerate(baselines)]
     for number in range(1, MILESTONES + 1):
         run = runs[(len(runs) - 1) * number // MILESTONES]
-        scheme = course.gradings.create(
+        grading = course.gradings.create(
             name=f"Milestone {number}", tournament=run, thresholds=steps, for_playing=10, weight=10
         )
-        _grade(scheme, is_published=True)
+        _grade(grading, is_published=True)
     for number in range(PERIODS):
         first, last = (runs[(len(runs) - 1) * edge // PERIODS] for edge in (number, number + 1))
-        scheme = course.gradings.create(
+        grading = course.gradings.create(
             name=f"Best runs {number + 1}",
             series=first.series,
             first_day=first.night,
@@ -95,7 +95,7 @@ def _add_schemes(baselines: list[Team]) -> None:
             absent_get_zero=True,
             weight=5,
         )
-        _grade(scheme, is_published=number < PERIODS - 1)
+        _grade(grading, is_published=number < PERIODS - 1)
     league = course.gradings.create(
         name="League", series=runs[0].series, best_runs=5, parts=LEAGUE_PARTS, weight=10
     )
@@ -104,10 +104,10 @@ def _add_schemes(baselines: list[Team]) -> None:
     calculated.refresh(course.gradings.create(name="Final", for_points=100, weight=30))
 
 
-def _grade(scheme: Grading, *, is_published: bool) -> None:
-    grades = calculated.refresh(scheme)
+def _grade(grading: Grading, *, is_published: bool) -> None:
+    grades = calculated.refresh(grading)
     if is_published:
-        runs = [run.pk for run in graded_tournaments(scheme)]
+        runs = [run.pk for run in graded_tournaments(grading)]
         for one in grades:
             one.team, one.runs, one.published_at = (
                 one.entry and one.entry.team,
@@ -115,11 +115,11 @@ def _grade(scheme: Grading, *, is_published: bool) -> None:
                 timezone.now(),
             )
         Grade.objects.bulk_create(grades)
-        Grading.objects.filter(pk=scheme.pk).update(published_at=timezone.now())
-    people = Enrolment.objects.filter(role=CourseRole.STUDENT)[scheme.pk :][:OVERRIDES_PER_SCHEME]
+        Grading.objects.filter(pk=grading.pk).update(published_at=timezone.now())
+    people = Enrolment.objects.filter(role=CourseRole.STUDENT)[grading.pk :][:OVERRIDES_PER_SCHEME]
     change = {"kind": Override.Kind.ADJUST, "value": Decimal(2), "comment": "Regraded"}
-    Override.objects.bulk_create(Override(grading=scheme, person=one, **change) for one in people)
-    team = Team.objects.all()[scheme.pk]
-    shared = Override.objects.create(grading=scheme, team=team, **change)
-    for person in team_members.recipients(scheme, team, None):
-        shared.members.create(grading=scheme, person=person)
+    Override.objects.bulk_create(Override(grading=grading, person=one, **change) for one in people)
+    team = Team.objects.all()[grading.pk]
+    shared = Override.objects.create(grading=grading, team=team, **change)
+    for person in team_members.recipients(grading, team, None):
+        shared.members.create(grading=grading, person=person)

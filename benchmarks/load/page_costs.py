@@ -1,6 +1,6 @@
 """Script that measures the CPU time of the site's pages, relative to the page `/guide/`.
 
-python -m benchmarks.load.page_costs fill TEAMS NIGHTS  creates a term of nightly tournaments
+python -m benchmarks.load.page_costs fill TEAMS RUNS    creates a term of daily tournaments
 python -m benchmarks.load.page_costs pages              prints the ratio for every page
 python -m benchmarks.load.page_costs course STUDENTS RUNS  creates a large course with a gradebook
 python -m benchmarks.load.page_costs staff              prints the ratios for that course
@@ -20,7 +20,7 @@ import django
 ROUNDS = 9
 GUIDE = "/guide/"
 LAST = "/tournaments/night-001/"
-TONIGHT = "/tournaments/tonight/"
+RUNNING = "/tournaments/tonight/"
 TABS = {
     "standings": "",
     "cross-table": "cross-table/",
@@ -34,10 +34,10 @@ def main(what: str, *numbers: str) -> None:
     from tests.tournament.simulated_term import update_ratings
 
     if what == "fill":
-        teams, nights = map(int, numbers)
+        teams, runs = map(int, numbers)
         tournament_history.create_teams_and_users(teams)
-        tournament_history.create_nightly_series()
-        tournament_history.add_finished_tournaments(nights)
+        tournament_history.create_daily_series()
+        tournament_history.add_finished_tournaments(runs)
         tournament_history.add_running_tournament()
         return
     if what == "course":
@@ -74,9 +74,9 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "tournaments": ("", "/tournaments/"),
         **{f"finished: {name}": ("", LAST + path) for name, path in TABS.items()},
         "finished: matches.csv": ("", f"{LAST}matches.csv"),
-        **{f"running: {name}": ("", TONIGHT + path) for name, path in TABS.items()},
-        "running: live head": ("", f"{TONIGHT}live/"),
-        "running: live standings": ("", f"{TONIGHT}live/standings/"),
+        **{f"running: {name}": ("", RUNNING + path) for name, path in TABS.items()},
+        "running: live head": ("", f"{RUNNING}live/"),
+        "running: live standings": ("", f"{RUNNING}live/standings/"),
         "a job": ("", f"/jobs/{job}/"),
         "runtime image": ("", "/runtime/"),
         "instructor": (STAFF, "/instructor/"),

@@ -33,7 +33,7 @@ def rating() -> Measurements:
     from tournament.domain.agents.models import Team
     from tournament.results.ratings.models import TournamentRating
 
-    def night(name: str) -> dict[str, Any]:
+    def run(name: str) -> dict[str, Any]:
         started_tournament(teams, name=name)
         simulated_term.play_to_completion()
         begun = process_time()
@@ -46,14 +46,14 @@ def rating() -> Measurements:
 
     create_teams_and_users(60)
     rng, teams = random.Random(1), list(Team.objects.all())
-    yield night("first night")
+    yield run("first run")
     playing = {team: team.agents.get().pk for team in teams}
     for number in range(60):
         playing |= {team: factories.add_agent(team).pk for team in rng.sample(teams, 20)}
         pairs = [[*two, marks()] for two in combinations(sorted(playing.values()), 2)]
         past = factories.make_tournament(f"Night {number}", state="finished")
         TournamentRating.objects.create(tournament=past, pairs=pairs, faults={}, places={})
-    yield night("62nd night")
+    yield run("62nd run")
     begun = process_time()
     simulated_term.update_ratings()
     yield {

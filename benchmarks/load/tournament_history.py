@@ -1,4 +1,4 @@
-"""Test data for a whole term: one tournament per night between the same teams.
+"""Test data for a whole term: one tournament per day between the same teams.
 
 The first tournament is created row by row, and the others are copied from it with SQL. No files are
 stored, so job pages have no playback and no logs.
@@ -33,7 +33,7 @@ __all__ = [
     "STAFF",
     "add_finished_tournaments",
     "add_running_tournament",
-    "create_nightly_series",
+    "create_daily_series",
     "create_teams_and_users",
 ]
 
@@ -60,8 +60,8 @@ def create_teams_and_users(teams: int) -> None:
         Membership.objects.create(team=team, user=user, is_lead=True)
 
 
-def create_nightly_series(**pattern: Any) -> Series:
-    """Create a series of nightly tournaments that starts tomorrow."""
+def create_daily_series(**pattern: Any) -> Series:
+    """Create a series of daily tournaments that starts tomorrow."""
     first = timezone.localdate() + timedelta(days=1)
     return create_series(
         course=Course.objects.get(),
@@ -75,11 +75,11 @@ def create_nightly_series(**pattern: Any) -> Series:
 
 
 def add_finished_tournaments(number: int, is_played: Callable[[Job], bool] = bool) -> None:
-    """Create `number` finished tournaments of all teams, one per night up to last night.
+    """Create `number` finished tournaments of all teams, one per day up to yesterday.
 
     `is_played` selects the pairings of a round robin that the tournaments have.
     """
-    first = _night(1, number)
+    first = _finished_run(1, number)
     jobs = factories.enter_teams(first, list(Team.objects.order_by("pk")))
     first.jobs.filter(pk__in=[job.pk for job in jobs if not is_played(job)]).delete()
     _play(list(first.jobs.all()))
@@ -88,29 +88,33 @@ def add_finished_tournaments(number: int, is_played: Callable[[Job], bool] = boo
     _add_faults(first)
     steps = {model: _highest_key(model) for model in COPIED}
     for copy in range(1, number):
-        _copy(first, _night(copy + 1, number), copy, steps)
+        _copy(first, _finished_run(copy + 1, number), copy, steps)
     Grading.objects.create(tournament=first, name="A", for_points=1, published_at=timezone.now())
 
 
 def add_running_tournament() -> Tournament:
     """Create a running tournament in which half of the jobs are finished."""
-    tonight = factories.make_tournament("Tonight", state=TournamentState.RUNNING)
-    jobs = factories.enter_teams(tonight, list(Team.objects.order_by("pk")))
-    tonight.jobs.update(spec=SPEC)
+    running = factories.make_tournament("Tonight", state=TournamentState.RUNNING)
+    jobs = factories.enter_teams(running, list(Team.objects.order_by("pk")))
+    running.jobs.update(spec=SPEC)
     _play(jobs[: len(jobs) // 2])
-    return tonight
+    return running
 
 
-def _night(number: int, last: int) -> Tournament:
+def _finished_run(number: int, last: int) -> Tournament:
     began = timezone.now() - timedelta(days=last - number + 1)
     ended = began + timedelta(hours=3)
     finished = TournamentState.FINISHED
     name = f"Night {number:03}"
     news = Notification(name, name, "9th of 12.", "", "Standings")
     notify_users(1, dict.fromkeys(User.objects.values_list("pk", flat=True), news))
-    night = {"series": Series.objects.first(), "night": began.date(), "submissions_close_at": began}
+    fields = {
+        "series": Series.objects.first(),
+        "night": began.date(),
+        "submissions_close_at": began,
+    }
     return factories.make_tournament(
-        name, state=finished, started_at=began, finished_at=ended, **night
+        name, state=finished, started_at=began, finished_at=ended, **fields
     )
 
 
@@ -138,16 +142,14 @@ def _highest_key(model: type[Model]) -> int:
     return int(model._default_manager.order_by("-pk").values_list("pk", flat=True)[0])
 
 
-def _copy(first: Tournament, night: Tournament, copy: int, steps: dict[Any, int]) -> None:
-    """Copy the rows of all `COPIED` models from tournament `first` to tournament `night`."""
+def _copy(first: Tournament, run: Tournament, copy: int, steps: dict[Any, int]) -> None:
+    """Copy the rows of all `COPIED` models from tournament `first` to tournament `run`."""
     offsets = {model: step * copy for model, step in steps.items()}
-    offsets[Tournament] = night.pk - first.pk
+    offsets[Tournament] = run.pk - first.pk
     with transaction.atomic(), connection.cursor() as cursor:
         for model in COPIED:
             table, last = _quote(model._meta.db_table), steps[model]
-            columns = [
-                _column(field, offsets, first, night) for field in model._meta.concrete_fields
-            ]
+            columns = [_column(field, offsets, first, run) for field in model._meta.concrete_fields]
             names = ", ".join(name for name, _, _ in columns)
             values = ", ".join(value for _, value, _ in columns)
             params = [one for _, _, more in columns for one in more]
@@ -158,9 +160,9 @@ def _copy(first: Tournament, night: Tournament, copy: int, steps: dict[Any, int]
 
 
 def _column(
-    field: Any, offsets: dict[Any, int], first: Tournament, night: Tournament
+    field: Any, offsets: dict[Any, int], first: Tournament, run: Tournament
 ) -> tuple[str, str, list[str | datetime | None]]:
-    """Return the SQL that copies one column from tournament `first` to tournament `night`.
+    """Return the SQL that copies one column from tournament `first` to tournament `run`.
 
     The result is the quoted column name, the expression for the new value, and its parameters.
     """
@@ -170,9 +172,9 @@ def _column(
     if field.related_model in offsets:
         return name, f"{name} + {offsets[field.related_model]}", []
     if field.name == "key":
-        return name, f"REPLACE({name}, %s, %s)", [first.slug, night.slug]
+        return name, f"REPLACE({name}, %s, %s)", [first.slug, run.slug]
     if field.name == "finished_at":
-        return name, "%s", [connection.ops.adapt_datetimefield_value(night.finished_at)]
+        return name, "%s", [connection.ops.adapt_datetimefield_value(run.finished_at)]
     return name, name, []
 
 

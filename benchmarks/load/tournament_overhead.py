@@ -1,4 +1,4 @@
-"""The measurements of the `nights` benchmark, each run as a script against an empty site."""
+"""The measurements of the `scheduled_runs` benchmark. Each is a script for an empty site."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def scheduled_tournament() -> Measurements:
     """Measure the site's CPU time for one scheduled tournament of 60 teams, without matches."""
     from django.conf import settings
 
-    from benchmarks.load.tournament_history import create_nightly_series, create_teams_and_users
+    from benchmarks.load.tournament_history import create_daily_series, create_teams_and_users
     from tests.tournament import simulated_term
     from tournament.core.background import work_queue
     from tournament.domain.accounts.models import User
@@ -45,7 +45,7 @@ def scheduled_tournament() -> Measurements:
     create_teams_and_users(60)
     settings.EMAIL_BACKEND = "django.core.mail.backends.locmem.EmailBackend"
     User.objects.update(mails_notices=True, mails_deadlines=True)
-    closes, tick = create_nightly_series().next_at, timed("clock", simulated_term.tick)
+    closes, tick = create_daily_series().next_at, timed("clock", simulated_term.tick)
     with (
         time_machine.travel(closes - simulated_term.HOUR) as clock,
         patch.object(
@@ -73,14 +73,14 @@ def large_tournament() -> Measurements:
     from benchmarks.load.page_costs import ratio
     from benchmarks.load.tournament_history import (
         STAFF,
-        create_nightly_series,
+        create_daily_series,
         create_teams_and_users,
     )
     from tests.tournament import simulated_term
     from tournament.pipeline.planning.start import start_tournament
 
     create_teams_and_users(511)
-    swiss = create_nightly_series(system="swiss", rounds=9).nights.get()
+    swiss = create_daily_series(system="swiss", rounds=9).nights.get()
     for name, url in (("form", "/tournaments/new/"), ("plan", swiss.get_absolute_url())):
         value = ratio(STAFF, url)
         yield {"name": f"511 teams: {name}", "value": value, "unit": "guide pages", "at_most": 10.0}
@@ -134,7 +134,7 @@ if __name__ == "__main__":
     print(
         json.dumps(
             [
-                *{"night": scheduled_tournament, "field": large_tournament, "start": start}[
+                *{"run": scheduled_tournament, "field": large_tournament, "start": start}[
                     sys.argv[1]
                 ]()
             ]

@@ -25,10 +25,10 @@ from tournament.pipeline import controls
 Source = Tournament | Series
 
 
-def schemes_of(source: Source, schemes: Iterable[Grading]) -> list[Grading]:
-    """Return those of `schemes` that belong to `source`. A series' may grade only some runs."""
+def gradings_of(source: Source, gradings: Iterable[Grading]) -> list[Grading]:
+    """Return those of `gradings` that belong to `source`. A series' may grade only some runs."""
     field = "series_id" if isinstance(source, Series) else "tournament_id"
-    return [one for one in schemes if getattr(one, field) == source.pk]
+    return [one for one in gradings if getattr(one, field) == source.pk]
 
 
 def hidden_runs(source: Source) -> QuerySet[Tournament]:
@@ -65,7 +65,7 @@ def offer_for(source: Source | None) -> Offer:
 
 
 def after_release(grading: Grading, runs: Iterable[Tournament]) -> Grading:
-    """Return a copy of a scheme whose selectors answer as they will once `runs` are public."""
+    """Return a copy of a grading whose selectors answer as they will once `runs` are public."""
     later = copy(grading)
     later.released_runs = frozenset(run.pk for run in runs)
     later.loaded_sources = source_tournaments(grading)

@@ -52,7 +52,7 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
 class PeriodicTasks:
     """Runs the due actions every `INTERVAL` seconds. The master's main loop calls `step`.
 
-    Every grading scheme is checked, not only due ones, which takes longer as the term goes on. That
+    Every grading is checked, not only due ones, which takes longer as the term goes on. That
     is spread over several steps, so that it delays neither the heartbeat nor the other actions.
     """
 
@@ -90,7 +90,7 @@ def _run_actions() -> None:
 
 def _check_grades() -> Iterator[None]:
     return _run_for_each(
-        "updating grades", calculated.schemes_to_check, calculated.enqueue_if_outdated
+        "updating grades", calculated.gradings_to_check, calculated.enqueue_if_outdated
     )
 
 

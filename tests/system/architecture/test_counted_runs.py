@@ -12,10 +12,10 @@ DAYS = {"first_day", "last_day"}
 NAME_THE_DAYS = {
     GRADED_RUNS,
     "classroom/grades/models.py",
-    "classroom/grades/scheme_texts/description.py",
-    "classroom/grades/schemes.py",
+    "classroom/grades/grading_texts/description.py",
+    "classroom/grades/grading_services.py",
     "classroom/term_plan/columns.py",
-    "web/grades/scheme_views.py",
+    "web/grades/grading_views.py",
 }
 NAME_A_SCHEDULES_DAYS = {
     "classroom/series/models.py",

@@ -100,7 +100,7 @@ GRADE_PAGES = {
     "publish": "/gradings/{scheme}/publish/",
     "filled-gradebook": "/instructor/gradebook/",
 }
-"""The instructor's pages that need a grading scheme."""
+"""The instructor's pages that need a grading."""
 MAX_PAGE_BYTES = 150_000
 """Maximum bytes for a page, including its styles and scripts but not GIFs or the typeface."""
 MAX_EDITOR_PAGE_BYTES = 750_000  # includes the scripts of both Web Workers, which may have started
@@ -132,7 +132,7 @@ def test_a_page_is_responsive_accessible_and_small(open_page: OpenPage, name: st
 
 @pytest.fixture(scope="module")
 def scheme_keys(site: Site) -> Iterator[dict[str, int]]:
-    """Add a grading scheme to the shared site. Yield its primary key and that of a graded team."""
+    """Add a grading to the shared site. Yield its primary key and that of a graded team."""
     site.run("-m", "tests.seed_site", "add-scheme", "Warm-up cup")
     yield {
         "scheme": site.value("SELECT MAX(id) FROM grades_grading"),

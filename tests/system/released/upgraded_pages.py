@@ -64,7 +64,7 @@ def differences():
     from tournament.classroom.grades import calculated
     from tournament.core.background import work_queue
 
-    for grading in calculated.schemes_to_check():
+    for grading in calculated.gradings_to_check():
         calculated.enqueue_if_outdated(grading)
     for row in apps.get_model("grades.Recalculation").objects.filter(state="queued"):
         work_queue.run(calculated.KIND, row.pk)

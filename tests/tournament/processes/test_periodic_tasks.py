@@ -18,20 +18,20 @@ SCHEMES = list(range(1, 301))
 
 @pytest.fixture
 def site(monkeypatch):
-    """A site with 300 grading schemes, each of which takes 1/8 s of a simulated clock to check."""
+    """A site with 300 gradings, each of which takes 1/8 s of a simulated clock to check."""
     site = SimpleNamespace(now=0.0, checked=[], damaged=None, other_runs=0)
 
-    def check(scheme):
+    def check(grading):
         site.now += 0.125
-        site.checked.append(scheme.pk)
-        if scheme.pk == site.damaged:
+        site.checked.append(grading.pk)
+        if grading.pk == site.damaged:
             raise ValueError("damaged")
 
     def other_action():
         site.other_runs += 1
 
     monkeypatch.setattr(periodic_tasks, "time", SimpleNamespace(monotonic=lambda: site.now))
-    monkeypatch.setattr(calculated, "schemes_to_check", lambda: [Grading(pk=n) for n in SCHEMES])
+    monkeypatch.setattr(calculated, "gradings_to_check", lambda: [Grading(pk=n) for n in SCHEMES])
     monkeypatch.setattr(calculated, "enqueue_if_outdated", check)
     monkeypatch.setattr(staging, "delete_expired", other_action)
     return site

@@ -9,8 +9,8 @@ from typing import Any
 import tomlkit
 
 from pacman_engine.layouts.maze_names import is_maze
+from tournament.classroom.grades.grading_texts import plans
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks.document import hyphenated, write_number, write_parts
 from tournament.core.errors import Refusal
 from tournament.core.exact_numbers import exact, to_plain

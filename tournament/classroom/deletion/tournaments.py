@@ -48,20 +48,20 @@ def obstacles(tournament: Tournament) -> list[TodoItem]:
     published = Grade.objects.filter(entry__tournament=tournament)
     with_grades = set(published.values_list("grading", flat=True))
     others = tournament.course.gradings.exclude(pk__in=empty_columns(tournament))
-    for scheme in others.select_related("tournament"):
-        if tournament in source_tournaments(scheme):
+    for grading in others.select_related("tournament"):
+        if tournament in source_tournaments(grading):
             message = (
-                f"The gradebook's column “{scheme}” uses this tournament. Delete the column first,"
+                f"The gradebook's column “{grading}” uses this tournament. Delete the column first,"
                 " or let it grade another tournament."
             )
-        elif scheme.pk in with_grades:
+        elif grading.pk in with_grades:
             message = (
-                f"Released grades of “{scheme}” come from this tournament. Release the grades"
+                f"Released grades of “{grading}” come from this tournament. Release the grades"
                 " again, or delete the column."
             )
         else:
             continue
-        found.append(TodoItem(message, scheme.get_absolute_url()))
+        found.append(TodoItem(message, grading.get_absolute_url()))
     return found
 
 

@@ -1,6 +1,6 @@
 """The stored grades of the current results, and the background work that keeps them current.
 
-A scheme stores a digest of the data from which its grades were calculated. The grades are outdated
+A grading stores a digest of the data from which its grades were calculated. The grades are outdated
 when that digest no longer matches. The master process checks the digests regularly, so code that
 changes results or people does not have to report its changes.
 """
@@ -48,14 +48,14 @@ _for_release: TimedCache[tuple[int, str], list[Grade]] = TimedCache(size=4, max_
 
 @dataclass(frozen=True)
 class Calculation:
-    """A scheme's grades before overrides. If `is_pending`, the grades are outdated or missing."""
+    """A grading's grades before overrides. If `is_pending`, the grades are outdated or missing."""
 
     grades: list[Grade]
     is_pending: bool
 
 
 def load(grading: Grading) -> Calculation:
-    """Return a scheme's grades as unsaved rows, best team first, without fitting a rating.
+    """Return a grading's grades as unsaved rows, best team first, without fitting a rating.
 
     If the stored grades are outdated, their recalculation is queued. The grades of a single
     tournament that need no ratings are then calculated at once, because that is cheap.
@@ -69,12 +69,12 @@ def load(grading: Grading) -> Calculation:
 
 
 def read(grading: Grading) -> list[Grade]:
-    """Return a scheme's current grades without writing anything. This may fit ratings."""
+    """Return a grading's current grades without writing anything. This may fit ratings."""
     return stored(grading) if is_current(grading) else calculate_grades(grading)
 
 
 def for_release(grading: Grading) -> list[Grade]:
-    """Return the grades of a scheme whose `released_runs` are set. This may fit ratings, once.
+    """Return the grades of a grading whose `released_runs` are set. This may fit ratings, once.
 
     These grades cannot be stored, because the stored ones must leave hidden runs out.
     """
@@ -129,23 +129,23 @@ def stored(grading: Grading) -> list[Grade]:
 
 
 def is_current(grading: Grading) -> bool:
-    """Return True if the stored grades match the scheme, its results and the participants."""
+    """Return True if the stored grades match the grading, its results and the participants."""
     return grading.calculated_from == _digest(grading)
 
 
-def pending_schemes(course_id: int) -> set[int]:
-    """Return the primary keys of a course's schemes that are waiting to be calculated.
+def pending_gradings(course_id: int) -> set[int]:
+    """Return the primary keys of a course's gradings that are waiting to be calculated.
 
     Unlike `is_current`, it notices a change only after a few seconds.
     """
     waiting = Recalculation.objects.exclude(state=WorkState.DONE).values("grading")
-    schemes = Grading.objects.filter(Q(pk__in=waiting) | Q(calculated_from=""), course=course_id)
-    return set(schemes.values_list("pk", flat=True))
+    gradings = Grading.objects.filter(Q(pk__in=waiting) | Q(calculated_from=""), course=course_id)
+    return set(gradings.values_list("pk", flat=True))
 
 
 @transaction.atomic
 def refresh(grading: Grading) -> list[Grade]:
-    """Calculate a scheme's grades now, store them and return them. This may fit ratings."""
+    """Calculate a grading's grades now, store them and return them. This may fit ratings."""
     lock(grading.course_id, even_archived=True)
     lock_rows(Tournament.objects.filter(pk__in=[one.pk for one in graded_tournaments(grading)]))
     current = Grading.objects.get(pk=grading.pk)
@@ -158,21 +158,21 @@ def refresh(grading: Grading) -> list[Grade]:
 def enqueue(course_id: int) -> None:
     """Queue the recalculation of a course's grades, for example after changing participants."""
     for pk in Grading.objects.filter(course=course_id).values_list("pk", flat=True):
-        enqueue_scheme(pk)
+        enqueue_grading(pk)
 
 
-def enqueue_scheme(pk: int) -> None:
+def enqueue_grading(pk: int) -> None:
     # Add a row even if another is waiting, because that row may start before this transaction
     # commits.
     row = Recalculation.objects.create(grading_id=pk)
     transaction.on_commit(partial(work_queue.wake, KIND, row.pk))
 
 
-def schemes_to_check() -> QuerySet[Grading]:
-    """Return the schemes whose grades the master process keeps current.
+def gradings_to_check() -> QuerySet[Grading]:
+    """Return the gradings whose grades the master process keeps current.
 
     The grades of a running tournament or an archived course are recalculated only when somebody
-    opens the scheme, or once after an upgrade.
+    opens the grading, or once after an upgrade.
     """
     in_use = Q(course__archived_at=None) & ~Q(tournament__state__in=LIVE_STATES)
     is_incomplete = Exists(CalculatedGrade.objects.filter(grading=OuterRef("pk"), basis=""))
@@ -186,7 +186,7 @@ def enqueue_if_outdated(grading: Grading) -> None:
 
 
 def run(row: Recalculation) -> None:
-    """Bring a scheme's stored grades up to date. No row is locked during the calculation."""
+    """Bring a grading's stored grades up to date. No row is locked during the calculation."""
     grading = Grading.objects.filter(pk=row.grading_id).first()
     # The digest is read first, so a change during the calculation leaves the grades outdated.
     digest = _digest(grading) if grading else ""
@@ -196,7 +196,7 @@ def run(row: Recalculation) -> None:
         if grading and grades is not None:
             lock(grading.course_id, even_archived=True)
             lock_rows(Tournament.objects.filter(pk__in=[t.pk for t in graded_tournaments(grading)]))
-            # In the meantime, the scheme may have been deleted or have received newer grades.
+            # In the meantime, the grading may have been deleted or have received newer grades.
             same = Grading.objects.filter(pk=grading.pk, calculated_from=grading.calculated_from)
             if same.exists():
                 _store(grading, grades, digest)
@@ -209,7 +209,7 @@ def _enqueue_once(pk: int) -> None:
     retry_time = timezone.now() - RETRY_AFTER
     rows = Recalculation.objects.filter(grading=pk).exclude(state=WorkState.DONE)
     if not rows.filter(Q(finished_at=None) | Q(finished_at__gt=retry_time)).exists():
-        enqueue_scheme(pk)
+        enqueue_grading(pk)
 
 
 def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
@@ -237,7 +237,7 @@ def _store(grading: Grading, grades: list[Grade], digest: str) -> None:
 
 
 def _digest(grading: Grading) -> str:
-    """Return a digest of everything that a scheme's grades and explanations depend on.
+    """Return a digest of everything that a grading's grades and explanations depend on.
 
     Every change to the results of a finished tournament logs an event, so the jobs are not read.
     """

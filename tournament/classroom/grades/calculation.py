@@ -1,4 +1,4 @@
-"""Calculation of grades, each with an explanation, from a grading scheme and current results."""
+"""Calculation of grades, each with an explanation, from a grading and current results."""
 
 from __future__ import annotations
 
@@ -47,12 +47,12 @@ def is_public(grading: Grading, run: Tournament) -> bool:
 
 
 def source_tournaments(grading: Grading) -> list[Tournament]:
-    """Return the tournaments whose results a grading scheme uses or will use, newest first.
+    """Return the tournaments whose results a grading uses or will use, newest first.
 
-    - For a tournament, the list starts with that tournament, even if it is a draft. If the scheme
+    - For a tournament, the list starts with that tournament, even if it is a draft. If the grading
       compares teams with baselines, up to `grading.nights - 1` earlier runs of its series follow.
-    - For a series, the list has the started runs between the scheme's first and last day.
-    - For a scheme with neither, the list is empty.
+    - For a series, the list has the started runs between the grading's first and last day.
+    - For a grading with neither, the list is empty.
     """
     if grading.loaded_sources is not None:
         return grading.loaded_sources

@@ -1,4 +1,4 @@
-"""Models for grading schemes, their calculated and published grades, and overrides."""
+"""Models for gradings, their calculated and published grades, and overrides."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ RULES = (
 )
 """With `parts` and `maximum`, the fields that define how results are converted into grades."""
 SOURCE = ("tournament_id", "series_id", "first_day", "last_day")
-"""The fields of a grading scheme that define which results it uses."""
+"""The fields of a grading that define which results it uses."""
 
 
 class Grading(models.Model):
-    """A grading scheme, which turns tournament results into one column of the gradebook.
+    """A grading, which turns tournament results into one column of the gradebook.
 
-    A scheme grades one tournament, or the best runs of a series, or nothing yet.
+    A grading grades one tournament, or the best runs of a series, or nothing yet.
 
     Read its current marks from `scheme`, and those of a run from `terms_of`. The `for_*` fields and
     `thresholds` are an earlier way to store them, which `stored_parts` describes.
@@ -84,13 +84,13 @@ class Grading(models.Model):
     earlier_terms = models.JSONField(null=True)
     # Set for a manual column, whose grades staff enter as overrides.
     manual_maximum = models.DecimalField(max_digits=6, decimal_places=2, null=True)
-    # The weight in the term's total, relative to the other schemes'. None leaves it out.
+    # The weight in the term's total, relative to the other gradings'. None leaves it out.
     weight = models.DecimalField(max_digits=5, decimal_places=2, null=True)
     is_shown_to_students = models.BooleanField(default=False, db_default=False)
     published_at = models.DateTimeField(null=True)
     # Whether a release would change any grade or explanation. See `unreleased`.
     has_unpublished_changes = models.BooleanField(default=False, db_default=False)
-    # A digest of the data from which the scheme's `CalculatedGrade` rows were calculated.
+    # A digest of the data from which the grading's `CalculatedGrade` rows were calculated.
     calculated_from = models.CharField(max_length=64, default="", db_default="")
 
     released_runs: frozenset[int] = frozenset()
@@ -206,9 +206,9 @@ class Grading(models.Model):
 
 
 class Grade(models.Model):
-    """One person's grade under a grading scheme.
+    """One person's grade under a grading.
 
-    Only published grades are stored. A stored grade changes only when the scheme is published
+    Only published grades are stored. A stored grade changes only when the grading is published
     again.
     """
 
@@ -277,7 +277,7 @@ class CalculatedGrade(models.Model):
 
 
 class Recalculation(Work):
-    """A request to bring the calculated grades of a grading scheme up to date."""
+    """A request to bring the calculated grades of a grading up to date."""
 
     grading = models.ForeignKey(
         Grading, on_delete=models.DO_NOTHING, db_constraint=False, related_name="+"
@@ -302,7 +302,7 @@ class Override(models.Model):
     team = models.ForeignKey("agents.Team", on_delete=models.CASCADE, null=True, related_name="+")
     kind = models.CharField(max_length=6, choices=Kind)
     value = models.DecimalField(max_digits=7, decimal_places=2)
-    # The scheme's maximum when `value` was entered. `value` is scaled if the maximum changes.
+    # The grading's maximum when `value` was entered. `value` is scaled if the maximum changes.
     maximum = models.DecimalField(max_digits=7, decimal_places=2, null=True)
     is_extra_credit = models.BooleanField(default=False)  # the grade may exceed the maximum
     comment = models.CharField(max_length=MAX_COMMENT)

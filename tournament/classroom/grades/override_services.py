@@ -26,7 +26,7 @@ from .gradebook.entries import Entry, parse_entry
 from .models import Grading, Override, OverrideEvent, OverrideMember
 from .overrides import EXCUSED
 from .rules import ZERO
-from .services import lock_scheme
+from .services import lock_grading
 
 Target = Enrolment | Team
 _MAX_NAME_LENGTH = 60  # leaves space for a comment of full length in the activity log
@@ -41,11 +41,11 @@ def version_of(override: Override | None) -> str:
     return _version(override.pk, override.changed_at) if override else ""
 
 
-def versions_of(schemes: Iterable[Grading], people: Iterable[int]) -> dict[tuple[int, int], str]:
-    """Return the `version_of` the individual overrides, by scheme ID and enrolment ID."""
-    rows = Override.objects.filter(grading__in=schemes, person__in=people)
+def versions_of(gradings: Iterable[Grading], people: Iterable[int]) -> dict[tuple[int, int], str]:
+    """Return the `version_of` the individual overrides, by grading ID and enrolment ID."""
+    rows = Override.objects.filter(grading__in=gradings, person__in=people)
     fields = rows.values_list("grading", "person", "pk", "changed_at")
-    return {(scheme, person): _version(pk, at) for scheme, person, pk, at in fields}
+    return {(grading, person): _version(pk, at) for grading, person, pk, at in fields}
 
 
 def history(grading: Grading, target: Target, team: Team | None) -> QuerySet[CourseEvent]:
@@ -75,7 +75,7 @@ def save(
 
     Raises EditConflict unless `seen` is the `version_of` the stored override.
     """
-    grading = lock_scheme(grading)
+    grading = lock_grading(grading)
     override = _check_unchanged(grading, target, seen) or Override(
         grading=grading, **_lookup(target)
     )
@@ -121,7 +121,7 @@ def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: U
 
     A correction keeps the comment of the grade that it corrects. Raises EditConflict like `save`.
     """
-    grading = lock_scheme(grading)
+    grading = lock_grading(grading)
     old = _check_unchanged(grading, person, seen)
     entry = parse_entry(text, grading.most, is_extra_credit=bool(old and old.is_extra_credit))
     if entry is None:
@@ -151,7 +151,7 @@ def replace_many(
 ) -> None:
     """Save checked entries and their comments as individual overrides.
 
-    The caller must hold `lock_scheme`. Only the replacement of an override gets its own entry in
+    The caller must hold `lock_grading`. Only the replacement of an override gets its own entry in
     the activity log.
     """
     existing, new = {one.person_id: one for one in grading.overrides.exclude(person=None)}, []
@@ -177,7 +177,7 @@ def is_comment_required(grading: Grading, kind: str) -> bool:
 @transaction.atomic
 def remove(*, grading: Grading, target: Target, seen: str, actor: User) -> None:
     """Remove the override of a student or team. Raises EditConflict like `save`."""
-    grading = lock_scheme(grading)
+    grading = lock_grading(grading)
     if not (override := _check_unchanged(grading, target, seen)):
         raise Refusal("This grade has no override.")
     change = "removed" if grading.is_manual else "override removed"

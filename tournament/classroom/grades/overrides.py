@@ -15,7 +15,7 @@ EXCUSED = "EX"
 
 
 def of_course(course_id: int, *, person: int | None = None) -> defaultdict[int, Overrides]:
-    """Return a course's overrides by the primary key of their grading scheme.
+    """Return a course's overrides by the primary key of their grading.
 
     If `person` is given, the individual overrides of other students are left out.
     """
@@ -23,7 +23,7 @@ def of_course(course_id: int, *, person: int | None = None) -> defaultdict[int, 
     return _load(found.filter(Q(person=person) | Q(person=None)) if person else found)
 
 
-def of_scheme(grading: Grading) -> Overrides:
+def of_grading(grading: Grading) -> Overrides:
     return _load(grading.overrides.all())[grading.pk]
 
 
@@ -46,12 +46,12 @@ def _load(overrides: QuerySet[Override]) -> defaultdict[int, Overrides]:
         pk, series, person, team, member, kind, is_extra_credit, comment, value, most = row
         maximum = None if most is None else from_hundredths(most)
         rule = Rule(kind, from_hundredths(value), maximum, is_extra_credit, comment, team)
-        scheme = found[pk]
-        scheme.is_series = series is not None
+        grading = found[pk]
+        grading.is_series = series is not None
         if person:
-            scheme.people[person] = rule
+            grading.people[person] = rule
         elif team:
-            scheme.teams[team] = rule
+            grading.teams[team] = rule
             if member:
-                scheme.members[member] = team
+                grading.members[member] = team
     return found

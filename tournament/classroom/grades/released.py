@@ -42,9 +42,9 @@ class Values:
     left_out: dict[int, str] = field(default_factory=dict)
 
 
-def column_values(course: int, schemes: Collection[int]) -> dict[int, Values]:
-    found, hidden = {pk: Values() for pk in schemes}, selectors.hidden(course)
-    grades = Grade.objects.filter(grading__in=schemes, most__gt=0)
+def column_values(course: int, gradings: Collection[int]) -> dict[int, Values]:
+    found, hidden = {pk: Values() for pk in gradings}, selectors.hidden(course)
+    grades = Grade.objects.filter(grading__in=gradings, most__gt=0)
     fields = ("grading", "person", hundredths("value"), hundredths("most"), "is_excused")
     for pk, person, value, most, is_excused in grades.values_list(*fields):
         if reason := _withheld((pk, person) in hidden, is_excused):
@@ -60,7 +60,7 @@ def total_values(course: Course, *, missing_as_zero: bool, book: Gradebook | Non
     return Values({pk: Mark(total.value, total.most) for pk, total in given.items()}, left_out)
 
 
-def of_scheme(grading: Grading) -> Released:
+def of_grading(grading: Grading) -> Released:
     """Raises Refusal if no grade has been released."""
     grades = list(grading.grades.order_by("pk"))
     if not grades:
@@ -107,7 +107,7 @@ def _totals(
         person: {pk: c for pk, c in own.items() if c.is_published and (pk, person) not in hidden}
         for person, own in whole.cells.items()
     }
-    book = Gradebook(whole.schemes, cells, whole.graded & {pk for c in cells.values() for pk in c})
+    book = Gradebook(whole.gradings, cells, whole.graded & {pk for c in cells.values() for pk in c})
     if not book.counted:
         raise Refusal("There is no total yet, because no weighted column has been released.")
     given, left_out = {}, {}

@@ -29,9 +29,9 @@ from . import calculated, disqualifications, overrides
 from .calculation import graded_tournaments, is_public, runs_revealed_by, source_tournaments
 from .comparison import unreleased
 from .comparison.preview import Change, Preview
+from .grading_texts import missing_baselines
 from .models import Grade, Grading
 from .rules import Mark
-from .scheme_texts import missing_baselines
 
 PROVISIONAL_WARNING = (
     "These grades are provisional. They follow the results, up or down, until you release them"
@@ -274,24 +274,24 @@ def own_grades(user: int, course: Course) -> list[Grade]:
 
 
 def hidden(course: int) -> set[tuple[int, int]]:
-    """Return the scheme's and the enrolment's ID of each grade that `own_grades` leaves out."""
+    """Return the grading's and the enrolment's ID of each grade that `own_grades` leaves out."""
     if not (withheld := _withheld(course)):
         return set()
     series = set(withheld.values()) - {None}
     affected = Q(grading__tournament__in=withheld) | Q(entry__tournament__in=withheld)
     affected |= Q(grading__series__in=series) | Q(grading__tournament__series__in=series)
-    schemes = Grading.objects.filter(course=course).select_related("tournament").in_bulk()
+    gradings = Grading.objects.filter(course=course).select_related("tournament").in_bulk()
 
     @cache  # the grades of one release have the same runs
-    def reveals(scheme: int, played: int | None, used: str | None, at: datetime | None) -> bool:
-        grade = Grade(grading=schemes[scheme], runs=json.loads(used or "null"), published_at=at)
+    def reveals(grading: int, played: int | None, used: str | None, at: datetime | None) -> bool:
+        grade = Grade(grading=gradings[grading], runs=json.loads(used or "null"), published_at=at)
         return _reveals(grade, played, withheld)
 
     release = (Cast("runs", TextField()), Case(When(runs__isnull=True, then="published_at")))
-    rows = Grade.objects.filter(affected, grading__in=list(schemes)).values_list(
+    rows = Grade.objects.filter(affected, grading__in=list(gradings)).values_list(
         "grading", "person", "entry__tournament", *release
     )
-    return {(scheme, person) for scheme, person, *facts in rows if reveals(scheme, *facts)}
+    return {(grading, person) for grading, person, *facts in rows if reveals(grading, *facts)}
 
 
 def _withheld(course: int) -> dict[int, int | None]:

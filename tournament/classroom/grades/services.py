@@ -1,4 +1,4 @@
-"""Publishing the grades of a grading scheme.
+"""Publishing the grades of a grading.
 
 Every function raises Refusal if the course is archived.
 """
@@ -70,7 +70,7 @@ def publish(
     `only` selects. Raises Refusal if the grades have changed since then, or if a selected grade
     cannot be published yet.
     """
-    current = calculated.refresh(lock_scheme(grading))
+    current = calculated.refresh(lock_grading(grading))
     grading = Grading.objects.get(pk=grading.pk)  # with the tournament as it is under its lock
     if problem := publication_blocker(grading):
         raise Refusal(problem)
@@ -126,8 +126,8 @@ def publish(
     return outcome
 
 
-def lock_scheme(grading: Grading) -> Grading:
-    """Lock the scheme's course, and return the scheme as it is stored now."""
+def lock_grading(grading: Grading) -> Grading:
+    """Lock the grading's course, and return the grading as it is stored now."""
     lock(grading.course_id)
     if not (stored := Grading.objects.filter(pk=grading.pk).first()):
         raise Refusal("This column has been deleted from the gradebook.")

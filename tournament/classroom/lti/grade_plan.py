@@ -60,7 +60,7 @@ class Selection:
 
     def load(self) -> Released:
         if self.grading:
-            return released.of_scheme(self.grading)
+            return released.of_grading(self.grading)
         return released.totals(self.course, missing_as_zero=self.missing_as_zero)
 
     def overlaps(self, other: Grading | None) -> bool:

@@ -159,8 +159,8 @@ def _participations(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
         yield _item(f"tournaments-{rows[0].entry.tournament_id}", label, ours, theirs, tuple(rows))
 
 
-def _by_scheme(rows: list[_Graded]) -> list[dict[int | None, _Graded]]:
-    """Return one mapping from enrolment ID to row for each grading scheme."""
+def _by_grading(rows: list[_Graded]) -> list[dict[int | None, _Graded]]:
+    """Return one mapping from enrolment ID to row for each grading."""
     found: dict[int, dict[int | None, _Graded]] = defaultdict(dict)
     for row in rows:
         found[row.grading_id][row.person_id] = row
@@ -170,7 +170,7 @@ def _by_scheme(rows: list[_Graded]) -> list[dict[int | None, _Graded]]:
 def _grades(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
     """Yield an item for each published grade. A zero for absence gives way to any other grade."""
     found = Grade.objects.filter(person__in=[kept, duplicate]).select_related("grading")
-    for pair in _by_scheme(list(found)):
+    for pair in _by_grading(list(found)):
         rows = tuple(pair.values())
         key, label = f"grade-{rows[0].grading_id}", f"Released grade: {rows[0].grading}"
         ours, theirs = (str(pair.get(one.pk, "")) for one in (kept, duplicate))
@@ -184,7 +184,7 @@ def _grades(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
 
 def _overrides(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
     found = Override.objects.filter(person__in=[kept, duplicate]).select_related("grading")
-    for pair in _by_scheme(list(found)):
+    for pair in _by_grading(list(found)):
         rows = tuple(pair.values())
         ours, theirs = (_describe(pair.get(one.pk)) for one in (kept, duplicate))
         label = f"Override: {rows[0].grading}"
@@ -193,7 +193,7 @@ def _overrides(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
 
 def _team_overrides(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
     found = OverrideMember.objects.filter(person__in=[kept, duplicate])
-    for pair in _by_scheme(list(found.select_related("grading", "override__team"))):
+    for pair in _by_grading(list(found.select_related("grading", "override__team"))):
         rows = tuple(pair.values())
         ours, theirs = (
             f"Graded with {pair[one.pk].override.team}" if one.pk in pair else ""

@@ -24,7 +24,7 @@ class Played(NamedTuple):
     slug: str
     series: int | None
     series_name: str | None
-    night: date | None
+    day: date | None
     team_name: str
     team_slug: str
     entry_state: str
@@ -56,8 +56,8 @@ def played(person: Enrolment) -> list[Played]:
     for row in found.values_list("pk", "name", "slug", "series", "series__name", "night"):
         one = Played(*row, *teams.get(row[0], ["", "", ""]))
         groups.setdefault(_group(one), []).append(one)
-    by_night = (sorted(group, key=lambda one: one.night or date.min) for group in groups.values())
-    return [one for group in by_night for one in group]
+    by_day = (sorted(group, key=lambda one: one.day or date.min) for group in groups.values())
+    return [one for group in by_day for one in group]
 
 
 def last_teams(people: Sequence[Enrolment]) -> dict[int, Team]:

@@ -69,20 +69,20 @@ def expired_runs(cutoff: datetime, among: QuerySet[Tournament]) -> list[int]:
 
 def _needed_for_grades(cutoff: datetime, courses: Collection[int]) -> set[int]:
     """Return the primary keys of the runs that students may still need to check their grades."""
-    schemes = Grading.objects.filter(course__in=courses).select_related("tournament", "course")
+    gradings = Grading.objects.filter(course__in=courses).select_related("tournament", "course")
     return {
         run.pk
-        for scheme in schemes
-        for run in source_tournaments(scheme)
-        if run.pk == scheme.tournament_id or not _was_graded_before(cutoff, scheme, run)
+        for grading in gradings
+        for run in source_tournaments(grading)
+        if run.pk == grading.tournament_id or not _was_graded_before(cutoff, grading, run)
     }
 
 
-def _was_graded_before(cutoff: datetime, scheme: Grading, run: Tournament) -> bool:
-    archived_at, published_at = scheme.course.archived_at, scheme.published_at
+def _was_graded_before(cutoff: datetime, grading: Grading, run: Tournament) -> bool:
+    archived_at, published_at = grading.course.archived_at, grading.published_at
     if archived_at and archived_at < cutoff:
         return True
-    if published_at is None or run.finished_at is None or scheme.has_unpublished_changes:
+    if published_at is None or run.finished_at is None or grading.has_unpublished_changes:
         return False
     return run.finished_at <= published_at < cutoff
 

@@ -150,7 +150,7 @@ def customised_drafts(series: Series) -> list[Tournament]:
     """Return the series' draft tournaments that staff have customised.
 
     A draft is customised if it has a moved deadline, a deadline extension for a team, or a grading
-    scheme. Such a draft is not deleted when the series ends or its date is removed from the
+    grading. Such a draft is not deleted when the series ends or its date is removed from the
     schedule.
     """
     drafts = _annotated(series.nights.filter(state=TournamentState.DRAFT)).order_by("night")
@@ -307,7 +307,7 @@ def _fields_by_day(series: Series, days: Iterable[date]) -> dict[date, dict[str,
     teams = series.course.teams.filter(pk__in=series.teams)
     fields: dict[date, dict[str, Any]] = {}
     for day in days:
-        taken = {key for key, owner, night in existing if (owner, night) != (series.pk, day)}
+        taken = {key for key, owner, held in existing if (owner, held) != (series.pk, day)}
         names = (series.name_of(day) + (f" ({n})" if n > 1 else "") for n in count(1))
         fields[day] = {
             **series.pattern,

@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.problems import scheme_problems
 from tournament.core.plurals import counted, listed
@@ -31,14 +31,20 @@ class ColumnCopy:
     def digest_values(self) -> list[object]:
         original = self.original
         own = (original.pk, original.weight, original.manual_maximum)
-        return [schemes.version_of(original), own, self.is_copied, self.changes, self.warnings]
+        return [
+            grading_services.version_of(original),
+            own,
+            self.is_copied,
+            self.changes,
+            self.warnings,
+        ]
 
     def unsaved(self, course: Course, baselines: Mapping[int, int]) -> Grading:
         """Return the new course's column, without its tournament."""
         if self.original.is_manual:
             column = Grading(course=course)
         else:
-            column, _ = schemes.copy_of(self.original, course, baselines)
+            column, _ = grading_services.copy_of(self.original, course, baselines)
         kept = ("name", "weight", "manual_maximum", "is_shown_to_students")
         for name, value in (
             {one: getattr(self.original, one) for one in kept} | self.changes
@@ -50,7 +56,9 @@ class ColumnCopy:
 def copy_column(original: Grading, baselines: Collection[int]) -> ColumnCopy:
     """`baselines` are the keys of the baselines that the next course gets."""
     column = ColumnCopy(original)
-    remaining, lost = schemes.copy_of(original, original.course, {key: key for key in baselines})
+    remaining, lost = grading_services.copy_of(
+        original, original.course, {key: key for key in baselines}
+    )
     if lost:
         column.is_copied = not scheme_problems(remaining.scheme)
         effect = "loses its marks for" if column.is_copied else "is not copied, because it needs"

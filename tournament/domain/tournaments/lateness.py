@@ -1,4 +1,4 @@
-"""How late submissions are, for the late penalty of a grading scheme."""
+"""How late submissions are, for the late penalty of a grading."""
 
 from __future__ import annotations
 

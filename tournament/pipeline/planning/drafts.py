@@ -119,14 +119,14 @@ def save_draft(
     draft = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if draft.state != TournamentState.DRAFT:
         raise NotADraft("This tournament is no longer a draft, so it cannot be edited.")
-    closes, night = draft.submissions_close_at, draft.night
+    closes, day = draft.submissions_close_at, draft.night
     for field, value in _changes(name, teams, fields).items():
         setattr(draft, field, value)
     draft.full_clean()
     draft.save()
     draft.teams.set(teams)
     record(tournament=draft, actor=actor, action=Action.EDIT, sentence="Edited the draft.")
-    if draft.night != night:
+    if draft.night != day:
         _adopt_planned_extensions(draft, teams)
     if draft.submissions_close_at != closes:
         follow_deadline(draft)

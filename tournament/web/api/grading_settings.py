@@ -1,4 +1,4 @@
-"""The body of a request for a new grading scheme, and its conversion to the page's form."""
+"""The body of a request for a new grading, and its conversion to the page's form."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
+from tournament.classroom.grades.grading_texts import plans
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import baseline_names
-from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks.document import DocumentError, read_parts, write_parts
 from tournament.classroom.marks.problems import plan_problems, scheme_problems
 from tournament.classroom.marks.scheme import MAX_MAXIMUM, MAX_PARTS, Part, Scheme
-from tournament.web.grades.scheme_forms import GradingForm
+from tournament.web.grades.grading_forms import GradingForm
 
 from .error_handlers import cleaned_data, invalid
 from .form_input import DayText, Slug, StrictBody, form_values, team_keys
@@ -84,7 +84,7 @@ class GradingMarks(StrictBody):
 
 
 class NewGrading(StrictBody):
-    """The rules of a grading scheme. An omitted or null setting gets the default of the page."""
+    """The rules of a grading. An omitted or null setting gets the default of the page."""
 
     model_config = {
         "json_schema_extra": {"examples": [{"marks": {"participation": 40, "rank": 60}}]}
@@ -133,7 +133,7 @@ class NewSeriesGrading(NewGrading):
 
 
 def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
-    """Return the keyword arguments for `schemes.save`, or raise a Problem."""
+    """Return the keyword arguments for `grading_services.save`, or raise a Problem."""
     if body.marks and body.marks.parts is not None:
         grading.parts = write_parts(_read_parts(body.marks.parts, grading), int)
     blank, names = GradingForm(None, grading=grading), dict(_NAMES)

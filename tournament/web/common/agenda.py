@@ -16,7 +16,7 @@ from tournament.classroom import due_releases, undelivered_mail
 from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.due_releases import Due
 from tournament.classroom.lti import notifications as sent_grades
-from tournament.classroom.release import Source, schemes_of
+from tournament.classroom.release import Source, gradings_of
 from tournament.core.background.backlog import Backlog
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.deadlines import is_open
@@ -69,7 +69,7 @@ class Agenda:
 
     def is_release_due(self, source: Source) -> bool:
         return any(
-            schemes_of(source, [one.column]) and not one.obstacle()
+            gradings_of(source, [one.column]) and not one.obstacle()
             if one.column
             else source in (*one.runs, one.runs[0].series)
             for one in self._due

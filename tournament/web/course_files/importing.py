@@ -16,8 +16,8 @@ from tournament.classroom.course_files.baseline_names import file_names
 from tournament.classroom.course_files.keys import FILE_SETTINGS, RUN_ONLY
 from tournament.classroom.course_files.own_layouts import layout_file
 from tournament.classroom.course_files.reading import CourseFile, built_in_team, name_key
+from tournament.classroom.grades.grading_texts.description import describe_parts
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts.description import describe_parts
 from tournament.classroom.marks.document import DocumentError, hyphenated
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal

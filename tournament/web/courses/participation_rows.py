@@ -21,7 +21,7 @@ class ParticipationRow(Stretch):
 
     @property
     def dates(self) -> str:
-        first, last = (date(one.night, "j M") for one in (self.first, self.last))
+        first, last = (date(one.day, "j M") for one in (self.first, self.last))
         return f"{first} to {last}" if self.has_several_runs else first
 
     @property

@@ -20,7 +20,11 @@ from django.views.decorators.http import require_http_methods, require_safe
 from tournament.classroom.grades import calculated, selectors
 from tournament.classroom.grades.gradebook import exports
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.platform_export.export import Source, prepare_export, scheme_source
+from tournament.classroom.grades.platform_export.export import (
+    Source,
+    grading_source,
+    prepare_export,
+)
 from tournament.core.files.downloads import download
 from tournament.domain.permissions import Resource
 from tournament.results.exports import tables
@@ -36,10 +40,10 @@ from .export_preview import ExportPreview
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
 def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
-    """Fill one grading scheme's grades into a file from a learning platform."""
+    """Fill one grading's grades into a file from a learning platform."""
     grading = _get_grading(pk)
     up = {"up": grading.name, "up_url": grading.get_absolute_url()}
-    return _fill(request, FillForm, grading.name, lambda: scheme_source(grading), up)
+    return _fill(request, FillForm, grading.name, lambda: grading_source(grading), up)
 
 
 @never_cache

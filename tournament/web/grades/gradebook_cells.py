@@ -40,12 +40,12 @@ def text_of(cell: Cell | None, implied_most: Decimal | None = None) -> str:
 
 
 class RowWriter:
-    """`versions` has the version of each individual override, by scheme ID and enrolment ID."""
+    """`versions` has the version of each individual override, by grading ID and enrolment ID."""
 
     def __init__(self, book: Gradebook, versions: Mapping[tuple[int, int], str]) -> None:
         self.book, self.versions = book, versions
-        self.maxima = {one.pk: one.most for one in book.schemes}
-        self.schemes = {one.pk: one for one in book.schemes}
+        self.maxima = {one.pk: one.most for one in book.gradings}
+        self.gradings = {one.pk: one for one in book.gradings}
         self.url = url_pattern("grades:override", arguments=2)
 
     def row(self, row: Row) -> str:
@@ -60,20 +60,20 @@ class RowWriter:
             f'<tr><th scope="row">{name}{team}</th>{total * bool(self.book.weight_sum)}{cells}</tr>'
         )
 
-    def cell(self, row: Row, scheme_id: int) -> str:
+    def cell(self, row: Row, grading_id: int) -> str:
         """Return a cell's link. The script reads the value to edit from the end of its text."""
-        cell, most = row.cells.get(scheme_id), self.maxima[scheme_id]
-        link = f'<a href="{self.url.format(scheme_id, row.person.pk)}"'
-        if version := self.versions.get((scheme_id, row.person.pk)):
+        cell, most = row.cells.get(grading_id), self.maxima[grading_id]
+        link = f'<a href="{self.url.format(grading_id, row.person.pk)}"'
+        if version := self.versions.get((grading_id, row.person.pk)):
             link += f' data-seen="{version}"'
-        if cell is None and scheme_id in self.book.graded:
+        if cell is None and grading_id in self.book.graded:
             return f'{link} class="tone-warn">missing</a>'
         if cell is None:
             return f'{link} aria-label="not graded yet" class="soft">\N{EN DASH}</a>'
         marks = _DRAFT * (not cell.is_published) + _OVERRIDE * cell.is_overridden
         marks += _OLD * cell.is_outdated + _KEPT * cell.is_kept
         own = self.book.disqualified.get(row.person.pk, ())
-        marks += _DISQUALIFIED * any(one.is_graded_by(self.schemes[scheme_id]) for one in own)
+        marks += _DISQUALIFIED * any(one.is_graded_by(self.gradings[grading_id]) for one in own)
         return f"{link}>{marks}{_change(text_of(cell, most), text_of(cell.latest, most))}</a>"
 
     def total(self, row: Row) -> str:

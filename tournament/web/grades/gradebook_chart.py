@@ -68,22 +68,22 @@ class Chart:
 def chart_of(summary: Summary, chosen: str, people: Sequence[int]) -> Chart | None:
     """Return the histogram of the `chosen` column, or None if nothing has been graded.
 
-    The default column is the total, or else the newest graded scheme.
+    The default column is the total, or else the newest graded grading.
     """
     book = summary.book
     if not book.graded:
         return None
     key = chosen or (str(max(book.graded)) if book.total_obstacle else TOTAL)
-    scheme = next((one for one in book.schemes if str(one.pk) == key), None)
-    most = scheme.most if scheme else book.counted_share
+    grading = next((one for one in book.gradings if str(one.pk) == key), None)
+    most = grading.most if grading else book.counted_share
     known = summary.values(key)
     values = [known[pk] for pk in people if pk in known]
     # A browser selects the first option by default.
     choices = [] if book.total_obstacle else [Choice(TOTAL, "Total", is_selected=False)]
-    choices += [Choice(str(one.pk), one.name, one is scheme) for one in book.schemes]
+    choices += [Choice(str(one.pk), one.name, one is grading) for one in book.gradings]
     return Chart(
         key,
-        scheme.name if scheme else "Total",
+        grading.name if grading else "Total",
         format_number(most),
         histogram_of(values, most),
         without=len(people) - len(values),

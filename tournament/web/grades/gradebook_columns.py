@@ -59,24 +59,26 @@ class ColumnLinks:
         names = ("detail", "publish", "send", "column")
         self._urls = {name: url_pattern(f"grades:{name}") for name in names}
 
-    def url(self, name: str, scheme: Grading) -> str:
-        return self._urls[name].format(scheme.pk)
+    def url(self, name: str, grading: Grading) -> str:
+        return self._urls[name].format(grading.pk)
 
     def release(self, column: Column) -> Link | None:
         if not (self._may_manage and column.needs_release):
             return None
-        return Link(self.url("publish", column.scheme), "Release", f"Release {column.scheme.name}")
+        return Link(
+            self.url("publish", column.grading), "Release", f"Release {column.grading.name}"
+        )
 
     def actions(self, column: Column) -> list[Link]:
-        scheme, links = column.scheme, []
+        grading, links = column.grading, []
 
         def add(name: str, text: str, separator: str = " ") -> None:
-            links.append(Link(self.url(name, scheme), text, f"{text}{separator}{scheme.name}"))
+            links.append(Link(self.url(name, grading), text, f"{text}{separator}{grading.name}"))
 
-        is_sendable = self._platform and scheme not in self._in_total
-        if self._may_manage and scheme.published_at and is_sendable:
+        is_sendable = self._platform and grading not in self._in_total
+        if self._may_manage and grading.published_at and is_sendable:
             add("send", f"Send to {self._platform}", ": ")
-        if self._may_manage and scheme.is_manual:
+        if self._may_manage and grading.is_manual:
             add("column", "Edit or import")
         return links
 
@@ -85,7 +87,7 @@ class ColumnLinks:
 class Column:
     """`refused_field` is the column's weight in a form that could not be saved."""
 
-    scheme: Grading
+    grading: Grading
     book: Gradebook
     cells: Collection[Cell]
     heading: Heading
@@ -96,16 +98,16 @@ class Column:
 
     @cached_property
     def most(self) -> str:
-        return format_number(self.scheme.most)
+        return format_number(self.grading.most)
 
     @property
     def weight(self) -> str:
-        return format_number(self.scheme.weight) if self.scheme.weight else ""
+        return format_number(self.grading.weight) if self.grading.weight else ""
 
     @cached_property
     def share(self) -> str:
         """The column's percentage of the total, or "" if it has no weight."""
-        share = share_of(self.scheme, self.book.schemes)
+        share = share_of(self.grading, self.book.gradings)
         return "" if share is None else format_number(share)
 
     @property
@@ -117,7 +119,7 @@ class Column:
     @property
     def is_waiting(self) -> bool:
         """True if the column has a weight, but too few grades to count towards the total."""
-        return bool(self.cells and self.share) and self.scheme.pk not in self.book.graded
+        return bool(self.cells and self.share) and self.grading.pk not in self.book.graded
 
     @property
     def needs_release(self) -> bool:
@@ -135,7 +137,7 @@ class Column:
 
     @property
     def url(self) -> str:
-        return self.links.url("detail", self.scheme)
+        return self.links.url("detail", self.grading)
 
     @property
     def release(self) -> Link | None:
@@ -152,6 +154,6 @@ class Column:
             "changed since the release": len([cell for cell in self.cells if cell.is_outdated]),
         }
         text = ", ".join(f"{count} {label}" for label, count in counts.items() if count)
-        if self.scheme.has_unpublished_changes and not text:
+        if self.grading.has_unpublished_changes and not text:
             return "Explanations changed since the release"
         return text

@@ -38,7 +38,7 @@ class Options:
 
     @classmethod
     def of(cls, given: QueryDict, book: Gradebook) -> Options:
-        keys = [str(one.pk) for one in book.schemes] + ([] if book.total_obstacle else [TOTAL])
+        keys = [str(one.pk) for one in book.gradings] + ([] if book.total_obstacle else [TOTAL])
         show, sort, chart = (given.get(name, "") for name in ("show", "sort", "chart"))
         return cls(
             q=given.get("q", "").replace("\0", "").strip()[:100],
@@ -95,12 +95,12 @@ class Options:
 
 
 def rows(book: Gradebook, found: Sequence[Row]) -> SafeString:
-    versions = override_services.versions_of(book.schemes, [row.person.pk for row in found])
+    versions = override_services.versions_of(book.gradings, [row.person.pk for row in found])
     return SafeString("\n".join(map(RowWriter(book, versions).row, found)))
 
 
-def edited_cell(scheme_id: int, person: Enrolment) -> dict[str, str]:
+def edited_cell(grading_id: int, person: Enrolment) -> dict[str, str]:
     """Return the HTML of a cell and of its row's total, for the page's script."""
     book, row = row_of(person)
-    writer = RowWriter(book, override_services.versions_of(book.schemes, [person.pk]))
-    return {"cell": writer.cell(row, scheme_id), "total": writer.total(row)}
+    writer = RowWriter(book, override_services.versions_of(book.gradings, [person.pk]))
+    return {"cell": writer.cell(row, grading_id), "total": writer.total(row)}

@@ -64,7 +64,7 @@ def _gradebook(
 ) -> HttpResponse:
     course = course_of(request)
     columns = Columns.of(course)
-    if not (schemes := columns.schemes):
+    if not (gradings := columns.gradings):
         empty = dict.fromkeys(("columns", "is_editable", "step"))
         return render(request, "grades/gradebook.html", empty)
     everyone = people = listing.find_students(course)
@@ -81,7 +81,7 @@ def _gradebook(
         people = listing.sort(people, values, descending=options.is_descending)
     elif options.is_descending:
         people = people[::-1]
-    per_page = max(MIN_ROWS, min(MAX_ROWS, CELLS_PER_PAGE // len(schemes)))
+    per_page = max(MIN_ROWS, min(MAX_ROWS, CELLS_PER_PAGE // len(gradings)))
     page = Paginator(people, per_page).get_page(request.GET.get("page"))
     missing = listing.with_missing_grades(everyone, book)
     sent = sent_grades(request, book=book)
@@ -102,7 +102,7 @@ def _gradebook(
         "is_editable": bool(rows) and may(request, Resource.OVERRIDES),
         "rows_html": display.rows(book, rows),
         "refused": refused,
-        "seen": weights.digest(schemes) if seen is None else seen,
+        "seen": weights.digest(gradings) if seen is None else seen,
         "page": page,
         "query": options.query(),
         "chart": chart_of(summary, options.chart, everyone),
@@ -126,23 +126,23 @@ def _columns(
     sent: dict[int | None, Progress],
     refused: WeightsForm | None,
 ) -> list[Column]:
-    course, schemes = course_of(request), summary.book.schemes
-    pending = calculated.pending_schemes(course.pk)
+    course, gradings = course_of(request), summary.book.gradings
+    pending = calculated.pending_gradings(course.pk)
     links = ColumnLinks(
         may_manage=may(request, Resource.MANAGE),
         platform=str(platform_of(request) or ""),
-        in_total=[one for one in schemes if one.weight and is_sent_in_total(course, one, sent)],
+        in_total=[one for one in gradings if one.weight and is_sent_in_total(course, one, sent)],
     )
     return [
         Column(
-            scheme,
+            grading,
             summary.book,
-            summary.cells(scheme).values(),
-            options.heading(str(scheme.pk)),
+            summary.cells(grading).values(),
+            options.heading(str(grading.pk)),
             links,
-            is_recalculating=scheme.pk in pending and not scheme.is_manual,
-            sent=sent.get(scheme.pk),
-            refused_field=refused[f"weight_{scheme.pk}"] if refused else None,
+            is_recalculating=grading.pk in pending and not grading.is_manual,
+            sent=sent.get(grading.pk),
+            refused_field=refused[f"weight_{grading.pk}"] if refused else None,
         )
-        for scheme in summary.book.schemes
+        for grading in summary.book.gradings
     ]

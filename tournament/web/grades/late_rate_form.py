@@ -7,7 +7,7 @@ from typing import Any
 
 from django import forms
 
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.doubts import penalty_doubts
 from tournament.core.number_parsing import parse_number
@@ -87,7 +87,7 @@ class LateRateForm(LateRateFields):
         if "late_penalty" in values:
             values["late_penalty"] = values["late_penalty"] or Decimal()
         if values:
-            schemes.save(grading=self.grading, **values)
+            grading_services.save(grading=self.grading, **values)
 
 
 def _decimal(value: Any) -> Decimal | None:

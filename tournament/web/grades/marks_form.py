@@ -105,7 +105,7 @@ class MarksForm(PartsForm, LateRateFields):
         self.run_days = run_days
         self.find_places: Callable[[], list[int]] | None = None
         self.initial["late_penalty"] = self.initial["late_penalty"] or None
-        # Only a scheme that already has one of these options offers it.
+        # Only a grading that already has one of these options offers it.
         if grading.is_shown_to_students:
             self.fields["is_shown_to_students"].widget = forms.HiddenInput()
         for name, is_used in (("confidence", grading.confidence), ("nights", grading.nights > 1)):

@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, NamedTuple, TypeVar
 from django.db.models import Count, Q
 
 from pacman_engine.match.text import ordinal
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.explanations import Explanation
+from tournament.classroom.grades.grading_texts import missing_baselines, plans
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import (
     TeamMarks,
@@ -20,7 +21,6 @@ from tournament.classroom.grades.results.team_marks import (
     missing_matches_note,
     team_marks,
 )
-from tournament.classroom.grades.scheme_texts import missing_baselines, plans
 from tournament.classroom.marks.calculation import calculate
 from tournament.classroom.marks.examples import USUAL_PLACES, example_teams
 from tournament.classroom.marks.problems import plan_problems, ranking_note
@@ -153,7 +153,10 @@ class MarksPreview:
             fields |= Grading.fields_for(scheme.parts)
         fields |= {"maximum": scheme.maximum, "confidence": None}
         regrade = entered.get("regrade") or not self._is_graded
-        grading, sources = schemes.edited(form.grading, fields, regrade=regrade), [self._tournament]
+        grading, sources = (
+            grading_services.edited(form.grading, fields, regrade=regrade),
+            [self._tournament],
+        )
         late = days_late(sources) if self._is_graded and grading.has_late_penalty else {}
         if self._is_graded and grading.tournament == self._tournament:
             sources = source_tournaments(grading)

@@ -12,9 +12,9 @@ from django import forms
 from django.db.models import Q
 
 from tournament.classroom.grades import stored_parts
+from tournament.classroom.grades.grading_texts import plans
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import baseline_names
-from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks import templates
 from tournament.classroom.marks.description import LABELS
 from tournament.classroom.marks.problems import Plan, SchemeProblem, plan_problems, scheme_problems
@@ -42,7 +42,7 @@ _RELEASED_FIELDS = {
 
 
 class PartsForm(forms.Form):
-    """After validation, `settings` has the values for `schemes.save`.
+    """After validation, `settings` has the values for `grading_services.save`.
 
     The editor's buttons post `preview=ACTION:VALUE`, which changes the parts and saves nothing.
 

@@ -47,14 +47,14 @@ def student_grades(person: Enrolment) -> StudentGrades | None:
     """Return None if the gradebook has no columns."""
     book, row = row_of(person)
     url, lines = url_pattern("grades:override", arguments=2), []
-    for scheme in book.schemes:
-        cell = row.cells.get(scheme.pk)
-        status = "Missing" if scheme.pk in book.graded else "Not graded yet"
-        is_out = any(one.is_graded_by(scheme) for one in book.disqualified.get(person.pk, ()))
+    for grading in book.gradings:
+        cell = row.cells.get(grading.pk)
+        status = "Missing" if grading.pk in book.graded else "Not graded yet"
+        is_out = any(one.is_graded_by(grading) for one in book.disqualified.get(person.pk, ()))
         lines.append(
             GradeLine(
-                name=scheme.name,
-                url=url.format(scheme.pk, person.pk),
+                name=grading.name,
+                url=url.format(grading.pk, person.pk),
                 grade=text_of(cell) if cell else "",
                 status=_cell_status(cell, is_disqualified=is_out) if cell else status,
                 is_released=bool(cell and cell.is_published and not cell.is_outdated),

@@ -15,8 +15,8 @@ from tournament.classroom.grades import calculated
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.comparison.causes import cause_of
 from tournament.classroom.grades.comparison.overview import Overview
+from tournament.classroom.grades.grading_texts import description
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts import description
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import may, requires
 from tournament.web.tournaments import frame

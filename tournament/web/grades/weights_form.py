@@ -19,12 +19,12 @@ class _PercentField(DecimalField):
 
 
 class WeightsForm(forms.Form):
-    def __init__(self, data: QueryDict, schemes: Sequence[Grading]) -> None:
+    def __init__(self, data: QueryDict, gradings: Sequence[Grading]) -> None:
         super().__init__(data)
-        self.schemes = {f"weight_{scheme.pk}": scheme for scheme in schemes}
-        for name, scheme in self.schemes.items():
+        self.gradings = {f"weight_{grading.pk}": grading for grading in gradings}
+        for name, grading in self.gradings.items():
             self.fields[name] = _PercentField(
-                label=scheme.name,
+                label=grading.name,
                 min_value=0,
                 max_value=MAX_WEIGHT,
                 decimal_places=2,
@@ -32,4 +32,4 @@ class WeightsForm(forms.Form):
             )
 
     def weights(self) -> dict[int, Decimal | None]:
-        return {scheme.pk: self.cleaned_data[name] for name, scheme in self.schemes.items()}
+        return {grading.pk: self.cleaned_data[name] for name, grading in self.gradings.items()}

@@ -11,8 +11,8 @@ from django.urls import reverse
 from tournament.classroom import release
 from tournament.classroom.grades import calculated, disqualifications, selectors
 from tournament.classroom.grades.calculation import graded_tournaments
+from tournament.classroom.grades.grading_texts import missing_baselines
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts import missing_baselines
 from tournament.core.plurals import listed
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.late_code import LateCode, late_code_in
@@ -76,7 +76,7 @@ def review_context(
         "button": f"Release {_LABELS[what].lower().removesuffix(' only')}",
         "action": reverse("grades:publish", args=[grading.pk]) if grading else "",
         "query": f"?what={what}{kept}",
-        "schemes": _scheme_links(source, grading) if source and grading else [],
+        "gradings": _grading_links(source, grading) if source and grading else [],
         "grading": None,
         "obstacle": "",
         "is_pending": False,
@@ -110,12 +110,12 @@ def _late_window_note(
     return f"The late window is open until {end}, so teams can still {', and '.join(risks)}."
 
 
-def _scheme_links(source: release.Source, shown: Grading) -> list[dict[str, Any]]:
-    schemes = list(source.gradings.all())
+def _grading_links(source: release.Source, shown: Grading) -> list[dict[str, Any]]:
+    gradings = list(source.gradings.all())
     return [
         {"url": reverse("grades:publish", args=[one.pk]), "word": one.name, "current": one == shown}
-        for one in schemes
-        if len(schemes) > 1
+        for one in gradings
+        if len(gradings) > 1
     ]
 
 

@@ -35,7 +35,7 @@ def of_series(request: SignedInRequest, pk: int) -> HttpResponse:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def of_scheme(request: SignedInRequest, pk: int) -> HttpResponse:
+def of_grading(request: SignedInRequest, pk: int) -> HttpResponse:
     grading = get_object_or_404(Grading.objects.select_related("tournament", "series"), pk=pk)
     return _page(request, grading.tournament or grading.series, grading)
 

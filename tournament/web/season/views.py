@@ -14,8 +14,8 @@ from django.views.decorators.http import require_http_methods, require_safe
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.comparison.overview import Overview
+from tournament.classroom.grades.grading_texts import description
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts import description
 from tournament.classroom.grades.selectors import own_grades
 from tournament.classroom.series import single_runs
 from tournament.classroom.series.models import Series

@@ -12,7 +12,7 @@ from django.urls import reverse
 from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.classroom.grades.scheme_texts.description import describe_all
+from tournament.classroom.grades.grading_texts.description import describe_all
 from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Resource, course_access
@@ -108,7 +108,7 @@ def _removed_dates_warning(series: Series) -> str:
 
     - Drafts that would be deleted although an instructor has edited their settings.
     - Drafts that would be kept because they have their own deadline, a deadline extension or a
-      grading scheme.
+      grading.
     """
     kept = services.customised_drafts(series)
     names = [f"“{one}”" for one in services.drafts_with_overrides(series) if one not in kept]

@@ -12,8 +12,8 @@ from django.core.exceptions import ValidationError
 from django.db.models import QuerySet
 from django.utils.functional import cached_property
 
+from tournament.classroom.grades.grading_texts import plans
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts import plans
 from tournament.classroom.marks.problems import Plan
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Team

@@ -61,10 +61,10 @@ def render_tab(
     is_staff = may(request, Resource.STAFF)
     if is_staff and source.withholds:
         source = source.in_full()
-    schemes = list(Grading.objects.filter(course=source.course_id)) if is_staff else []
+    gradings = list(Grading.objects.filter(course=source.course_id)) if is_staff else []
     parts = context.get("feed_parts")
     shared: dict[str, Any]
-    shared = {"tournament": source} if parts else header_context(request, source, schemes)
+    shared = {"tournament": source} if parts else header_context(request, source, gradings)
     shared |= {"feed": feed_url(request, source), "feed_parts": parts}
     if source.visibility.shows_nothing:
         if source.is_knockout and tab == "overview":  # the bracket, as far as it is revealed
@@ -75,7 +75,7 @@ def render_tab(
         if source.started_at:
             shared["tables"] = _links(source, overview | _RESULTS | _STAFF_RESULTS, tab)
     elif is_staff:
-        shared["tabs"] = _staff_tabs(request, source, tab, schemes)
+        shared["tabs"] = _staff_tabs(request, source, tab, gradings)
         if source.started_at and tab in (tables := _RESULTS | _STAFF_RESULTS):
             shared["tables"] = _links(source, tables, tab)
     else:
@@ -84,15 +84,15 @@ def render_tab(
 
 
 def header_context(
-    request: HttpRequest, tournament: Tournament, schemes: list[Grading] | None = None
+    request: HttpRequest, tournament: Tournament, gradings: list[Grading] | None = None
 ) -> dict[str, Any]:
-    """Return the header's context for one visitor. `schemes` are those of the whole course."""
+    """Return the header's context for one visitor. `gradings` are those of the whole course."""
     context = public_header_context(tournament) | {"may_manage": may(request, Resource.MANAGE)}
     if may(request, Resource.STAFF):
-        if schemes is None:
-            schemes = list(Grading.objects.filter(course=tournament.course_id))
+        if gradings is None:
+            gradings = list(Grading.objects.filter(course=tournament.course_id))
         results = "" if tournament.started_at else f"results {release_text(tournament)}"
-        parts = (context["lead"], share_text(tournament, schemes), results)
+        parts = (context["lead"], share_text(tournament, gradings), results)
         context["lead"] = " · ".join(filter(None, parts))
     if context["may_manage"]:
         context["needs"] = [
@@ -100,7 +100,7 @@ def header_context(
             *selectors.tournament_todos(tournament, context["progress_header"].progress),
         ]
         if tournament.started_at:
-            button = _release_button(tournament, schemes or [])
+            button = _release_button(tournament, gradings or [])
             is_due = bool(button) and Agenda(request).is_release_due(tournament)
             context |= button | {"is_release_due": is_due} | _projector_button(tournament)
     return context
@@ -131,17 +131,17 @@ def feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) -
 def _series_header(request: HttpRequest, series: Series, tab: str) -> dict[str, Any]:
     if not may(request, Resource.STAFF):
         return {"series": series, "lead": schedule_text(series)}
-    schemes = list(series.course.gradings.all())
-    context = {"series": series, "lead": series_summary(series, schemes)}
+    gradings = list(series.course.gradings.all())
+    context = {"series": series, "lead": series_summary(series, gradings)}
     if not may(request, Resource.MANAGE):
         return context
     if tab == "overview" and series.nights.exclude(started_at=None).exists():
-        context |= _release_button(series, schemes)
+        context |= _release_button(series, gradings)
     return context | {"tabs": _links(series, _SERIES, tab)}
 
 
-def _release_button(source: Source, schemes: list[Grading]) -> dict[str, Any]:
-    own = release.schemes_of(source, schemes)
+def _release_button(source: Source, gradings: list[Grading]) -> dict[str, Any]:
+    own = release.gradings_of(source, gradings)
     is_needed = isinstance(source, Series) or not own
     hidden = [run.night for run in release.offer_for(source).runs] if is_needed else []
     if not (own or hidden):
@@ -164,7 +164,7 @@ def _projector_button(tournament: Tournament) -> dict[str, Any]:
 
 
 def _staff_tabs(
-    request: HttpRequest, tournament: Tournament, current: str, schemes: list[Grading]
+    request: HttpRequest, tournament: Tournament, current: str, gradings: list[Grading]
 ) -> Links:
     manages = may(request, Resource.MANAGE)
     tabs = {"overview": ("Overview", "")}
@@ -172,7 +172,7 @@ def _staff_tabs(
         tabs["teams"] = ("Teams and extra time", "teams/")
     if tournament.started_at:
         tabs["results"] = ("Results", "cross-table/")
-    own = release.schemes_of(tournament, schemes)
+    own = release.gradings_of(tournament, gradings)
     if own or (manages and tournament.state != TournamentState.CANCELLED):
         tabs["grades"] = ("Grades", own[0].get_absolute_url() if own else "grades/")
     if manages:

@@ -9,7 +9,7 @@ from django import forms
 from django.db import transaction
 from django.http import QueryDict
 
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.release import Source
 from tournament.classroom.series import services
 from tournament.domain.accounts.models import User
@@ -89,5 +89,5 @@ class NewTournament:
             source = create_tournament(course=course, actor=actor, **self.form.values())
         if self.is_graded:
             grades = {"series" if self.repeats else "tournament": source, "name": source.name}
-            schemes.save(grading=self.marks.grading, **self.marks.settings | grades)
+            grading_services.save(grading=self.marks.grading, **self.marks.settings | grades)
         return source

@@ -17,10 +17,10 @@ from tournament.web.tournaments.summary import release_text, share_text
 
 @dataclass(frozen=True)
 class StaffListRow:
-    """A tournament, or a repeating tournament in place of its runs. `schemes` are the course's."""
+    """A tournament, or a repeating tournament in place of its runs. `gradings` are the course's."""
 
     source: Source
-    schemes: list[Grading]
+    gradings: list[Grading]
 
     @property
     def state(self) -> str:
@@ -55,4 +55,4 @@ class StaffListRow:
 
     @cached_property
     def share(self) -> str:
-        return share_text(self.source, self.schemes)
+        return share_text(self.source, self.gradings)

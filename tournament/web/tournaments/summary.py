@@ -7,7 +7,7 @@ from collections import Counter
 
 from tournament.classroom.grades.gradebook.totals import percent_of, weight_sum
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.release import Source, schemes_of
+from tournament.classroom.release import Source, gradings_of
 from tournament.classroom.series.models import Series
 from tournament.classroom.series.schedule_text import describe_schedule
 from tournament.core.number_parsing import format_number
@@ -36,11 +36,11 @@ def summary(tournament: Tournament) -> str:
     return " · ".join(part for part in parts if part)
 
 
-def series_summary(series: Series, schemes: list[Grading]) -> str:
-    """Return a summary of the schedule, the grade and the release. `schemes` are the course's."""
-    own = schemes_of(series, schemes)
+def series_summary(series: Series, gradings: list[Grading]) -> str:
+    """Return a summary of the schedule, the grade and the release. `gradings` are the course's."""
+    own = gradings_of(series, gradings)
     best = f"best {counted(own[0].best_runs, 'run')}" if len(own) == 1 else ""
-    parts = [schedule_text(series), best, share_text(series, schemes)]
+    parts = [schedule_text(series), best, share_text(series, gradings)]
     return " · ".join(filter(None, [*parts, f"results {release_text(series)}"]))
 
 
@@ -53,13 +53,13 @@ def schedule_text(series: Series) -> str:
     )
 
 
-def share_text(source: Source, schemes: list[Grading]) -> str:
+def share_text(source: Source, gradings: list[Grading]) -> str:
     """Return a phrase such as "30% of the grade", or "" if the source is not graded."""
-    if not (own := schemes_of(source, schemes)):
+    if not (own := gradings_of(source, gradings)):
         return ""
     if not (weight := weight_sum(own)):
         return "graded"
-    return f"{format_number(percent_of(weight, weight_sum(schemes)))}% of the grade"
+    return f"{format_number(percent_of(weight, weight_sum(gradings)))}% of the grade"
 
 
 def release_text(source: Source) -> str:

@@ -187,7 +187,7 @@ class Term:
         from tournament.classroom.grades import calculated
         from tournament.core.background import work_queue
 
-        for grading in calculated.schemes_to_check():
+        for grading in calculated.gradings_to_check():
             calculated.enqueue_if_outdated(grading)
         for pk in calculated.Recalculation.objects.filter(state="queued").values_list("pk"):
             work_queue.run(calculated.KIND, pk[0])

@@ -81,8 +81,8 @@ def create_scheme(page: Page, name: str, parts: dict[str, int], late_penalty: st
     return page.url
 
 
-def publish(page: Page, scheme: str) -> None:
-    page.goto(scheme)
+def publish(page: Page, grading: str) -> None:
+    page.goto(grading)
     follow(page, "Release", "link")
     follow(page, "Release grades")
 
@@ -102,8 +102,8 @@ def merge_anas_accounts(page: Page) -> None:
     screenshot(page, "term-merged")
 
 
-def override_eds_grade(page: Page, scheme: str) -> None:
-    page.goto(scheme)
+def override_eds_grade(page: Page, grading: str) -> None:
+    page.goto(grading)
     follow(page, "Ed Eng", "link")
     page.locator("[name=kind][value=adjust]").check()
     page.locator("[name=value]").fill("5")

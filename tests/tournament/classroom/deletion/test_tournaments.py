@@ -188,16 +188,16 @@ def test_a_tournament_of_an_archived_course_is_refused(course, staff, ada):
 
 def test_a_graded_tournament_is_refused_until_no_grade_comes_from_it(course, staff, bob):
     cup = make_played_tournament(2)
-    scheme = Grading.objects.create(tournament=cup, name="Project", for_points=1)
-    assert scheme.get_absolute_url() in delete(staff, cup).text
+    grading = Grading.objects.create(tournament=cup, name="Project", for_points=1)
+    assert grading.get_absolute_url() in delete(staff, cup).text
     with transaction.atomic():
         person = lock(course).enrolments.get(user=bob)
         lock_rows(Tournament.objects.all())
         Grade.objects.create(
-            grading=scheme, person=person, entry=cup.entries.first(), value=1, most=1
+            grading=grading, person=person, entry=cup.entries.first(), value=1, most=1
         )
     Grading.objects.update(tournament=None)
-    assert scheme.get_absolute_url() in delete(staff, cup).text
+    assert grading.get_absolute_url() in delete(staff, cup).text
     Grade.objects.update(entry=None)
     assert delete(staff, cup).status_code == 302
 

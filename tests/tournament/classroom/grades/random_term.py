@@ -35,7 +35,7 @@ from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournamen
 from tests.tournament.simulated_term import play_quickly, play_to_completion
 from tournament.classroom.grades import (
     disqualifications,
-    schemes,
+    grading_services,
 )
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.grades.models import Grading
@@ -49,7 +49,7 @@ from tournament.pipeline import entry_controls
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
 from tournament.results.standings.selectors import standings
-from tournament.web.grades.scheme_forms import GradingForm
+from tournament.web.grades.grading_forms import GradingForm
 
 
 class Term(Facts, Releases):
@@ -105,7 +105,7 @@ class Term(Facts, Releases):
                 "first_day": monday + timedelta(weeks=start) if start else None,
                 "last_day": monday + timedelta(weeks=end, days=-1) if weeks[end:] else None,
             }
-            schemes.save(grading=grading, best_runs=rules.BEST_RUNS, **fields)
+            grading_services.save(grading=grading, best_runs=rules.BEST_RUNS, **fields)
         self.run_marks = {}
         for who in STUDENTS:
             self.enrol(who)
@@ -171,8 +171,8 @@ class Term(Facts, Releases):
         final = create_tournament(
             course=self.course, name="Final", actor=None, seeded_from=qualifier.slug, **knockout
         )
-        column = schemes.unsaved_for(final)
-        schemes.save(grading=column, parts=self.model.final_parts)
+        column = grading_services.unsaved_for(final)
+        grading_services.save(grading=column, parts=self.model.final_parts)
         previewed = [row.value for row in GradingForm(None, grading=column).preview.rows]
         start_tournament(tournament=final, actor=None)
         play_to_completion(play_quickly)
@@ -202,7 +202,9 @@ class Term(Facts, Releases):
             shown_until=HIDDEN,
         )
         Tournament.objects.filter(pk=final.pk).update(secret="the same in every term")
-        schemes.save(grading=(column := schemes.unsaved_for(final)), parts=self.model.final_parts)
+        grading_services.save(
+            grading=(column := grading_services.unsaved_for(final)), parts=self.model.final_parts
+        )
         self.wait(2)
         play_to_completion(play_quickly)
         seeds = [self.teams.index(one.team) for one in final.entries.order_by("number")]

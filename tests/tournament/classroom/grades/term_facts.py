@@ -17,8 +17,8 @@ from tests.tournament.simulated_term import play_quickly, play_to_completion
 from tournament.classroom import release
 from tournament.classroom.courses import members
 from tournament.classroom.grades import (
+    grading_services,
     override_services,
-    schemes,
 )
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.comparison.regrade import effect_of
@@ -305,7 +305,7 @@ class Facts:
         )
         before = self.with_hidden_runs(grading)
         effect = effect_of(Grading.objects.get(pk=grading.pk), fields, day)
-        schemes.save(grading=grading, regrade_from=day, **fields)
+        grading_services.save(grading=grading, regrade_from=day, **fields)
         self.model.edit(column, terms, since)
         shown = {name: row.after for row in effect.rows for name in row.students}
         assert before | shown == self.with_hidden_runs(grading)

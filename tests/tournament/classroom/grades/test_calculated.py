@@ -8,7 +8,7 @@ from django.test.utils import CaptureQueriesContext
 from tests.tournament.built_once import built_once
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
-from tournament.classroom.grades import calculated, schemes
+from tournament.classroom.grades import calculated, grading_services
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading, Recalculation
 from tournament.core.background import work, work_queue
@@ -64,11 +64,11 @@ def change_the_scheme(grading):
 @pytest.mark.parametrize("is_archived", [False, True])
 def test_the_schemes_of_an_upgraded_site_are_calculated_once(grading, is_archived):
     Course.objects.update(archived_at=grading.tournament.started_at if is_archived else None)
-    assert calculated.pending_schemes(grading.course_id) == {grading.pk}
+    assert calculated.pending_gradings(grading.course_id) == {grading.pk}
     run_background_work()
     assert rows(grading.calculated.order_by("pk")) == rows(calculate_grades(grading)) != []
     run_due_actions()
-    assert calculated.pending_schemes(grading.course_id) == set()
+    assert calculated.pending_gradings(grading.course_id) == set()
 
 
 @pytest.mark.database
@@ -92,9 +92,9 @@ def test_grades_are_pending_after_a_change_until_they_are_recalculated(grading, 
 
 
 def test_a_change_during_the_calculation_is_not_lost(grading, monkeypatch):
-    def calculate_and_change(scheme):
-        grades = calculate_grades(scheme)
-        change_the_scheme(scheme)
+    def calculate_and_change(column):
+        grades = calculate_grades(column)
+        change_the_scheme(column)
         return grades
 
     monkeypatch.setattr(calculated, "calculate_grades", calculate_and_change)
@@ -111,7 +111,7 @@ def test_a_failing_calculation_is_not_queued_again_at_once(grading, monkeypatch)
 
 def test_the_calculation_of_a_deleted_scheme_ends_without_an_error(grading, ada):
     calculated.enqueue(grading.course_id)
-    schemes.remove(grading=grading, actor=ada)
+    grading_services.remove(grading=grading, actor=ada)
     run_background_work()
     assert Recalculation.objects.get().state == "done"
 

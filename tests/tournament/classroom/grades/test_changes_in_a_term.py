@@ -30,7 +30,7 @@ from tournament.classroom.grades.explanations import Explanation, Kind
 from tournament.classroom.grades.gradebook.exports import table_rows, total_source
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.grades.models import Grade, Grading, OverrideMember
-from tournament.classroom.grades.platform_export.export import scheme_source
+from tournament.classroom.grades.platform_export.export import grading_source
 from tournament.classroom.people import merge_plan, merging
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.series import removals
@@ -276,9 +276,9 @@ def test_a_typed_grade_survives_a_disqualification_only_with_warnings(
         staff.get(f"/gradings/{cup.pk}/publish/").context["warnings"],
         [staff.get(page_of(cup, eve)).context["sanction"]],
         api_client(ada).get(f"{API}/gradings/{cup.pk}").json()["warnings"],
-        scheme_source(cup).warnings,
+        grading_source(cup).warnings,
         total_source(course, missing_as_zero=False).warnings,
-        released.of_scheme(cup).warnings,
+        released.of_grading(cup).warnings,
         released.totals(course, missing_as_zero=False).warnings,
     ]
     assert all("eve" in " ".join(one) and "bob" not in " ".join(one) for one in places)
@@ -341,7 +341,7 @@ def test_grades_are_out_of_date_exactly_while_they_differ(cup, staff, eve, rival
     def is_out_of_date():
         calculated.refresh(cup)
         cup.refresh_from_db()
-        is_warned = any("not been released" in one for one in released.of_scheme(cup).warnings)
+        is_warned = any("not been released" in one for one in released.of_grading(cup).warnings)
         assert bool(todo_items(course)) == is_warned
         return is_warned
 

@@ -29,7 +29,7 @@ WORKSHEET = (
 @pytest.fixture
 @built_once
 def grading(rivals):
-    """A grading scheme that awards 18 marks for participation, which the student bob earns."""
+    """A grading that awards 18 marks for participation, which the student bob earns."""
     cup = started_tournament([*rivals, *make_baselines(1)])
     play_to_completion()
     return Grading.objects.create(tournament=cup, name="Cup", for_playing=18)

@@ -55,27 +55,27 @@ def entry(cup, rank):
 
 
 def make_scheme(name, **fields):
-    scheme = Course.objects.get().gradings.create(name=name, **fields)
-    calculated.refresh(scheme)
-    return scheme
+    grading = Course.objects.get().gradings.create(name=name, **fields)
+    calculated.refresh(grading)
+    return grading
 
 
-def publish(staff, scheme):
-    seen = staff.get(f"/gradings/{scheme.pk}/publish/").context["preview"].digest
-    staff.post(f"/gradings/{scheme.pk}/publish/", {"seen": seen})
-    assert scheme.grades.exists()
+def publish(staff, grading):
+    seen = staff.get(f"/gradings/{grading.pk}/publish/").context["preview"].digest
+    staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen})
+    assert grading.grades.exists()
 
 
-def override(scheme, value, user=None, team=None):
+def override(grading, value, user=None, team=None):
     person = user and user.enrolments.get()
-    scheme.overrides.create(
+    grading.overrides.create(
         person=person, team=team, kind=Override.Kind.SET, value=value, comment="Regraded"
     )
 
 
-def cell(scheme, user):
+def cell(grading, user):
     person = user.enrolments.get().pk
-    found = load_cells(Columns.of(Course.objects.get())).get(person, {}).get(scheme.pk)
+    found = load_cells(Columns.of(Course.objects.get())).get(person, {}).get(grading.pk)
     return found and (found.value, *found.labels)
 
 
@@ -99,7 +99,7 @@ def sorting_totals(staff):
 
 
 def save_weights(client, weights, seen=None):
-    data = {f"weight_{scheme.pk}": value for scheme, value in weights.items()}
+    data = {f"weight_{grading.pk}": value for grading, value in weights.items()}
     return client.post(WEIGHTS, data | {"seen": seen or client.get(BOOK).context["seen"]})
 
 
@@ -219,19 +219,19 @@ def test_a_scheme_of_overrides_counts_once_most_students_have_a_grade(staff, cup
 
 
 def test_published_results_count_after_the_calculated_grades_are_gone(staff, cup, eve):
-    scheme = make_scheme("Rank", tournament=cup, for_place=20, weight=100)
-    publish(staff, scheme)
+    grading = make_scheme("Rank", tournament=cup, for_place=20, weight=100)
+    publish(staff, grading)
     with transaction.atomic():
-        lock(scheme.course)
-        scheme.calculated.all().delete()
-        scheme.grades.filter(person__user=eve).delete()
+        lock(grading.course)
+        grading.calculated.all().delete()
+        grading.grades.filter(person__user=eve).delete()
     assert totals(staff) == {"bob": "100.0", "eve": "", "vic": ""}
 
 
 def test_half_a_hundredth_is_rounded_up(staff, cup, bob):
-    scheme = make_scheme("Thirds", tournament=cup, for_place=30, weight=Decimal("16.5"))
+    grading = make_scheme("Thirds", tournament=cup, for_place=30, weight=Decimal("16.5"))
     make_scheme("Final", for_points=10, weight=Decimal("83.5"))
-    override(scheme, Decimal("0.1"), bob)  # adds exactly 0.055
+    override(grading, Decimal("0.1"), bob)  # adds exactly 0.055
     assert (totals(staff)["bob"], sorting_totals(staff)) == ("0.06", [0, 0.06])
 
 

@@ -85,7 +85,7 @@ def test_the_message_has_the_days_the_tournament_and_the_local_deadline(cup, lat
 
 
 @pytest.mark.parametrize(
-    ("schemes", "prices"),
+    ("gradings", "prices"),
     [
         ([{}], ["10 marks"]),
         ([{"late_penalty_cap": 15}], ["7.5 marks"]),
@@ -97,9 +97,9 @@ def test_the_message_has_the_days_the_tournament_and_the_local_deadline(cup, lat
         ([{}, {"for_playing": 10}], ["10 marks", "2 marks"]),
     ],
 )
-def test_the_message_has_the_price_in_each_column(cup, course, team, schemes, prices):
+def test_the_message_has_the_price_in_each_column(cup, course, team, gradings, prices):
     shown = {"tournament": cup, "for_playing": 50, "late_penalty": 10, "is_shown_to_students": True}
-    for number, fields in enumerate(schemes):
+    for number, fields in enumerate(gradings):
         course.gradings.create(name=f"Marks {number}", **shown | fields)
     text = message(add_agent(team, uploaded_at=at(26)))
     assert re.findall(r"[\d.]+(?:%| marks?)", text) == prices

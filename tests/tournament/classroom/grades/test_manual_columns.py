@@ -10,7 +10,7 @@ from tournament.classroom.grades.gradebook import exports
 from tournament.classroom.grades.manual import services, sheet
 from tournament.classroom.grades.manual.import_plan import plan_import
 from tournament.classroom.grades.models import Grading, Override
-from tournament.classroom.grades.platform_export.export import scheme_source
+from tournament.classroom.grades.platform_export.export import grading_source
 from tournament.domain.courses.models import Enrolment
 from tournament.results.exports import tables
 
@@ -59,7 +59,7 @@ def test_a_clean_file_becomes_a_column_that_is_released_and_exported(staff, ada,
     assert "gave your work 17.5 of 20." in page.text
     assert "overrid" not in page.text.lower()
     assert {row["notes"] for row in exports.table_rows(column.course)} == {""}
-    assert [one.value for one in scheme_source(column).grades] == [17.5, 20]
+    assert [one.value for one in grading_source(column).grades] == [17.5, 20]
 
 
 def test_a_new_student_does_not_hold_up_the_export_of_the_total(report, ada, course, make_user):

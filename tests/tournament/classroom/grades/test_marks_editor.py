@@ -13,8 +13,8 @@ from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import calculated, selectors
 from tournament.classroom.grades.calculation import calculate_grades
+from tournament.classroom.grades.grading_texts import missing_baselines
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts import missing_baselines
 from tournament.classroom.marks.scheme import MAX_ROWS
 from tournament.classroom.marks.templates import TEMPLATES
 from tournament.domain.agents.models import Membership

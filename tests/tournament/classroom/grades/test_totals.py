@@ -18,17 +18,17 @@ def columns(*weights):
 
 
 def total(weights, values, most=20):
-    schemes = columns(*weights)
+    gradings = columns(*weights)
     grades = {
         pk: Grade(value=Decimal(0 if one == "EX" else one), most=most, is_excused=one == "EX")
         for pk, one in enumerate(values, 1)
     }
-    return total_of(grades, schemes, schemes[: len(values)], schemes[len(values) :])
+    return total_of(grades, gradings, gradings[: len(values)], gradings[len(values) :])
 
 
 def test_a_share_is_the_weight_divided_by_the_sum():
-    schemes = columns(1, 2, None)
-    shares = [share_of(one, schemes) for one in schemes]
+    gradings = columns(1, 2, None)
+    shares = [share_of(one, gradings) for one in gradings]
     assert shares == [Decimal("33.33"), Decimal("66.67"), None]
 
 
@@ -73,11 +73,11 @@ def test_a_student_who_is_excused_from_everything_has_no_total():
 
 
 def test_an_excused_column_is_never_pending():
-    schemes = columns(1, 1, 2)
+    gradings = columns(1, 1, 2)
     grades = {1: Grade(value=Decimal(10), most=20), 2: Grade(value=0, most=20, is_excused=True)}
-    found = total_of(grades, schemes, schemes[:1], schemes[1:])
-    assert [(part.scheme.name, part.share) for part in found.pending] == [("C3", Decimal("66.67"))]
-    assert found.excused == [schemes[1]]
+    found = total_of(grades, gradings, gradings[:1], gradings[1:])
+    assert [(part.grading.name, part.share) for part in found.pending] == [("C3", Decimal("66.67"))]
+    assert found.excused == [gradings[1]]
 
 
 def test_a_new_column_gets_no_weight_once_another_has_left_the_total(course):
@@ -88,10 +88,10 @@ def test_a_new_column_gets_no_weight_once_another_has_left_the_total(course):
 
 
 def test_a_total_names_the_grades_that_are_provisional_missing_or_pending():
-    schemes = columns(1, 2, 3, 4, None)
+    gradings = columns(1, 2, 3, 4, None)
     grades = {pk: Grade(value=Decimal(5), most=20, is_provisional=pk == 2) for pk in (1, 2, 5)}
-    found = total_of(grades, schemes, [*schemes[:3], schemes[4]], schemes[3:])
-    assert (found.provisional, found.missing) == ([schemes[1]], [schemes[2]])
+    found = total_of(grades, gradings, [*gradings[:3], gradings[4]], gradings[3:])
+    assert (found.provisional, found.missing) == ([gradings[1]], [gradings[2]])
     assert (found.is_complete, total([1, 1], [0]).is_complete) == (False, True)
     assert [facts(line, "provisional") for line in found.explanation().splitlines()] == [
         "7.5 60",
@@ -100,7 +100,7 @@ def test_a_total_names_the_grades_that_are_provisional_missing_or_pending():
         "3 30% 0",
         "4 40%",
     ]
-    assert Weighting(schemes[:3], Decimal(10)).value(grades) == found.value
+    assert Weighting(gradings[:3], Decimal(10)).value(grades) == found.value
 
 
 def test_a_column_without_marks_adds_nothing():
@@ -109,5 +109,5 @@ def test_a_column_without_marks_adds_nothing():
 
 
 def test_a_student_without_grades_has_no_points():
-    for schemes in (columns(1, 1), columns(1, 1, 1)):
-        assert str(Weighting(schemes, Decimal(len(schemes))).value({})) == "0.00"
+    for gradings in (columns(1, 1), columns(1, 1, 1)):
+        assert str(Weighting(gradings, Decimal(len(gradings))).value({})) == "0.00"

@@ -53,7 +53,7 @@ def test_reaching_the_final_never_lowers_the_grade_for_points(with_students):
 def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
     teams, (baseline,) = with_students(9), make_baselines(1)
     tournament = finished([*teams, baseline], play_jobs, system="groups", group_size=3, finalists=2)
-    schemes = [
+    gradings = [
         Grading(
             tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=confidence
         )
@@ -62,7 +62,7 @@ def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
 
     def of_finalists():
         return [
-            one.value for s in schemes for one in calculate_grades(s) if one.entry.in_final_since
+            one.value for s in gradings for one in calculate_grades(s) if one.entry.in_final_since
         ]
 
     with_final = of_finalists()
@@ -76,11 +76,11 @@ def test_grades_against_baselines_only_do_not_depend_on_classmates(with_students
     tournament = started_tournament([team, classmate, *baselines], system="baselines")
     play_to_completion()
     parts = {"for_playing": 1, "for_points": 10, "for_baselines": 100}
-    scheme = Grading(tournament=tournament, baselines=[one.pk for one in baselines], **parts)
+    grading = Grading(tournament=tournament, baselines=[one.pk for one in baselines], **parts)
 
     def grade():
         return [
-            (one.value, one.reason) for one in calculate_grades(scheme) if one.entry.team == team
+            (one.value, one.reason) for one in calculate_grades(grading) if one.entry.team == team
         ]
 
     before = grade()
@@ -100,18 +100,20 @@ def test_a_baseline_is_beaten_by_the_teams_own_matches(with_students, upset, val
     (team,), (baseline,) = with_students(1), make_baselines(1)
     tournament = started_tournament([team, baseline], system="baselines")
     play_to_completion(upset=upset)
-    scheme = Grading(tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=68)
-    assert [one.value for one in calculate_grades(scheme)] == [value]
+    grading = Grading(
+        tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=68
+    )
+    assert [one.value for one in calculate_grades(grading)] == [value]
 
 
 def test_grades_cannot_be_published_after_the_last_baseline_is_removed(with_students):
     (team,), (baseline,) = with_students(1), make_baselines(1)
-    scheme = Grading(tournament=finished([team, baseline], system="baselines"), for_points=1)
-    assert not publication_blocker(scheme)
+    grading = Grading(tournament=finished([team, baseline], system="baselines"), for_points=1)
+    assert not publication_blocker(grading)
     entry_controls.remove_entry(
         entry=baseline.entries.get(), state="withdrawn", reason="", actor=None
     )
-    assert publication_blocker(scheme)
+    assert publication_blocker(grading)
 
 
 def test_a_bye_counts_as_an_opponent_with_the_teams_own_points(db):
@@ -150,8 +152,8 @@ def test_a_withdrawal_does_not_lower_the_grades_of_its_group(with_students):
     tournament = finished(with_students(8), system="groups", group_size=4, finalists=1)
 
     def by_entry():
-        scheme = Grading(tournament=tournament, for_points=100)
-        return {one.entry: one.value for one in calculate_grades(scheme)}
+        grading = Grading(tournament=tournament, for_points=100)
+        return {one.entry: one.value for one in calculate_grades(grading)}
 
     def ranks():
         return {line.entry: line.rank for line in standings(tournament) if line.rank}

@@ -14,7 +14,7 @@ from tests.tournament.classroom.lti.steps import launch, path_of, signed_in, sub
 from tests.tournament.factories import make_played_tournament
 from tournament.classroom.courses.lifecycle import archive
 from tournament.classroom.deletion.courses import delete_course, remove_rows
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.comparison.preview import NO_TEAM
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.lti import sender
@@ -270,7 +270,7 @@ def test_sent_grades_go_with_their_student_column_and_course(book, report, moodl
     book.send(None, overlap="on")
     delete_person(user=signed_in(launch(moodle, moodle.anna)))
     assert (SentGrade.objects.count(), SectionMember.objects.count()) == (2, 1)
-    schemes.remove(grading=report, actor=book.ada)
+    grading_services.remove(grading=report, actor=book.ada)
     assert Transfer.objects.get().grading is None
     archive(course=book.course)
     delete_course(course=book.course, actor=book.ada)

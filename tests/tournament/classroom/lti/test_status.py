@@ -7,7 +7,7 @@ from tests.tournament.classroom.lti.fake_platform import ACTIVITY
 from tests.tournament.classroom.lti.steps import in_both, launch, path_of, submit, sync
 from tests.tournament.factories import make_tournament
 from tournament.classroom.archive_warnings import archive_warnings
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.comparison.preview import NO_TEAM
 from tournament.classroom.lti import read_back
 from tournament.classroom.people.merge_plan import plan_merge
@@ -48,7 +48,7 @@ def test_every_other_cause_of_a_new_total_is_noticed(book, report, moodle):
     sync(book.staff)
     assert "2 of 3 grades" in book.status()
     assert "3 of 3 grades" in book.send(None).text  # missing grades still count as 0
-    schemes.remove(grading=quiz, actor=book.ada)
+    grading_services.remove(grading=quiz, actor=book.ada)
     assert "2 of 3 grades" in book.status()
     book.enter(report, lwei="EX")
     assert set(reasons(book.staff.get(SENT_TOTAL))) == {"amuller", "lwei"}
@@ -195,7 +195,7 @@ def test_an_overlap_is_confirmed_once_for_each_column(book, report, moodle):
 def test_a_column_that_was_deleted_here_is_pointed_out(book, report):
     quiz = book.add("Quiz", amuller=10)
     book.send(quiz)
-    schemes.remove(grading=quiz, actor=book.ada)
+    grading_services.remove(grading=quiz, actor=book.ada)
     assert "“Quiz”" in book.preview(report).context["totals"].unused
 
 

@@ -6,7 +6,7 @@ from tests.tournament.classroom.lti.book import CREATED
 from tests.tournament.classroom.lti.fake_platform import ACTIVITY
 from tests.tournament.classroom.lti.steps import in_both, launch, submit, sync
 from tournament.classroom.courses.lifecycle import archive, create_course
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 
 
 @pytest.fixture(params=["last term", "deleted here"])
@@ -15,7 +15,7 @@ def essay(request, book, platform):
     old = book.add("Essay", amuller=4)
     book.send(old)
     if request.param == "deleted here":
-        schemes.remove(grading=old, actor=book.ada)
+        grading_services.remove(grading=old, actor=book.ada)
         return
     archive(course=book.course)
     book.course = create_course(name="Next term", owner=book.ada)

@@ -26,9 +26,9 @@ def play_run(clock, course, rivals):
 
     def play_run():
         clock.shift(DAY)
-        night = timezone.now().date()
-        run = started_tournament(teams, name=f"Run {night}")
-        Tournament.objects.filter(pk=run.pk).update(series=series, night=night)
+        day = timezone.now().date()
+        run = started_tournament(teams, name=f"Run {day}")
+        Tournament.objects.filter(pk=run.pk).update(series=series, night=day)
         play_jobs(crashes=rivals[:1])
         tick()
         for match in Match.objects.filter(job__tournament=run, number=1):

@@ -139,16 +139,16 @@ def test_a_questioned_pairing_keeps_its_files(run, action, clock):
 
 
 def test_a_graded_series_expires_after_its_grades_are_published(run, course, clock, ada):
-    scheme = Grading.objects.create(course=course, series=run.series, name="Best", for_playing=5)
+    grading = Grading.objects.create(course=course, series=run.series, name="Best", for_playing=5)
     assert not prune()
-    release(scheme, ada)
+    release(grading, ada)
     clock.shift(29 * DAY)
     assert not prune()
     clock.shift(2 * DAY)
-    scheme.refresh_from_db()
-    calculated.refresh(scheme)
+    grading.refresh_from_db()
+    calculated.refresh(grading)
     assert prune()
-    assert calculated.is_current(scheme)
+    assert calculated.is_current(grading)
 
 
 def test_unpublished_grades_keep_a_series_until_the_course_is_archived(run, course):

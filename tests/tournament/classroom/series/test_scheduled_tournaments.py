@@ -178,8 +178,8 @@ def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, riva
     staff.post("/series/new/", FORM | fields)
     clock.shift(5 * DAY)
     tick()
-    night = Series.objects.get().nights.get(name="Nightly, 25 Oct 2026 (2)")
-    assert {one.team for one in night.entries.all()} == {*rivals, chosen}
+    run = Series.objects.get().nights.get(name="Nightly, 25 Oct 2026 (2)")
+    assert {one.team for one in run.entries.all()} == {*rivals, chosen}
 
 
 def test_a_series_or_a_tournament_is_copied_from_any_tournament(staff, rivals):

@@ -37,7 +37,7 @@ def groups(rng, field):
     return (two for at in range(0, len(field), 5) for two in combinations(field[at : at + 5], 2))
 
 
-def simulate_term(rng, teams, nights, pairs=round_robin, baselines=BASELINES):
+def simulate_term(rng, teams, runs, pairs=round_robin, baselines=BASELINES):
     """Simulate a term, and return (results by pair, true strengths, the final entrants).
 
     Each day, a third of the teams submit a new version. Most new versions are better, and one in
@@ -46,8 +46,8 @@ def simulate_term(rng, teams, nights, pairs=round_robin, baselines=BASELINES):
     true = {key: rng.gauss(0, 1) for key in range(teams)}
     skill, field, sums = [*true.values()], [*true], {}
     true |= baselines
-    for night in range(nights):
-        for team in rng.sample(range(teams), teams // 3 if night else 0):
+    for run in range(runs):
+        for team in rng.sample(range(teams), teams // 3 if run else 0):
             skill[team] += rng.gauss(0.1, 0.3)
             field[team] = len(true)
             true[field[team]] = skill[team] - (3 if rng.random() < 0.1 else 0)
@@ -58,7 +58,7 @@ def simulate_term(rng, teams, nights, pairs=round_robin, baselines=BASELINES):
     return sums, true, field
 
 
-def coverage(terms, teams, nights, pairs=round_robin, baselines=BASELINES):
+def coverage(terms, teams, runs, pairs=round_robin, baselines=BASELINES):
     """Return how often the leaderboard's intervals contain the true values at the end of a
     simulated term.
 
@@ -66,7 +66,7 @@ def coverage(terms, teams, nights, pairs=round_robin, baselines=BASELINES):
     """
     rng, covered = random.Random(1), {"strengths": [], "differences": [], "places": []}
     for _ in range(terms):
-        sums, true, field = simulate_term(rng, teams, nights, pairs, baselines)
+        sums, true, field = simulate_term(rng, teams, runs, pairs, baselines)
         scaled = fit_to_scale(sums, field, baselines, {})
         found = scaled.strengths
         fixed = inverse_variance_weights({key: found[key] for key in baselines or field})

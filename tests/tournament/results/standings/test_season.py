@@ -16,8 +16,8 @@ def league(course):
 
 
 def store_run(series, ranks):
-    night = date(2026, 10, series.nights.count() + 1)
-    run = make_tournament(f"{series} {night}", state="finished", series=series, night=night)
+    day = date(2026, 10, series.nights.count() + 1)
+    run = make_tournament(f"{series} {day}", state="finished", series=series, night=day)
     enter_teams(run, list(ranks))
     for entry in run.entries.all():
         EntryTotals.objects.create(entry=entry, rank=ranks[entry.team], teams=len(ranks))

@@ -1,4 +1,4 @@
-"""Tests for grading schemes and grades in the API."""
+"""Tests for gradings and grades in the API."""
 
 from datetime import timedelta
 
@@ -182,9 +182,9 @@ def test_the_lists_make_no_more_queries_as_they_grow(staff, grading, cup, bob, m
         cup.extensions.create(team=team, until=timezone.now(), outcome="Ended.")
         add_scheme(staff, name=name, is_shown_to_students=True)
         Grading.objects.update(absent_get_zero=True)
-        for scheme in Grading.objects.all():
-            assert publish(staff, scheme).status_code == 200
-            calculated.refresh(scheme)
+        for column in Grading.objects.all():
+            assert publish(staff, column).status_code == 200
+            calculated.refresh(column)
 
     def queries(url):
         clients[url].get(url)

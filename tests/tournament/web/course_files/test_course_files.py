@@ -7,8 +7,8 @@ from tests.tournament.classroom.submission_downloads.downloads import write
 from tests.tournament.processes.run.test_options import CORRIDOR, parse
 from tests.tournament.simulated_term import make_baselines
 from tests.tournament.web.course_files.steps import DOWNLOAD, create_from, import_file, preview
+from tournament.classroom.grades.grading_texts.description import describe_parts
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts.description import describe_parts
 from tournament.domain.agents.models import Team
 from tournament.domain.games.models import CourseGame, Recheck
 from tournament.domain.layouts.models import CourseLayout

@@ -14,7 +14,7 @@ from tests.tournament.web.season.test_next_step import NOTHING, steps
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom import release as releases
 from tournament.classroom.courses import members
-from tournament.classroom.grades import calculated, released, schemes
+from tournament.classroom.grades import calculated, grading_services, released
 from tournament.classroom.grades.comparison.preview import Preview
 from tournament.classroom.grades.comparison.regrade import effect_of
 from tournament.classroom.grades.manual import services as manual
@@ -53,7 +53,7 @@ def seeding(league, teams, source=None):
 
 
 def test_an_ungraded_week_is_released_without_grades(league):
-    schemes.save(grading=league.grading, first_day=DAYS[1])
+    grading_services.save(grading=league.grading, first_day=DAYS[1])
     league.play(DAYS[0])
     confirm(league, steps(league)[0])
     assert (hidden_days(league), values(league.grading), steps(league)) == ([], {}, NOTHING)
@@ -63,7 +63,7 @@ def test_an_ungraded_week_is_released_without_grades(league):
 
 
 def test_a_form_that_asks_for_grades_that_do_not_exist_still_releases_the_results(league, ada):
-    schemes.save(grading=league.grading, first_day=DAYS[1])
+    grading_services.save(grading=league.grading, first_day=DAYS[1])
     run, column = league.play(DAYS[0]), league.grading
     seen = Preview([]).digest
     assert releases.release(runs=[run], actor=ada, grading=column, seen=seen) is None
@@ -71,9 +71,11 @@ def test_a_form_that_asks_for_grades_that_do_not_exist_still_releases_the_result
 
 
 def test_each_half_of_a_term_is_released_with_its_own_column(league):
-    first, second = league.grading, schemes.unsaved_for(league.series)
-    schemes.save(grading=first, last_day=DAYS[1], best_runs=2)
-    schemes.save(grading=second, name="Second", parts=first.parts, first_day=DAYS[2], best_runs=2)
+    first, second = league.grading, grading_services.unsaved_for(league.series)
+    grading_services.save(grading=first, last_day=DAYS[1], best_runs=2)
+    grading_services.save(
+        grading=second, name="Second", parts=first.parts, first_day=DAYS[2], best_runs=2
+    )
     for day in DAYS:
         league.play(day, upset=day >= DAYS[2])
         confirm(league, steps(league)[0])
@@ -84,7 +86,7 @@ def test_each_half_of_a_term_is_released_with_its_own_column(league):
 
 
 def test_an_override_is_released_while_an_ungraded_week_stays_hidden(league, eve):
-    schemes.save(grading=league.grading, last_day=DAYS[0])
+    grading_services.save(grading=league.grading, last_day=DAYS[0])
     league.play(DAYS[0])
     league.release()
     run = league.play(DAYS[1])
@@ -144,7 +146,7 @@ def test_a_final_waits_for_a_finalists_extra_time_only(league, rivals, course, a
 def test_marks_that_cannot_be_released_lead_to_their_editor(league):
     [absent] = make_teams(1)
     Team.objects.filter(pk=absent.pk).update(is_baseline=True, retired=True)
-    schemes.save(
+    grading_services.save(
         grading=league.grading, parts=[{"measure": "best-baseline", "steps": [[absent.pk, 9]]}]
     )
     league.play(DAYS[0])
@@ -157,7 +159,7 @@ def test_marks_that_cannot_be_released_lead_to_their_editor(league):
 def test_a_pilot_week_changes_neither_the_order_nor_the_seeds(
     league, rivals, anonymous, is_pilot_public
 ):
-    schemes.save(grading=league.grading, first_day=DAYS[1], last_day=DAYS[1])
+    grading_services.save(grading=league.grading, first_day=DAYS[1], last_day=DAYS[1])
     pilot = league.play(DAYS[0], upset=True)
     controls.set_visibility(tournament=league.play(DAYS[1]), actor=None)
     if is_pilot_public:
@@ -187,7 +189,7 @@ def test_a_student_who_has_left_keeps_their_grade_until_they_return(
         assert "2 students" in league.staff.get(league.url).text
     league.grading.refresh_from_db()
     assert (list(theirs.values()), vic.notices.count()) == (stored, notices)
-    assert (released.of_scheme(league.grading).warnings, "release" in steps(league)[0]) == (
+    assert (released.of_grading(league.grading).warnings, "release" in steps(league)[0]) == (
         [],
         False,
     )
@@ -252,7 +254,7 @@ def test_release_gives_a_sanction_and_a_replacement_as_reasons(league, rivals, a
 def test_release_compares_percentages_if_the_maximum_has_changed(league):
     league.play(DAYS[0])
     league.release()
-    schemes.save(grading=league.grading, parts=[{"measure": "participation", "marks": 50}])
+    grading_services.save(grading=league.grading, parts=[{"measure": "participation", "marks": 50}])
     league.play(DAYS[1])
     assert "20.00 of 100 (20%) 30.00 (60%)" in confirm(league, steps(league)[0])
     assert ["New marks" in one for one in league.table()["Team"][:3]] == [False, True, False]
@@ -261,7 +263,7 @@ def test_release_compares_percentages_if_the_maximum_has_changed(league):
 def test_the_season_marks_dropped_runs_and_teams_without_a_grade_of_their_own(
     league, course, eve, make_team
 ):
-    schemes.save(grading=league.grading, best_runs=1)
+    grading_services.save(grading=league.grading, best_runs=1)
     for day in DAYS[:2]:
         league.play(day, upset=day == DAYS[0])
     league.release()
@@ -276,7 +278,7 @@ def test_the_season_marks_dropped_runs_and_teams_without_a_grade_of_their_own(
 
 def test_another_column_continues_the_leagues_with_its_late_penalty(clock, rivals, staff):
     league = League(clock, staff, late_hours=48, **{"marks-late_penalty": 10, "marks-best_runs": 2})
-    schemes.save(grading=league.grading, last_day=DAYS[1])
+    grading_services.save(grading=league.grading, last_day=DAYS[1])
     url = f"{league.base}grades/?add"
     assert staff.post(url, form_with(staff.get(url), "best_runs")).status_code == 302
     first, second = league.series.gradings.all()

@@ -14,7 +14,7 @@ from tests.tournament.simulated_term import DAY, make_baselines, notifications_o
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.tournaments.form_posts import form_with
-from tournament.classroom.grades import calculated, schemes, selectors, services
+from tournament.classroom.grades import calculated, grading_services, selectors, services
 from tournament.classroom.grades.comparison.regrade import FINAL_GRADES_KEPT
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.terms import document_of
@@ -144,9 +144,9 @@ def test_a_slip_that_was_corrected_for_later_runs_can_be_corrected_for_its_own(t
 
 
 def test_the_late_penalty_applies_from_the_chosen_day_too(three_runs):
-    schemes.save(grading=three_runs.grading, regrade_from=DAYS[1], late_penalty=Decimal(5))
+    grading_services.save(grading=three_runs.grading, regrade_from=DAYS[1], late_penalty=Decimal(5))
     column = Grading.objects.get()
-    rates = [column.terms_of(run.pk).late.daily for run in schemes.started_runs(column)]
+    rates = [column.terms_of(run.pk).late.daily for run in grading_services.started_runs(column)]
     assert rates == [10, 5, 5]
 
 
@@ -157,7 +157,7 @@ def test_a_chosen_run_wins_over_the_box_of_an_earlier_release(three_runs):
 
 
 def test_only_graded_runs_that_have_started_can_be_chosen(three_runs):
-    schemes.save(grading=three_runs.grading, first_day=DAYS[1], best_runs=1)
+    grading_services.save(grading=three_runs.grading, first_day=DAYS[1], best_runs=1)
     refused = [edit(three_runs, regrade_from=day).status_code == 422 for day in DAYS[:4]]
     assert refused == [True, False, False, True]
 
@@ -193,7 +193,7 @@ def test_parts_that_cannot_be_scaled_are_refused(league):
 
 
 def test_clearing_the_maximum_is_previewed(league):
-    schemes.save(grading=league.grading, maximum=Decimal(200))
+    grading_services.save(grading=league.grading, maximum=Decimal(200))
     asked = edit(league, maximum="")
     assert [row.gain for row in asked.context["regrade"].rows] == [10, 50]
     edit(league, asked)
@@ -213,8 +213,8 @@ def test_runs_that_an_earlier_release_left_with_different_maximums_can_be_regrad
 
 def test_a_single_tournament_previews_a_new_maximum_and_names_kept_grades(league, ada):
     run = league.play(DAYS[0], 3 * DAY)  # after the late window
-    league.grading = column = schemes.unsaved_for(run)
-    schemes.save(grading=column, for_playing=Decimal(10))
+    league.grading = column = grading_services.unsaved_for(run)
+    grading_services.save(grading=column, for_playing=Decimal(10))
     services.publish(grading=column, seen=selectors.preview_of(column).digest, actor=ada)
     asked = edit(league, edit(league, maximum=20), scaling="keep")
     effect = asked.context["regrade"].effect
@@ -226,7 +226,7 @@ def test_advanced_opens_only_for_an_error_or_an_unsaved_change(league):
     def is_open(page):
         return bool(lxml.html.fromstring(page.text).xpath("//details[@open]//*[@name='maximum']"))
 
-    schemes.save(grading=league.grading, first_day=DAYS[0], maximum=Decimal(120))
+    grading_services.save(grading=league.grading, first_day=DAYS[0], maximum=Decimal(120))
     page = league.staff.get(f"/gradings/{league.grading.pk}/edit/")
     assert (is_open(page), "120" in page.context["form"].advanced_values) == (False, True)
     opened = [is_open(edit(league, preview="1", maximum=one)) for one in ("120", "130", "x")]
@@ -341,6 +341,6 @@ def test_an_editor_that_was_open_during_the_upgrade_has_no_conflict(league, cour
     column = Grading.objects.get()
     values = [column.name, column.is_shown_to_students, *column.digest_values[:-1]]  # as in 0.16.0
     seen = hashlib.sha256(repr(values).encode()).hexdigest()
-    schemes.save(grading=column, seen=seen, name="Renamed")
+    grading_services.save(grading=column, seen=seen, name="Renamed")
     with pytest.raises(EditConflict):
-        schemes.save(grading=column, seen=seen, name="Again")
+        grading_services.save(grading=column, seen=seen, name="Again")

@@ -9,7 +9,7 @@ from django.apps import apps
 from tests.tournament.classroom.grades.publishing import override
 from tests.tournament.web.season.league import DAYS
 from tests.tournament.web.season.test_counted_runs import counted
-from tournament.classroom.grades import calculated, schemes
+from tournament.classroom.grades import calculated, grading_services
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Recalculation
 from tournament.classroom.teams import assignment
 from tournament.core.background import work_queue
@@ -99,11 +99,11 @@ def test_a_student_never_gets_marks_that_changed_after_the_release(
 def test_a_released_grade_keeps_its_number_of_runs_if_the_setting_has_changed(
     league, client_of, eve, before, after
 ):
-    schemes.save(grading=league.grading, best_runs=before)
+    grading_services.save(grading=league.grading, best_runs=before)
     for at, day in enumerate(DAYS[:3]):
         league.play(day, upset=at < 2)
         league.release()
-    schemes.save(grading=league.grading, best_runs=after)
+    grading_services.save(grading=league.grading, best_runs=after)
     fresh = counted(client_of(eve), league)["Your marks"]
     upgrade("0.16.0")
     assert (counted(client_of(eve), league)["Your marks"], len(fresh[0])) == (fresh, before)

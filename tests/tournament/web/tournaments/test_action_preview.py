@@ -10,7 +10,7 @@ from tests.tournament.simulated_term import DAY, notifications_of
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.season.league import DAYS, League, submit
 from tests.tournament.web.tournaments.form_posts import form_with
-from tournament.classroom.grades import schemes, selectors, services
+from tournament.classroom.grades import grading_services, selectors, services
 from tournament.domain.tournaments.models import AuditEvent, Entry
 from tournament.pipeline.entry_controls import jobs_of
 from tournament.pipeline.job_controls import UNPLAYED_FIELDS
@@ -87,15 +87,15 @@ def test_a_confirmation_is_asked_again_if_the_effect_has_changed(league, last):
     "fields", [{"parts": None, "for_playing": Decimal(10)}, {"first_day": DAYS[1]}]
 )
 def test_no_confirmation_is_needed_if_no_other_team_is_affected(league, last, fields):
-    schemes.save(grading=league.grading, regrade=True, **fields)
+    grading_services.save(grading=league.grading, regrade=True, **fields)
     assert league.staff.post(url_of(last), {"state": "disqualified"}).status_code == 302
     assert league.staff.post(url_of(last, "in")).status_code == 302
 
 
 def test_a_single_tournament_names_the_final_grades_that_are_kept(league, last, ada):
-    column = schemes.unsaved_for(league.play(DAYS[0], 3 * DAY))
-    schemes.remove(grading=league.grading, actor=ada)
-    schemes.save(grading=column, for_points=Decimal(10))
+    column = grading_services.unsaved_for(league.play(DAYS[0], 3 * DAY))
+    grading_services.remove(grading=league.grading, actor=ada)
+    grading_services.save(grading=column, for_points=Decimal(10))
     services.publish(grading=column, seen=selectors.preview_of(column).digest, actor=ada)
     asked = league.staff.post(url_of(last), {"state": "disqualified"})
     assert changes(asked) == {BIRDS: [(5, 0)]}

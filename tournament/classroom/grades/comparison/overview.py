@@ -24,7 +24,7 @@ class Overview:
     """The numbers of a column's stored calculation, compared with its released grades."""
 
     def __init__(self, grading: Grading) -> None:
-        self.grading, self._overrides = grading, overrides.of_scheme(grading)
+        self.grading, self._overrides = grading, overrides.of_grading(grading)
         columns = Columns(grading.course, [grading], {grading.pk: self._overrides})
         self.cells = {person: own[grading.pk] for person, own in load_cells(columns).items()}
         self._left = columns.left

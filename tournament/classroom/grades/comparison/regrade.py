@@ -9,11 +9,11 @@ from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
+from tournament.classroom.grades.grading_texts import missing_baselines
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.rules import rescaled
-from tournament.classroom.grades.scheme_texts import missing_baselines
 from tournament.classroom.grades.terms import differs_in_maximum
 from tournament.core.digests import repr_digest
 from tournament.core.plurals import listed
@@ -50,7 +50,7 @@ class Effect(NamedTuple):
 
 def changes_maximum_of_runs(stored: Grading, fields: Mapping[str, object]) -> bool:
     """Return True if an edit for the next run changes the percentages of earlier runs too."""
-    new = schemes.edited(stored, fields)
+    new = grading_services.edited(stored, fields)
     return any(
         differs_in_maximum(stored.terms_of(run.pk).scheme, new.terms_of(run.pk).scheme)
         for run in source_tournaments(new)
@@ -61,11 +61,11 @@ def changes_maximum_of_runs(stored: Grading, fields: Mapping[str, object]) -> bo
 def effect_of(
     stored: Grading, fields: Mapping[str, object], regrade_from: date | None = date.min
 ) -> Effect:
-    """Compare the current students' grades with those after `schemes.save`.
+    """Compare the current students' grades with those after `grading_services.save`.
 
     By default, all runs are regraded.
     """
-    old, new = copy(stored), schemes.edited(stored, fields, regrade_from=regrade_from)
+    old, new = copy(stored), grading_services.edited(stored, fields, regrade_from=regrade_from)
     runs = source_tournaments(new)
     old.released_runs = new.released_runs = frozenset(
         run.pk for run in (*runs, *source_tournaments(old))

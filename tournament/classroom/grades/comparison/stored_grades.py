@@ -18,17 +18,17 @@ from tournament.classroom.grades.rules import Mark, Overrides
 from tournament.classroom.marks.text import rounded
 
 Marks = defaultdict[int, dict[int, Mark]]
-"""Grades by scheme ID, and then by enrolment ID. Equal grades in a column are one object."""
+"""Grades by grading ID, and then by enrolment ID. Equal grades in a column are one object."""
 # As text, so that equal rows are recognised before they are parsed.
 _SANCTIONS, _RUNS = Cast("sanctions", TextField()), Cast("runs", TextField())
 _NO_DETAILS: tuple[Any, ...] = ("", None, "", None, None, "", None)
 
 
 def released(
-    schemes: Iterable[Grading], people: Collection[int] | None = None, *, explains: bool = False
+    gradings: Iterable[Grading], people: Collection[int] | None = None, *, explains: bool = False
 ) -> Marks:
     """Unless `explains`, the grades lack their explanations, entries and runs, which are large."""
-    rows = Grade.objects.filter(grading__in=[one.pk for one in schemes])
+    rows = Grade.objects.filter(grading__in=[one.pk for one in gradings])
     if people is not None:
         rows = rows.filter(person__in=people)
     result = Case(When(base_reason=None, then="value"), default="base_value")
@@ -64,23 +64,23 @@ def _released(_: int, value: int, most: int, result: int | None, *others: Any) -
 
 
 def calculated(
-    schemes: Iterable[Grading],
+    gradings: Iterable[Grading],
     overrides: Mapping[int, Overrides],
     people: Collection[int] | None = None,
     *,
     explains: bool = False,
 ) -> Marks:
     """With `people`, this also has the other students whom `rules.decide` needs."""
-    most = {one.pk: rounded(one.most) for one in schemes}
+    most = {one.pk: rounded(one.most) for one in gradings}
     rows = CalculatedGrade.objects.filter(grading__in=most)
     if people is not None:
         teams = {team for own in overrides.values() for team in own.teams}
         rows = rows.filter(Q(person__in=people) | Q(entry__team__in=teams))
 
-    def mark(scheme: int, number: int, *others: Any) -> Mark:
+    def mark(grading: int, number: int, *others: Any) -> Mark:
         team, is_provisional, sanctions, *details = others
         value, (entry, basis, *texts) = from_hundredths(number), details or [None, ""]
-        numbers = (value, most[scheme], value, team, is_provisional, False, _parsed(sanctions))
+        numbers = (value, most[grading], value, team, is_provisional, False, _parsed(sanctions))
         return Mark(*numbers, Explanation(*texts), entry=entry, basis=basis)
 
     fields = [hundredths("value"), "entry__team", "is_provisional", _SANCTIONS]

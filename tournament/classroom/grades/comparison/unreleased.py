@@ -31,7 +31,7 @@ def rows(
 
     `only` has the IDs of the enrolments to compare.
     """
-    pk, own = grading.pk, overrides.of_scheme(grading)
+    pk, own = grading.pk, overrides.of_grading(grading)
     released = stored_grades.released([grading], only, explains=True)[pk]
     if grades is None:
         results = stored_grades.calculated([grading], {pk: own}, only, explains=True)[pk]

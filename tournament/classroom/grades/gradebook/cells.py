@@ -48,15 +48,15 @@ class Cell(NamedTuple):
 
 
 Cells = Mapping[int, Mapping[int, Cell]]
-"""Cells by enrolment ID, and then by scheme ID."""
+"""Cells by enrolment ID, and then by grading ID."""
 
 
 @dataclass(frozen=True)
 class Columns:
-    """A course's grading schemes with their overrides, for all students or for one `person`."""
+    """A course's gradings with their overrides, for all students or for one `person`."""
 
     course: Course
-    schemes: list[Grading]
+    gradings: list[Grading]
     overrides: Mapping[int, Overrides]
     person: int | None = None
 
@@ -74,16 +74,16 @@ class Columns:
 
 def load_cells(columns: Columns) -> Cells:
     people = [columns.person] if columns.person else None
-    calculated = stored_grades.calculated(columns.schemes, columns.overrides, people)
-    released = stored_grades.released(columns.schemes, people)
+    calculated = stored_grades.calculated(columns.gradings, columns.overrides, people)
+    released = stored_grades.released(columns.gradings, people)
     cells: defaultdict[int, dict[int, Cell]] = defaultdict(dict)
-    for scheme in columns.schemes:
-        pk, most = scheme.pk, scheme.most
+    for grading in columns.gradings:
+        pk, most = grading.pk, grading.most
         own = columns.overrides.get(pk) or Overrides()
         decisions = decide(released[pk], calculated[pk], own, most, columns.left)
         is_provisional = any(mark.is_provisional for mark in calculated[pk].values())
         distinct = {id(one): one for one in decisions.values()}
-        shared = {key: _cell(scheme, one, is_provisional) for key, one in distinct.items()}
+        shared = {key: _cell(grading, one, is_provisional) for key, one in distinct.items()}
         for person in released[pk] | decisions:
             if cell := shared[id(decisions[person])]:
                 cells[person][pk] = cell
@@ -92,11 +92,11 @@ def load_cells(columns: Columns) -> Cells:
     return dict(cells)
 
 
-def _cell(scheme: Grading, decision: Decision, is_provisional: bool) -> Cell | None:
+def _cell(grading: Grading, decision: Decision, is_provisional: bool) -> Cell | None:
     # Without calculated grades, nothing is known about whether the published ones are current.
-    is_known = bool(scheme.calculated_from) or scheme.is_manual
+    is_known = bool(grading.calculated_from) or grading.is_manual
     old, new = decision.old, decision.new if is_known else decision.recalculated
-    is_overridden = bool(new and new.overrides and not (scheme.is_manual or new.is_excused))
+    is_overridden = bool(new and new.overrides and not (grading.is_manual or new.is_excused))
     is_outdated, upcoming = is_known and decision.changes_value, None
     if new and (is_outdated or not old):
         upcoming = Cell(new.value, new.most, False, is_overridden, new.is_excused, is_provisional)

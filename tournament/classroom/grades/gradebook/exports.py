@@ -30,7 +30,7 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
     excuse is `EX`. Writes nothing, because downloads are built from a read-only snapshot.
     """
     book, rows = load_gradebook(course)
-    headings, stale = _headings(book.schemes), _stale_schemes(book, rows)
+    headings, stale = _headings(book.gradings), _stale_gradings(book, rows)
     for row in rows:
         person, total = row.person, row.total
         grades = {heading: _exported(row.cells.get(pk)) for pk, heading in headings.items()}
@@ -61,9 +61,9 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     book, rows = load_gradebook(course)
     if book.total_obstacle:
         raise Refusal(book.total_obstacle)
-    outdated = [one for one in _stale_schemes(book, rows) if one.weight]
-    for scheme in outdated:
-        calculated.enqueue_if_outdated(scheme)
+    outdated = [one for one in _stale_gradings(book, rows) if one.weight]
+    for grading in outdated:
+        calculated.enqueue_if_outdated(grading)
     # The grades of a running tournament change all the time, so they only cause a warning.
     if stale := [one for one in outdated if not _is_running(one)]:
         raise Refusal(
@@ -98,7 +98,7 @@ def total_grade(person: Enrolment, total: Total) -> Grade:
 
 
 def _provisional(book: Gradebook, row: Row) -> list[Grading]:
-    cells = ((one, row.cells.get(one.pk)) for one in book.schemes)
+    cells = ((one, row.cells.get(one.pk)) for one in book.gradings)
     return [one for one, cell in cells if cell and cell.is_provisional]
 
 
@@ -115,48 +115,50 @@ def load_gradebook(course: Course) -> tuple[Gradebook, list[Row]]:
     return book, rows_of(book, [*current, *former])
 
 
-def _stale_schemes(book: Gradebook, rows: list[Row]) -> list[Grading]:
-    """Return the schemes with unpublished grades that no longer match the results."""
+def _stale_gradings(book: Gradebook, rows: list[Row]) -> list[Grading]:
+    """Return the gradings with unpublished grades that no longer match the results."""
     stale = []
-    for scheme in book.schemes:
-        cells = [row.cells[scheme.pk] for row in rows if scheme.pk in row.cells]
+    for grading in book.gradings:
+        cells = [row.cells[grading.pk] for row in rows if grading.pk in row.cells]
         is_published = cells and all(cell.is_published for cell in cells)
-        if not (is_published or scheme.is_manual or calculated.is_current(scheme)):
-            stale.append(scheme)
+        if not (is_published or grading.is_manual or calculated.is_current(grading)):
+            stale.append(grading)
     return stale
 
 
-def _is_running(scheme: Grading) -> bool:
-    return scheme.tournament is not None and scheme.tournament.is_live
+def _is_running(grading: Grading) -> bool:
+    return grading.tournament is not None and grading.tournament.is_live
 
 
-def _headings(schemes: Sequence[Grading]) -> dict[int, str]:
-    """Return a unique column heading for each scheme, keyed by scheme ID."""
+def _headings(gradings: Sequence[Grading]) -> dict[int, str]:
+    """Return a unique column heading for each grading, keyed by grading ID."""
     headings: dict[int, str] = {}
-    for scheme in schemes:
-        share = share_of(scheme, schemes)
+    for grading in gradings:
+        share = share_of(grading, gradings)
         weight = "" if share is None else f", weight {format_number(share)}%"
-        heading = f"{scheme} (out of {format_number(scheme.most)}{weight})"
-        headings[scheme.pk] = f"{heading} #{scheme.pk}" if heading in headings.values() else heading
+        heading = f"{grading} (out of {format_number(grading.most)}{weight})"
+        headings[grading.pk] = (
+            f"{heading} #{grading.pk}" if heading in headings.values() else heading
+        )
     return headings
 
 
 def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
     if row.person.has_left:
         yield "Left the course."
-    for scheme in book.schemes:
-        if cell := row.cells.get(scheme.pk):
+    for grading in book.gradings:
+        if cell := row.cells.get(grading.pk):
             notes = cell.labels
-            if scheme in stale and not cell.is_published:
+            if grading in stale and not cell.is_published:
                 notes.append("not yet recalculated")
-            if cell.most != scheme.most:
+            if cell.most != grading.most:
                 notes.append(f"out of {format_number(cell.most)}")
-            if scheme in book.pending:
+            if grading in book.pending:
                 notes.append("not yet part of the total")
         else:
-            notes = ["no grade" if scheme.pk in book.graded else "not graded yet"]
+            notes = ["no grade" if grading.pk in book.graded else "not graded yet"]
         if notes:
-            yield f"{scheme}: {', '.join(notes)}."
+            yield f"{grading}: {', '.join(notes)}."
     yield from _total_notes(book, row)
 
 
@@ -179,21 +181,21 @@ def _total_warnings(book: Gradebook, rows: list[Row]) -> Iterator[str]:
     if running := [one for one in book.counted if _is_running(one)]:
         yield f"These grades come from a tournament that has not finished: {_names(running)}."
     cells = [
-        (scheme, row.cells[scheme.pk])
-        for scheme in book.counted
+        (grading, row.cells[grading.pk])
+        for grading in book.counted
         for row in rows
-        if scheme.pk in row.cells
+        if grading.pk in row.cells
     ]
-    if unpublished := [scheme for scheme, cell in cells if not cell.is_published]:
+    if unpublished := [grading for grading, cell in cells if not cell.is_published]:
         yield (
             f"The totals include grades that are not released: {_names(unpublished)}. The file"
             " reveals them to students, even if the results are hidden."
         )
-    if outdated := [scheme for scheme, cell in cells if cell.is_outdated]:
+    if outdated := [grading for grading, cell in cells if cell.is_outdated]:
         yield f"The totals use released grades that are out of date: {_names(outdated)}."
-    if kept := [scheme for scheme, cell in cells if cell.is_kept]:
+    if kept := [grading for grading, cell in cells if cell.is_kept]:
         yield f"The totals use grades that are kept above the recalculated ones: {_names(kept)}."
 
 
-def _names(schemes: list[Grading]) -> str:
-    return ", ".join(f"“{one}”" for one in dict.fromkeys(schemes))
+def _names(gradings: list[Grading]) -> str:
+    return ", ".join(f"“{one}”" for one in dict.fromkeys(gradings))

@@ -23,21 +23,21 @@ class Summary:
 
     book: Gradebook
 
-    def cells(self, scheme: Grading) -> dict[int, Cell]:
-        """Return a scheme's cells by enrolment ID."""
-        pk = scheme.pk
+    def cells(self, grading: Grading) -> dict[int, Cell]:
+        """Return a grading's cells by enrolment ID."""
+        pk = grading.pk
         return {person: own[pk] for person, own in self.book.cells.items() if pk in own}
 
     def values(self, key: str) -> dict[int, float]:
-        """Return a column's numbers by enrolment ID. `key` is `TOTAL` or a scheme's ID."""
+        """Return a column's numbers by enrolment ID. `key` is `TOTAL` or a grading's ID."""
         if key == TOTAL:
             return self._complete_totals
-        scheme = next(one for one in self.book.schemes if str(one.pk) == key)
-        most = scheme.most
-        # A grade may have been published before the scheme's maximum changed.
+        grading = next(one for one in self.book.gradings if str(one.pk) == key)
+        most = grading.most
+        # A grade may have been published before the grading's maximum changed.
         return {
             person: float(cell.value if cell.most == most else fraction(cell) * most)
-            for person, cell in self.cells(scheme).items()
+            for person, cell in self.cells(grading).items()
             if not cell.is_excused
         }
 
@@ -79,7 +79,7 @@ def find_students(course: Course, *, has_left: bool = False, search: str = "") -
 
 
 def with_missing_grades(people: Sequence[int], book: Gradebook) -> list[int]:
-    """Return the people who have no grade in at least one of the graded schemes."""
+    """Return the people who have no grade in at least one of the graded gradings."""
     return [pk for pk in people if not book.cells.get(pk, {}).keys() >= book.graded]
 
 

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from tournament.classroom.grades import selectors
+from tournament.classroom.grades.grading_texts import description
 from tournament.classroom.grades.models import Grade, Grading
-from tournament.classroom.grades.scheme_texts import description
 from tournament.domain.courses.models import Course
 
 from .totals import PERCENT, Total, percent_of, total_of, weight_sum
@@ -15,19 +15,19 @@ from .totals import PERCENT, Total, percent_of, total_of, weight_sum
 
 @dataclass(frozen=True)
 class Item:
-    """A scheme in which the student has a published grade, or that is shown to students."""
+    """A grading in which the student has a published grade, or that is shown to students."""
 
-    scheme: Grading
+    grading: Grading
     grade: Grade | None
-    rules: list[str]  # empty unless the scheme is shown to students
+    rules: list[str]  # empty unless the grading is shown to students
     share: Decimal | None = None  # of this student's total, in percent
 
 
 @dataclass(frozen=True)
 class Report:
-    """A student's grades and total. `total` is None if no scheme has a weight.
+    """A student's grades and total. `total` is None if no grading has a weight.
 
-    The total has the student's published grades only. Weighted schemes without such a grade are
+    The total has the student's published grades only. Weighted gradings without such a grade are
     listed in `total.pending` if they are shown to students, and summed in `unnamed_share` if not.
     """
 
@@ -37,19 +37,19 @@ class Report:
 
     @property
     def open_share(self) -> Decimal:
-        """The share of the schemes in which the student has no published grade."""
+        """The share of the gradings in which the student has no published grade."""
         return PERCENT - self.total.most if self.total else Decimal()
 
 
 def report_for(user_id: int, course: Course) -> Report:
     grades = {one.grading_id: one for one in selectors.own_grades(user_id, course)}
-    schemes = list(course.gradings.select_related("tournament", "series"))
-    rules = description.describe_all(one for one in schemes if one.is_shown_to_students)
-    graded = [one for one in reversed(schemes) if one.pk in grades]
-    announced = [one for one in schemes if one.pk in rules and one.pk not in grades]
+    gradings = list(course.gradings.select_related("tournament", "series"))
+    rules = description.describe_all(one for one in gradings if one.is_shown_to_students)
+    graded = [one for one in reversed(gradings) if one.pk in grades]
+    announced = [one for one in gradings if one.pk in rules and one.pk not in grades]
     listed = [*graded, *announced]
-    total, whole = total_of(grades, schemes, graded, announced), weight_sum(schemes)
-    shares = {part.scheme: part.share for part in (*total.parts, *total.pending)}
+    total, whole = total_of(grades, gradings, graded, announced), weight_sum(gradings)
+    shares = {part.grading: part.share for part in (*total.parts, *total.pending)}
     items = [
         Item(one, grades.get(one.pk), rules.get(one.pk, []), shares.get(one)) for one in listed
     ]

@@ -21,54 +21,54 @@ from .totals import Total, Weighting, total_of, weight_sum
 
 @dataclass(frozen=True)
 class Gradebook:
-    """A course's schemes and grades, and which schemes count towards the total so far."""
+    """A course's gradings and grades, and which gradings count towards the total so far."""
 
-    schemes: Sequence[Grading]
+    gradings: Sequence[Grading]
     cells: Cells
-    graded: frozenset[int]  # IDs of the schemes in which every student is expected to have a grade
+    graded: frozenset[int]  # IDs of the gradings in which every student is expected to have a grade
 
     @classmethod
     def of(cls, columns: Columns, enrolled: Sequence[int]) -> Gradebook:
         """Load all grades. `enrolled` has the current students' enrolment IDs.
 
-        A scheme is graded if it has grades from results. A scheme that has only overrides is graded
+        A grading counts as graded if it has grades from results. If it has only overrides, it does
         once more than half of the `enrolled` students have a grade in it. An early override thus
-        leaves the other students' totals alone, and a scheme that staff fill in by hand counts.
+        leaves the other students' totals alone, and a grading that staff fill in by hand counts.
         """
-        cells, graded = load_cells(columns), _schemes_with_results(columns.course)
-        for one in columns.schemes:
+        cells, graded = load_cells(columns), _gradings_with_results(columns.course)
+        for one in columns.gradings:
             if one.pk not in graded:
                 with_grade = sum(one.pk in cells.get(person, {}) for person in enrolled)
                 if 2 * with_grade > len(enrolled):
                     graded.add(one.pk)
-        return cls(columns.schemes, cells, frozenset(one.pk for one in columns.schemes) & graded)
+        return cls(columns.gradings, cells, frozenset(one.pk for one in columns.gradings) & graded)
 
     @classmethod
     def of_student(cls, person: Enrolment) -> Gradebook:
         """Load one student's grades. Of the other students, it reads only who has a grade."""
         columns = Columns.of(person.course, person.pk)
-        graded = _schemes_with_results(columns.course)
+        graded = _gradings_with_results(columns.course)
         graded |= _filled_by_hand(
-            columns, [one.pk for one in columns.schemes if one.pk not in graded]
+            columns, [one.pk for one in columns.gradings if one.pk not in graded]
         )
         cells = {person.pk: load_cells(columns).get(person.pk, {})}
-        return cls(columns.schemes, cells, frozenset(one.pk for one in columns.schemes) & graded)
+        return cls(columns.gradings, cells, frozenset(one.pk for one in columns.gradings) & graded)
 
     @cached_property
     def disqualified(self) -> disqualifications.ByStudent:
-        return disqualifications.of_course(self.schemes[0].course_id) if self.schemes else {}
+        return disqualifications.of_course(self.gradings[0].course_id) if self.gradings else {}
 
     @cached_property
     def counted(self) -> list[Grading]:
-        return [one for one in self.schemes if one.weight and one.pk in self.graded]
+        return [one for one in self.gradings if one.weight and one.pk in self.graded]
 
     @cached_property
     def pending(self) -> list[Grading]:
-        return [one for one in self.schemes if one.weight and one.pk not in self.graded]
+        return [one for one in self.gradings if one.weight and one.pk not in self.graded]
 
     @property
     def weight_sum(self) -> Decimal:
-        return weight_sum(self.schemes)
+        return weight_sum(self.gradings)
 
     @cached_property
     def weighting(self) -> Weighting:
@@ -91,7 +91,7 @@ class Gradebook:
     def total(self, own: Mapping[int, Cell]) -> Total | None:
         if self.total_obstacle:
             return None
-        return total_of(own, self.schemes, self.counted, self.pending)
+        return total_of(own, self.gradings, self.counted, self.pending)
 
 
 @dataclass(frozen=True)
@@ -131,8 +131,8 @@ def load_rows(
     return rows_of(book, (found[pk] for pk in keys if pk in found))
 
 
-def _schemes_with_results(course: Course) -> set[int]:
-    """Return the IDs of the schemes with a grade that does not come from overrides alone."""
+def _gradings_with_results(course: Course) -> set[int]:
+    """Return the IDs of the gradings with a grade that does not come from overrides alone."""
     calculated = CalculatedGrade.objects.filter(grading=OuterRef("pk"))
     published = Grade.objects.filter(
         Q(base_reason=None) | Q(base_value__isnull=False), grading=OuterRef("pk")
@@ -141,18 +141,18 @@ def _schemes_with_results(course: Course) -> set[int]:
     return set(found.values_list("pk", flat=True))
 
 
-def _filled_by_hand(columns: Columns, schemes: list[int]) -> set[int]:
-    """Return those of the `schemes` in which more than half of the students have a grade."""
-    if not schemes:
+def _filled_by_hand(columns: Columns, gradings: list[int]) -> set[int]:
+    """Return those of the `gradings` in which more than half of the students have a grade."""
+    if not gradings:
         return set()
     enrolled = columns.course.enrolments.filter(role=CourseRole.STUDENT, has_left=False)
-    theirs = Q(grading__in=schemes, person__in=enrolled)
+    theirs = Q(grading__in=gradings, person__in=enrolled)
     grades, changes = (
         rows.filter(theirs).values_list("grading", "person")
         for rows in (Grade.objects, Override.objects)
     )
     pairs = set(grades.union(changes))
-    for pk in columns.overrides.keys() & set(schemes):
+    for pk in columns.overrides.keys() & set(gradings):
         pairs.update((pk, person) for person in columns.overrides[pk].members)
     students = enrolled.count()
     return {pk for pk, count in Counter(pk for pk, _ in pairs).items() if 2 * count > students}

@@ -40,7 +40,7 @@ class ExcusableMarks(Marks, Protocol):
 class Part:
     """One column's part of a total. `share` is in percent. `points` is None without a grade."""
 
-    scheme: Grading
+    grading: Grading
     share: Decimal
     grade: ExcusableMarks | None
     points: Decimal | None
@@ -67,7 +67,7 @@ class Total:
     @property
     def missing(self) -> list[Grading]:
         """The columns that count so far and in which this student has no grade."""
-        return [part.scheme for part in self.parts if part.grade is None]
+        return [part.grading for part in self.parts if part.grade is None]
 
     @property
     def is_complete(self) -> bool:
@@ -75,7 +75,7 @@ class Total:
 
     @property
     def provisional(self) -> list[Grading]:
-        return [part.scheme for part in self.parts if part.grade and part.grade.is_provisional]
+        return [part.grading for part in self.parts if part.grade and part.grade.is_provisional]
 
     def explanation(self) -> str:
         """Return the feedback for an exported total, in which missing grades count as 0."""
@@ -134,34 +134,34 @@ class Weighting:
         return rounded(sum(exact, _ZERO).quantize(_NOISE))
 
 
-def weight_sum(schemes: Iterable[Grading]) -> Decimal:
-    return sum((scheme.weight for scheme in schemes if scheme.weight), Decimal())
+def weight_sum(gradings: Iterable[Grading]) -> Decimal:
+    return sum((grading.weight for grading in gradings if grading.weight), Decimal())
 
 
 def percent_of(weight: Decimal, whole: Decimal) -> Decimal:
     return rounded(PERCENT * weight / whole) if whole else _ZERO
 
 
-def share_of(scheme: Grading, schemes: Iterable[Grading]) -> Decimal | None:
+def share_of(grading: Grading, gradings: Iterable[Grading]) -> Decimal | None:
     """Return a column's share of the total in percent, or None if it is not in the total.
 
-    `schemes` are all columns of the course, including `scheme`.
+    `gradings` are all columns of the course, including `grading`.
     """
-    return percent_of(scheme.weight, weight_sum(schemes)) if scheme.weight else None
+    return percent_of(grading.weight, weight_sum(gradings)) if grading.weight else None
 
 
 def total_of(
     grades: Mapping[int, ExcusableMarks],
-    schemes: Sequence[Grading],
+    gradings: Sequence[Grading],
     counted: Sequence[Grading],
     pending: Sequence[Grading] = (),
 ) -> Total:
-    """Return the total of one student's `grades`, which are keyed by scheme ID.
+    """Return the total of one student's `grades`, which are keyed by grading ID.
 
-    `schemes` are all columns of the course. `counted` are those that count so far.
+    `gradings` are all columns of the course. `counted` are those that count so far.
     """
-    excused = [one for one in schemes if one.weight and is_excused(grades, one)]
-    whole = weight_sum(schemes) - weight_sum(excused)
+    excused = [one for one in gradings if one.weight and is_excused(grades, one)]
+    whole = weight_sum(gradings) - weight_sum(excused)
     weighting = Weighting([one for one in counted if one not in excused], whole)
     points = weighting.points(grades)
     parts = [
@@ -177,8 +177,8 @@ def total_of(
     return Total(parts, later, excused, weighting.most)
 
 
-def is_excused(grades: Mapping[int, ExcusableMarks], scheme: Grading) -> bool:
-    return scheme.pk in grades and grades[scheme.pk].is_excused
+def is_excused(grades: Mapping[int, ExcusableMarks], grading: Grading) -> bool:
+    return grading.pk in grades and grades[grading.pk].is_excused
 
 
 def fraction(grade: Marks) -> Decimal:
@@ -186,4 +186,4 @@ def fraction(grade: Marks) -> Decimal:
 
 
 def _sentence(part: Part, outcome: str) -> str:
-    return f"Weighted part ({part.scheme.name}, {format_number(part.share)}%): {outcome}."
+    return f"Weighted part ({part.grading.name}, {format_number(part.share)}%): {outcome}."

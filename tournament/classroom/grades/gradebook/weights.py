@@ -34,40 +34,40 @@ def default_weight(course: Course | int) -> Decimal | None:
     return _EQUAL if all(weight == _EQUAL for weight in weights) else None
 
 
-def digest(schemes: Iterable[Grading]) -> str:
-    """Return a hash of the schemes' IDs and weights, used to detect a concurrent change."""
-    weights = sorted((one.pk, format_number(one.weight or Decimal())) for one in schemes)
+def digest(gradings: Iterable[Grading]) -> str:
+    """Return a hash of the gradings' IDs and weights, used to detect a concurrent change."""
+    weights = sorted((one.pk, format_number(one.weight or Decimal())) for one in gradings)
     return repr_digest(weights)
 
 
 @transaction.atomic
 def save(*, course: Course, weights: Mapping[int, Decimal | None], seen: str, actor: User) -> None:
-    """Replace all of a course's weights. A scheme with no weight, or 0, is left out of the total.
+    """Replace all of a course's weights. A grading with no weight, or 0, is left out of the total.
 
-    `weights` is keyed by scheme ID, and `seen` is the `digest` of the schemes that the user saw.
+    `weights` is keyed by grading ID, and `seen` is the `digest` of the gradings that the user saw.
     Raises Refusal if they have changed since, if a weight is out of range, or if the course is
     archived.
     """
     lock(course)
-    schemes = list(course.gradings.all())
-    if digest(schemes) != seen:
+    gradings = list(course.gradings.all())
+    if digest(gradings) != seen:
         raise Refusal(
             "Someone else changed the weights or the columns after you opened this page."
             " Nothing was saved. Compare your weights with the saved ones, then save again."
         )
-    if not weights.keys() <= {one.pk for one in schemes}:
+    if not weights.keys() <= {one.pk for one in gradings}:
         raise Refusal("One of these columns is not in this course. Nothing was saved.")
-    for scheme in schemes:
-        scheme.weight = weight = weights.get(scheme.pk) or None
+    for grading in gradings:
+        grading.weight = weight = weights.get(grading.pk) or None
         if weight and not (0 < weight <= MAX_WEIGHT and weight == rounded(weight)):
             raise Refusal(
-                f"The weight of “{scheme}” must be from 0 to {MAX_WEIGHT}, with at most two"
+                f"The weight of “{grading}” must be from 0 to {MAX_WEIGHT}, with at most two"
                 " decimal places. Nothing was saved."
             )
-    if digest(schemes) == seen:
+    if digest(gradings) == seen:
         return
-    Grading.objects.bulk_update(schemes, ["weight"])
-    shares = ((one, share_of(one, schemes)) for one in schemes)
+    Grading.objects.bulk_update(gradings, ["weight"])
+    shares = ((one, share_of(one, gradings)) for one in gradings)
     listed = ", ".join(
         f"“{one}” {format_number(part)}%" for one, part in shares if part is not None
     )

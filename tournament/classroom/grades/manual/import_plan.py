@@ -236,7 +236,7 @@ def _note_empty_cells(plan: Plan, layout: MarksTable, column: int) -> None:
 def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:
     """A correction without a comment keeps the comment of the grade that it corrects."""
     grading = plan.column
-    decisions = decide({}, {}, overrides.of_scheme(grading), grading.most)
+    decisions = decide({}, {}, overrides.of_grading(grading), grading.most)
     current = {pk: one.new for pk, one in decisions.items()}
     rows = grading.overrides.exclude(person=None).values_list("person", "kind", "comment")
     stored = {person: (kind, comment) for person, kind, comment in rows}

@@ -15,7 +15,7 @@ from tournament.classroom.grades.comparison import unreleased
 from tournament.classroom.grades.gradebook.entries import MAX_MARKS
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.services import lock_scheme
+from tournament.classroom.grades.services import lock_grading
 from tournament.classroom.marks.text import rounded
 from tournament.core.digests import repr_digest
 from tournament.core.errors import EditConflict, Refusal
@@ -119,7 +119,7 @@ def import_grades(
 
 
 def _lock(column: Grading) -> Grading:
-    stored = lock_scheme(column)
+    stored = lock_grading(column)
     if not stored.is_manual:
         raise Refusal(f"The grades of “{stored}” are calculated from results.")
     return stored

@@ -36,7 +36,7 @@ _LOSSY = "Moodle exports comments without their links, lists and formatting."
 
 @dataclass(frozen=True)
 class Source:
-    """The grades to export: those of one grading scheme, or the term's totals."""
+    """The grades to export: those of one grading, or the term's totals."""
 
     course_id: int
     title: str
@@ -52,7 +52,7 @@ class Export:
     sheet: Sheet
     column: int
     title: str
-    scheme_total: Decimal
+    grading_total: Decimal
     maximum: Decimal  # the grade item's maximum, in points
     as_percent: bool
     feedback: Feedback
@@ -98,13 +98,13 @@ class Export:
     @property
     def example(self) -> str:
         """A sentence with an example of how grades are scaled, or "" if they are not scaled."""
-        if self.out_of == self.scheme_total:
+        if self.out_of == self.grading_total:
             return ""
         share = Decimal("0.9")
-        given, written = (rounded(share * maximum) for maximum in (self.scheme_total, self.out_of))
+        given, written = (rounded(share * maximum) for maximum in (self.grading_total, self.out_of))
         unit = "%" if self.as_percent else f" of {format_number(self.out_of)}"
         return (
-            f"Grades are scaled. For example, {format_score(given, self.scheme_total)}"
+            f"Grades are scaled. For example, {format_score(given, self.grading_total)}"
             f" becomes {format_number(written)}{unit}."
         )
 
@@ -217,7 +217,7 @@ class Export:
             yield f"{counted(self.comments, 'existing comment')} will be replaced."
 
 
-def scheme_source(grading: Grading) -> Source:
+def grading_source(grading: Grading) -> Source:
     grades, warning = selectors.grades_to_export(grading), selectors.export_warning(grading)
     most = grades[0].most if grades else grading.most
     warnings = [warning] if warning else []
@@ -240,7 +240,7 @@ def scheme_source(grading: Grading) -> Source:
 def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
     """Fill an uploaded gradebook with grades. `answers` is the cleaned data of a `FillForm`."""
     column, grades, total = answers["column"], source.grades, source.most
-    # New columns and extra-credit columns (maximum 0) default to the grading scheme's total.
+    # New columns and extra-credit columns (maximum 0) default to the grading's total.
     maximum = answers["most"] or sheet.most(column) or total
     as_percent = answers.get("unit") == "percent"
     participants = None
@@ -268,7 +268,7 @@ def prepare_export(source: Source, sheet: Sheet, answers: Mapping[str, Any]) -> 
         sheet=sheet,
         column=column,
         title=source.title,
-        scheme_total=total,
+        grading_total=total,
         maximum=maximum,
         as_percent=as_percent,
         feedback=feedback,

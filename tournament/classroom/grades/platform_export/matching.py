@@ -1,4 +1,4 @@
-"""Matching a gradebook's rows to the people of a course, and its columns to a grading scheme."""
+"""Matching a gradebook's rows to the people of a course, and its columns to a grading."""
 
 from __future__ import annotations
 

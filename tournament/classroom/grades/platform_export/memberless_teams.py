@@ -18,7 +18,7 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
     """Return unsaved grades without a person, by the team's ID. Teams' overrides are applied.
 
     Only people's grades are published, so these grades always come from the current results. A
-    scheme for a series grades people across runs, and therefore has no such grades.
+    grading for a series grades people across runs, and therefore has no such grades.
     """
     tournament = grading.tournament
     if not (tournament and tournament.started_at):
@@ -29,7 +29,7 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
         return {}
     sources, most = graded_tournaments(grading), rounded(grading.most)
     late = days_late(sources) if grading.has_late_penalty else {}
-    changes, found = overrides.of_scheme(grading), {}
+    changes, found = overrides.of_grading(grading), {}
     for one in team_marks(grading, sources, late):
         if one.entry.pk in memberless:
             team = one.entry.team_id

@@ -9,7 +9,7 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.classroom.grades.scheme_texts import missing_baselines, plans
+from tournament.classroom.grades.grading_texts import missing_baselines, plans
 from tournament.classroom.teams import baselines
 from tournament.core.errors import Refusal
 from tournament.core.plurals import listed

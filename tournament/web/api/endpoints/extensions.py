@@ -77,7 +77,7 @@ class NewExtension(StrictBody):
         " the team to a started tournament now, with its active submission.",
     )
     reason: str = Field(description="Visible to the team and the staff.")
-    has_late_penalty: bool = Field(False, description="The grading scheme sets the penalty.")
+    has_late_penalty: bool = Field(False, description="The grading sets the penalty.")
     counts_for_all: bool = Field(
         False, description="Count the new results for the opponents too. Needs `confirm`."
     )

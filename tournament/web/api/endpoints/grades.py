@@ -52,7 +52,7 @@ class ExplainedMarks(Marks):
 
 
 class Grade(Schema):
-    """One student's grade under a grading scheme."""
+    """One student's grade under a grading."""
 
     student: GradedStudent
     team: TeamReference | None = Field(description="The team that the student is graded with.")
@@ -71,7 +71,7 @@ class Grade(Schema):
 class GradebookGrade(Marks):
     """The published grade, or else the calculated grade with overrides."""
 
-    grading: int = Field(description="The grading scheme's ID.")
+    grading: int = Field(description="The grading's ID.")
     is_published: bool
     is_excused: bool = Field(description="If true, `value` is not a grade and does not count.")
     is_overridden: bool
@@ -86,7 +86,7 @@ class GradebookRow(Schema):
     disqualified_from: list[str] = Field(description=_DISQUALIFIED)
     grades: list[GradebookGrade]
     total: Marks | None = Field(
-        description="The weighted total of the schemes graded so far, including unpublished grades."
+        description="The weighted total of the columns graded so far, including unpublished grades."
         " Null if one of those grades is missing, or if the gradebook has no total."
     )
 
@@ -94,7 +94,7 @@ class GradebookRow(Schema):
 class Gradebook(Page[GradebookRow]):
     total_obstacle: str = Field(description="The reason why there are no totals, or empty.")
     calculating: list[int] = Field(
-        description="The IDs of the schemes whose unpublished grades are being recalculated."
+        description="The IDs of the gradings whose unpublished grades are being recalculated."
     )
 
 
@@ -103,7 +103,7 @@ class GradebookQuery(PageQuery):
 
 
 class OwnGrade(Schema):
-    """A grading scheme in which you have a published grade, or whose rules you may read."""
+    """A grading in which you have a published grade, or whose rules you may read."""
 
     name: str
     grade: ExplainedMarks | None
@@ -118,7 +118,7 @@ class OwnGrades(Page[OwnGrade]):
 
 @router.get("/gradings/{int:id}/grades", auth=BearerToken(Resource.STAFF), response=Page[Grade])
 def list_grades(request: HttpRequest, id: int, query: Query[PageQuery]) -> dict[str, Any]:
-    """List the students who have or would get a grade under a grading scheme, best team first.
+    """List the students who have or would get a grade under a grading, best team first.
 
     While the grades are being recalculated, the response is 409 with the code `grades-pending`.
     """
@@ -149,7 +149,7 @@ def get_gradebook(
     return {
         **paginate(request, query, people, lambda keys: map(describe, rows(keys))),
         "total_obstacle": book.total_obstacle,
-        "calculating": sorted(calculated.pending_schemes(columns.course.pk)),
+        "calculating": sorted(calculated.pending_gradings(columns.course.pk)),
     }
 
 
@@ -159,7 +159,7 @@ def get_gradebook(
 def list_my_grades(
     request: SignedInRequest, course: str, query: Query[PageQuery]
 ) -> dict[str, Any]:
-    """List your published grades, newest scheme first, and then the announced schemes."""
+    """List your published grades, newest grading first, and then the announced gradings."""
     report = report_for(request.user.pk, course_of(request))
     total = report.total
     describe = partial(_own_grade, shows_weight=total is not None)
@@ -227,7 +227,7 @@ def _gradebook_row(disqualified: ByStudent, row: Row) -> GradebookRow:
 def _own_grade(item: Item, *, shows_weight: bool) -> OwnGrade:
     steps = item.grade.changes["steps"] if item.grade and item.grade.changes else []
     return OwnGrade(
-        name=item.scheme.name,
+        name=item.grading.name,
         grade=_explained(item.grade),
         weight=float(item.share) if shows_weight and item.share else None,
         rules=item.rules,

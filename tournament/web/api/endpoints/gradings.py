@@ -1,4 +1,4 @@
-"""Endpoints for grading schemes, and for publishing their grades."""
+"""Endpoints for gradings, and for publishing their grades."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import Any
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema, Status
 
-from tournament.classroom.grades import calculated, models, schemes, selectors, services
+from tournament.classroom.grades import calculated, grading_services, models, selectors, services
 from tournament.classroom.grades.comparison.preview import Change, Preview
 from tournament.classroom.grades.gradebook import totals, weights
+from tournament.classroom.grades.grading_texts import description, missing_baselines
 from tournament.classroom.grades.manual import services as manual
-from tournament.classroom.grades.scheme_texts import description, missing_baselines
 from tournament.classroom.marks.document import write_parts
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted, listed
@@ -46,7 +46,7 @@ _WARNINGS = "Sentences about provisional grades, and about disqualified students
 
 
 class Grading(Schema):
-    """A grading scheme, which turns results into one column of the gradebook."""
+    """A grading, which turns results into one column of the gradebook."""
 
     id: int
     name: str
@@ -64,7 +64,7 @@ class Grading(Schema):
 
 
 class GradingStatus(Grading):
-    """A grading scheme, with the status of its grades."""
+    """A grading, with the status of its grades."""
 
     obstacle: str = Field(description="The reason why no grade can be published now, or empty.")
     issues: list[str] = Field(description="Unresolved matters that can still change grades.")
@@ -101,7 +101,7 @@ class GradePublicationOptions(StrictBody):
         " except those of teams with an open extension or an undecided pairing.",
     )
     digest: str | None = Field(
-        None, description="The scheme's `digest`. If the grades have changed, the response is 409."
+        None, description="The grading's `digest`. If the grades have changed, the response is 409."
     )
     confirm: bool = Field(
         False, description="Publish even if published grades change, or a baseline did not play."
@@ -125,7 +125,7 @@ class GradePublication(Schema):
     "/courses/{slug:course}/gradings", auth=BearerToken(Resource.STAFF), response=Page[Grading]
 )
 def list_gradings(request: HttpRequest, course: str, query: Query[PageQuery]) -> dict[str, Any]:
-    """List a course's grading schemes, oldest first."""
+    """List a course's gradings, oldest first."""
     found = course_of(request).gradings.select_related("tournament", "series")
     return paginate(request, query, found, _describe)
 
@@ -136,11 +136,11 @@ def list_gradings(request: HttpRequest, course: str, query: Query[PageQuery]) ->
     response={201: GradingStatus},
 )
 def create_grading(request: HttpRequest, slug: str, body: NewGrading) -> Status[dict[str, Any]]:
-    """Add a grading scheme to a tournament. Students see no grades until you publish them."""
+    """Add a grading to a tournament. Students see no grades until you publish them."""
     tournament = get_tournament(request, slug)
     if tournament.state == TournamentState.CANCELLED:
         raise Refusal(f"{tournament} has been cancelled, so it cannot be graded.")
-    return _create(request, schemes.unsaved_for(tournament), body)
+    return _create(request, grading_services.unsaved_for(tournament), body)
 
 
 @router.post(
@@ -150,7 +150,7 @@ def create_series_grading(
     request: HttpRequest, id: int, body: NewSeriesGrading
 ) -> Status[dict[str, Any]]:
     """Grade the best runs of a series. Students see no grades until you publish them."""
-    return _create(request, schemes.unsaved_for(series_of(id)), body)
+    return _create(request, grading_services.unsaved_for(series_of(id)), body)
 
 
 @router.post(
@@ -187,7 +187,7 @@ def set_weights(request: SignedInRequest, course: str, body: NewWeights) -> dict
 
 @router.get("/gradings/{int:id}", auth=BearerToken(Resource.STAFF), response=GradingStatus)
 def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
-    """Return a grading scheme, and whether its grades are up to date and can be published."""
+    """Return a grading, and whether its grades are up to date and can be published."""
     grading = views.get_grading(id)
     preview = selectors.preview_of(grading)
     return {
@@ -211,7 +211,7 @@ def publish_grades(
 
     The tournament must have finished, and its results must be public. If a published grade would
     change, the response is 409 unless you send `confirm`. A provisional grade follows the results
-    in both directions. A final grade is lowered only if you choose that on the scheme's page.
+    in both directions. A final grade is lowered only if you choose that on the grading's page.
     """
     grading = views.get_grading(id)
     if obstacle := selectors.publication_blocker(grading):
@@ -239,7 +239,7 @@ def publish_grades(
 def _create(
     request: HttpRequest, grading: models.Grading, body: NewGrading
 ) -> Status[dict[str, Any]]:
-    schemes.save(grading=grading, **validated_rules(body, grading))
+    grading_services.save(grading=grading, **validated_rules(body, grading))
     return Status(201, get_grading(request, grading.pk))
 
 

@@ -60,7 +60,7 @@ class NewOverride(StrictBody):
 
 @router.get(_PATH, auth=BearerToken(Resource.STAFF), response=Page[Override])
 def list_overrides(request: HttpRequest, id: int, query: Query[PageQuery]) -> dict[str, Any]:
-    """List the overrides of a grading scheme, or the entries of a manual column, oldest first."""
+    """List the overrides of a grading, or the entries of a manual column, oldest first."""
     grading = get_grading(id)
     found = grading.overrides.select_related("person__user", "team").order_by("pk")
     return paginate(request, query, found, lambda page: (_describe(grading, one) for one in page))

@@ -8,7 +8,7 @@ from django.http import Http404, HttpRequest
 from ninja import Field, Router, Schema, Status
 
 from tournament.classroom.grades.disqualifications import surviving_overrides
-from tournament.classroom.grades.scheme_texts.missing_baselines import removal_warning
+from tournament.classroom.grades.grading_texts.missing_baselines import removal_warning
 from tournament.classroom.series import removals
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource

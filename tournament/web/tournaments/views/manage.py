@@ -17,7 +17,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_POST
 
 from tournament.classroom.grades.disqualifications import surviving_overrides
-from tournament.classroom.grades.scheme_texts.missing_baselines import removal_warning
+from tournament.classroom.grades.grading_texts.missing_baselines import removal_warning
 from tournament.classroom.series import removals
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournament

@@ -66,8 +66,8 @@ def index(request: HttpRequest) -> HttpResponse:
     page = context["page"] = Paginator(found, PER_PAGE).get_page(request.GET.get("page"))
     if is_staff:
         sources: list[Source] = [*(() if page.has_previous() else course.series.all()), *page]
-        schemes = list(course.gradings.all())
-        context["rows"] = [StaffListRow(one, schemes) for one in sources]
+        gradings = list(course.gradings.all())
+        context["rows"] = [StaffListRow(one, gradings) for one in sources]
     elif not page.has_previous():
         context["leagues"] = [(one, describe_schedule(one)) for one in course.series.all()]
     return render(request, "tournaments/list.html", context)

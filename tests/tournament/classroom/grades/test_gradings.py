@@ -12,8 +12,8 @@ from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
+from tournament.classroom.grades.grading_texts.description import describe
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts.description import describe
 from tournament.classroom.grades.selectors import hidden, own_grades
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Membership

@@ -1,6 +1,6 @@
 """Benchmark of the site's overhead for a scheduled 60-team tournament and for 511 entrants.
 
-    python -m benchmarks nights
+    python -m benchmarks scheduled_runs
 
 Results are simulated instead of played. Every tenth team crashes in all its matches, and every user
 has email notifications turned on.
@@ -16,6 +16,6 @@ from benchmarks.pages import fresh_site
 
 
 def run() -> Iterator[dict[str, Any]]:
-    for what in ("night", "field"):
+    for what in ("run", "field"):
         with fresh_site() as python:
             yield from json.loads(python("-m", "benchmarks.load.tournament_overhead", what))

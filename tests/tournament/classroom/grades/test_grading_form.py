@@ -1,4 +1,4 @@
-"""Tests for creating, editing and copying grading schemes."""
+"""Tests for creating, editing and copying gradings."""
 
 import pytest
 from django.db import transaction

@@ -1,4 +1,4 @@
-"""Saving, copying and deleting grading schemes.
+"""Saving, copying and deleting gradings.
 
 Every function that writes raises Refusal if the course is archived.
 """
@@ -26,13 +26,13 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from . import calculated
 from .gradebook import weights
+from .grading_texts.announcements import announce_change
 from .models import RULES, Grading
-from .scheme_texts.announcements import announce_change
 from .terms import ROUNDED, document_of, with_runs_kept
 
 
 def version_of(grading: Grading) -> str:
-    """Return a digest of the settings that the scheme's form can change."""
+    """Return a digest of the settings that the grading's form can change."""
     return _version(grading, grading.digest_values)
 
 
@@ -54,14 +54,14 @@ def save(
     regrade_from: date | None = None,
     **fields: object,
 ) -> None:
-    """Create or update a grading scheme. Grades that were already published do not change.
+    """Create or update a grading. Grades that were already published do not change.
 
     The runs of a series that have started keep their terms, except those on or after the day
     `regrade_from`. Without that day, `regrade` means all runs. A new maximum also applies to the
     runs that have the same parts. Teams are notified of a change.
 
-    `seen` is the scheme's `version_of` when its form was opened. Raises EditConflict if it is given
-    and the scheme has changed since.
+    `seen` is the grading's `version_of` when its form was opened. Raises EditConflict if it is
+    given and the grading has changed since.
     """
     lock(grading.course_id)
     stored = _unchanged(grading, seen, fields) if grading.pk else None
@@ -81,7 +81,7 @@ def save(
     grading.save(update_fields=fields if grading.pk else None)
     if grading.series_id:
         announce_change(stored, after)
-        calculated.enqueue_scheme(grading.pk)
+        calculated.enqueue_grading(grading.pk)
     else:  # One tournament is quick to grade, so the preview need not wait for a worker.
         calculated.refresh(grading)
         announce_change(stored, after)
@@ -94,7 +94,7 @@ def edited(
     regrade: bool = False,
     regrade_from: date | None = None,
 ) -> Grading:
-    """Return the scheme as `save` would store it.
+    """Return the grading as `save` would store it.
 
     A tournament that runs once has no next run, so new terms apply to it at once.
     """
@@ -123,7 +123,7 @@ def started_runs(grading: Grading) -> QuerySet[Tournament]:
 
 @transaction.atomic
 def remove(*, grading: Grading, actor: User) -> None:
-    """Delete a grading scheme and its published grades."""
+    """Delete a grading and its published grades."""
     course = lock(grading.course_id)
     message = f"Deleted the column “{grading}” and its grades."
     if grading.tournament:
@@ -134,7 +134,7 @@ def remove(*, grading: Grading, actor: User) -> None:
 
 
 def unsaved_for(source: Tournament | Series) -> Grading:
-    """Return a scheme without rules that is named after the tournament that it grades."""
+    """Return a grading without rules that is named after the tournament that it grades."""
     field = "series" if isinstance(source, Series) else "tournament"
     return Grading(course=source.course, name=source.name[:60], **{field: source})
 
@@ -155,16 +155,16 @@ def unsaved_after(source: Tournament | Series) -> Grading:
 
 
 def copyable(user: User) -> QuerySet[Grading]:
-    """Return the schemes of all courses that `user` teaches, including archived courses."""
+    """Return the gradings of all courses that `user` teaches, including archived courses."""
     taught = Enrolment.objects.filter(user=user, role__in=TEACHING, has_left=False)
-    schemes = Grading.objects.filter(course__in=taught.values("course"), manual_maximum=None)
-    return schemes.select_related("course").order_by("-course_id", "pk")
+    gradings = Grading.objects.filter(course__in=taught.values("course"), manual_maximum=None)
+    return gradings.select_related("course").order_by("-course_id", "pk")
 
 
 def copy_of(
     original: Grading, course: Course, keys: Mapping[int, int] | None = None
 ) -> tuple[Grading, list[str]]:
-    """Return an unsaved scheme for `course` with the rules of `original`, and no tournament.
+    """Return an unsaved grading for `course` with the rules of `original`, and no tournament.
 
     `keys` maps baselines to those of `course`. By default, they are matched by name. The names of
     those that `course` lacks are returned too, and the parts that need them are left out.

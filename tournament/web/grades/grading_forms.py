@@ -9,8 +9,8 @@ from django import forms
 from django.db.models import Q
 from django.urls import reverse
 
+from tournament.classroom.grades.grading_services import started_runs, version_of
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.schemes import started_runs, version_of
 from tournament.classroom.series.models import Series
 from tournament.domain.accounts.names import clean_title
 from tournament.domain.tournaments.graded_runs import graded_by

@@ -9,14 +9,14 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.classroom.grades import schemes
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.comparison.regrade import (
     Effect,
     changes_maximum_of_runs,
     effect_of,
 )
+from tournament.classroom.grades.grading_texts.description import describe
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.scheme_texts.description import describe
 from tournament.classroom.series.models import Series
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
@@ -27,8 +27,8 @@ from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 
+from .grading_forms import GradingForm
 from .regrade_card import RegradeCard
-from .scheme_forms import GradingForm
 from .views import get_grading, render_grades_tab
 
 
@@ -69,7 +69,7 @@ def edit(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
     with flash_result(request, "The column and its grades have been deleted."):
-        schemes.remove(grading=get_object_or_404(Grading, pk=pk), actor=request.user)
+        grading_services.remove(grading=get_object_or_404(Grading, pk=pk), actor=request.user)
     return redirect("grades:gradebook")
 
 
@@ -80,18 +80,20 @@ def _grade(request: SignedInRequest, source: Tournament | Series) -> HttpRespons
         return redirect(existing)
     if not is_wanted and isinstance(source, Tournament) and source.series:
         return redirect(source.series.season_url)  # a run is graded as part of its series
-    start = schemes.unsaved_for if request.method == "POST" else schemes.unsaved_after
+    start = (
+        grading_services.unsaved_for if request.method == "POST" else grading_services.unsaved_after
+    )
     return _add(request, start(source))
 
 
 def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
-    originals, blank.is_shown_to_students = schemes.copyable(request.user), True
+    originals, blank.is_shown_to_students = grading_services.copyable(request.user), True
     if not (key := request.GET.get("copy")):
         return _edit(request, blank, originals=originals)
     original = next((one for one in originals if str(one.pk) == key), None)
     if original is None:
         raise Http404
-    grading, missing = schemes.copy_of(original, blank.course)
+    grading, missing = grading_services.copy_of(original, blank.course)
     if blank.name:
         grading.name = blank.name
     grading.tournament, grading.series = blank.tournament, blank.series
@@ -123,11 +125,11 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
     elif is_saved:
         seen, before = form.cleaned_data["seen"], grading.terms
         try:
-            schemes.save(grading=grading, seen=seen, regrade_from=since, **form.settings)
+            grading_services.save(grading=grading, seen=seen, regrade_from=since, **form.settings)
         except EditConflict as conflict:
             # The form keeps the user's input, and the next save replaces the version shown.
             grading, data = get_grading(grading.pk), request.POST.copy()
-            data["seen"] = schemes.version_of(grading)
+            data["seen"] = grading_services.version_of(grading)
             form, status = GradingForm(data, grading=grading), 409
             context |= {"conflict": str(conflict), "lines": describe(grading)}
         except Refusal as refusal:

@@ -1,4 +1,4 @@
-"""Descriptions of grading schemes in words, for students and staff."""
+"""Descriptions of gradings in words, for students and staff."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ from tournament.domain.tournaments.models import Tournament
 
 
 def describe(grading: Grading) -> list[str]:
-    """Return one line for each rule of a scheme. The lines reveal no results."""
+    """Return one line for each rule of a grading. The lines reveal no results."""
     return describe_all([grading])[grading.pk]
 
 
 def describe_all(gradings: Iterable[Grading]) -> dict[int, list[str]]:
-    """Return each scheme's description by primary key. Load tournament and series with them."""
-    schemes = list(gradings)
-    used = (terms.scheme for one in schemes for terms in one.all_terms)
+    """Return each grading's description by primary key. Load tournament and series with them."""
+    gradings = list(gradings)
+    used = (terms.scheme for one in gradings for terms in one.all_terms)
     names = baseline_names({team for scheme in used for team in scheme.named_baselines})
-    kept = [run for one in schemes for group in one.earlier_terms or () for run in group["runs"]]
+    kept = [run for one in gradings for group in one.earlier_terms or () for run in group["runs"]]
     runs = Tournament.objects.filter(pk__in=kept).order_by("night")
     days = dict(runs.values_list("pk", "night"))
     return {
@@ -37,12 +37,12 @@ def describe_all(gradings: Iterable[Grading]) -> dict[int, list[str]]:
             *_absence(one),
             *_earlier_terms(one, days, names),
         ]
-        for one in schemes
+        for one in gradings
     }
 
 
 def describe_parts(grading: Grading) -> list[str]:
-    """Return the lines that do not depend on the tournament. The scheme may be unsaved."""
+    """Return the lines that do not depend on the tournament. The grading may be unsaved."""
     terms, names = grading.terms, baseline_names(grading.scheme.named_baselines)
     return [*_terms(grading, terms, names), _maximum(grading), *_absence(grading)]
 

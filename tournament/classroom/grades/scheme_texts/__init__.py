@@ -1,1 +1,0 @@
-"""Descriptions of a scheme, and warnings about results that its tournament cannot supply."""
