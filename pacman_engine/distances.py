@@ -57,7 +57,7 @@ class MazeDistances(dict[Cell, Row]):
         return {"floor": self.floor}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
-        """Students' pickles from earlier releases have other attributes, but all have `floor`."""
+        """Unpickle from `floor` alone, the one attribute that every release's pickles have."""
         self._use_floor(state["floor"])
 
     def __missing__(self, cell: Cell) -> Row:
@@ -79,9 +79,10 @@ class MazeDistances(dict[Cell, Row]):
         return self.lengths[cell]
 
     def _search(self, starts: list[Cell]) -> tuple[list[int], int]:
-        """Return the distances as one integer per binary digit, and the unreached cells.
+        """Search from up to eight cells at once, and return `(digits, unreached cells)`.
 
-        Every unseen cell counts each step. It counts in Gray code, where only one digit changes.
+        `digits[n]` holds bit n of every distance. Each step increments the distances of all cells
+        not yet reached. They are counted in Gray code, so that a step changes only one digit.
         """
         frontier = sum(1 << _BITS * self.numbers[cell] + bit for bit, cell in enumerate(starts))
         unseen, side = self._ones * ((1 << len(starts)) - 1) ^ frontier, _BITS * self._stride
@@ -98,7 +99,7 @@ class MazeDistances(dict[Cell, Row]):
         return digits, unseen
 
     def _read(self, digits: list[int], unreached: int, bit: int) -> Sequence[int]:
-        """Return the distances of one of a search's starts, in the order of `numbers`."""
+        """Extract the distances from start number `bit` of a `_search`, in `numbers` order."""
         lengths: Sequence[int] = self._bytes(digits[:_BITS], bit)
         for place in range(_BITS, len(digits), _BITS):
             higher = self._bytes(digits[place : place + _BITS], bit)
@@ -115,7 +116,7 @@ class MazeDistances(dict[Cell, Row]):
         return (total >> bit).to_bytes(self._size, "little")
 
     def complete(self) -> MazeDistances:
-        """Compute all missing rows and return `self`. Agents can see their order, so keep it."""
+        """Compute all missing rows and return `self`. Never reorder them: agents see the order."""
         for cell in sorted(self.floor, key=lambda cell: sum(cell) % 2):
             self[cell]
         return self
@@ -128,5 +129,4 @@ def distances_of(walls: int, width: int, height: int) -> MazeDistances:
 
 
 def maze_distances(layout: Layout) -> MazeDistances:
-    """Return the cached distance table for a layout."""
     return distances_of(layout.walls, layout.width, layout.height)

@@ -43,10 +43,7 @@ _LEGAL = {
 
 
 class LayoutError(ValueError):
-    """Raised for an invalid layout text or an unknown layout name.
-
-    The message explains how to fix it.
-    """
+    """An invalid layout text or unknown layout name. The message explains how to fix it."""
 
 
 class Layout:

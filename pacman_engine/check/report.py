@@ -111,7 +111,7 @@ class Reporter:
         return self._report[field]
 
     def document(self) -> Report:
-        """Return a deep copy of the current report."""
+        """Return a deep copy of the report."""
         with self._lock:
             return deepcopy(self._report)
 

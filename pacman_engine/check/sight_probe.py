@@ -26,7 +26,7 @@ Probe = Callable[[], bool | None]
 class Failures:
     """The `failures` of a report: one entry for each layout on which the team failed.
 
-    Probes wait for `explain`, so that they do not delay the verdict.
+    Probes (re-runs with full sight) start only in `explain`, so they do not delay the verdict.
     """
 
     def __init__(self, report: Reporter) -> None:
@@ -72,7 +72,7 @@ def crash_site(fault: Fault) -> tuple[object, ...]:
 
 
 def first_fault(record: MatchRecord, step: str) -> Fault | None:
-    """Return the checked team's fault. It plays both sides in the step "self"."""
+    """Return the checked team's fault, if any. The team is red, or both sides in step "self"."""
     sides = list(Side) if step == "self" else [Side.RED]
     return next(filter(None, (record.logs[side]["fault"] for side in sides)), None)
 

@@ -201,10 +201,10 @@ class _Check:
     def _probe_sight(
         self, layout: Layout, step: str, crashed: MatchRecord, seconds: float
     ) -> bool | None:
-        """Repeat the moves of a step that crashed after `seconds`, with every opponent visible.
+        """Re-run a crashed match with all opponents visible, and return `needs_sight`'s answer.
 
-        The match then goes on, because sight may only delay a crash. The later the crash was, the
-        longer it may take to recur.
+        The match continues past the recorded moves, in case the crash merely comes later. The later
+        the original crash (after `seconds`), the longer the re-run may last.
         """
         own = opener(self.backend, self.archive, self.image)
         others = {"self": own, "baseline": opener(self.backend, self.baseline, self.image)}

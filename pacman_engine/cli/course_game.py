@@ -31,10 +31,10 @@ def log(message: str) -> None:
 
 
 def update_course(connection: Connection, slug: str) -> CourseSettings:
-    """Save a course's settings and library, and say if its game has changed.
+    """Save a course's settings and library, and print a note if its game has changed.
 
-    Raises `ClientError` if the settings cannot be saved. A library that does not arrive is left to
-    the command that needs it.
+    Raises `ClientError` if the settings cannot be saved. A failed library download is ignored,
+    because the command that needs the library tries again.
     """
     before = saved_course_settings(connection.site_url, slug)
     course = save_course_settings(connection, slug)
@@ -69,7 +69,7 @@ def library_folder(course: CourseSettings) -> str:
 
 
 def course_rules(course: CourseSettings) -> Rules:
-    """Raises `UsageError` if this installation does not know the course's rules."""
+    """Return the course's rules. Raises `UsageError` if this installation does not know them."""
     if course.rules_version != RULES_VERSION:
         raise upgrade_error(course, f"rules version {course.rules_version}")
     try:

@@ -13,7 +13,7 @@ _EXCEPTIONS = (FaultKind.CREATE_TEAM, FaultKind.START, FaultKind.CRASH, FaultKin
 
 
 def failure_lines(error: Mapping[str, Any], context: str, debug: str = "") -> list[str]:
-    """Return an error's exception, its line, `context`, the variables, advice and the details.
+    """Format an agent's error as lines: message, source line, `context`, variables and advice.
 
     `error` is a logged fault or an error from the API. The caller must escape control characters.
     """
@@ -43,7 +43,7 @@ def _frame_lines(frames: Sequence[Mapping[str, Any]]) -> list[str]:
 
 
 def local_advice(fault: Mapping[str, Any]) -> str:
-    """Return the next step for an exception that the running command has just reproduced."""
+    """Return debugging advice for an exception in the team's code in a local match, or ""."""
     if fault["kind"] not in _EXCEPTIONS or not any(frame["own"] for frame in fault["traceback"]):
         return ""
     return "add print() above that line and repeat this command, which shows the last output."

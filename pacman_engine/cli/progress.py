@@ -58,7 +58,6 @@ class Progress:
             self._write(f"{line}\n")
 
     def done(self) -> None:
-        """Finish the progress display."""
         if self._width:
             self._write("\n" if self._log else "\r" + " " * self._width + "\r")
             self._width = 0

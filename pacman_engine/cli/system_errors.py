@@ -26,7 +26,7 @@ def discard_output_if_closed(error: OSError) -> bool:
 
 
 def _is_closed_on_windows(error: OSError) -> bool:
-    """Windows reports a closed pipe as an invalid argument, which has other causes too."""
+    """Detect a closed stdout. Windows reports EINVAL, which is ambiguous, so try a write too."""
     if sys.platform == "win32" and error.errno == errno.EINVAL and not error.filename:
         try:
             print(flush=True)

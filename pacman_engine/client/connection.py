@@ -54,7 +54,6 @@ class Connection:
         return found[:at_most]
 
     def pages(self, path: str, **query: object) -> Iterator[Any]:
-        """Yield the pages of a list."""
         link = _with_query(path, query)
         for _ in range(_MAX_PAGES):
             page = self.get(link)

@@ -97,7 +97,10 @@ def save_course_settings(connection: Connection, course: str) -> CourseSettings:
 
 
 def claim_refresh(course: CourseSettings) -> bool:
-    """Return True at most once in `MAX_AGE` seconds, so that offline play rarely waits."""
+    """Return True if the settings are due for a refresh, and record the attempt.
+
+    That happens at most once in `MAX_AGE` seconds, so offline play rarely waits for the network.
+    """
     path = _path(course.site_url, course.slug)
     try:
         if abs(time.time() - path.stat().st_mtime) < MAX_AGE:

@@ -17,7 +17,7 @@ _MAX_DETAIL_LENGTH = 2_000
 
 
 class Document(dict[str, Any]):
-    """A JSON object from the site. A missing key means that the site has another version."""
+    """A JSON object from the site. A missing key raises an error about incompatible versions."""
 
     def __missing__(self, key: str) -> NoReturn:
         raise incompatible(f"its response has no {key!r}")

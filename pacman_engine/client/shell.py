@@ -28,14 +28,14 @@ class Shell(Enum):
 
 
 def current_shell() -> Shell:
-    """Git Bash sets `MSYSTEM`, and `cmd.exe` sets `PROMPT`."""
+    """Guess the user's shell. Git Bash sets `MSYSTEM`, and `cmd.exe` sets `PROMPT`."""
     if sys.platform != "win32" or "MSYSTEM" in os.environ:
         return Shell.POSIX
     return Shell.CMD if "PROMPT" in os.environ else Shell.POWERSHELL
 
 
 def quote(word: str) -> str:
-    """On Windows, prefer double quotes, which work even if the shell was not recognised."""
+    """Quote a word. On Windows prefer double quotes, which work even in a misdetected shell."""
     shell = current_shell()
     if shell is Shell.POSIX:
         return shlex.quote(word)
@@ -62,7 +62,7 @@ def python_command(*arguments: str) -> str:
 
 
 def _program(folder: Path, *names: str) -> str:
-    """Return the first name that `PATH` finds in `folder`, or else the path of the last one."""
+    """Return a command for a program in `folder`: one of `names` if on `PATH`, or else a path."""
     for name in names:
         found = shutil.which(name)
         # On Windows, `which` also looks in the working directory, but PowerShell does not.

@@ -123,7 +123,7 @@ def _log(connection: Connection, reference: MatchReference, side: Side) -> LogDo
 
 
 def _explained(error: ClientError, connection: Connection) -> ClientError:
-    """Return the error with a message about the match, where the site's message is general."""
+    """Return the error with the site's generic message replaced by one about the match."""
     site = connection.site_url
     messages = {
         "not-found": f"{site} has no such match. Check the ID or URL.",

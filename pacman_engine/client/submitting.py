@@ -106,7 +106,7 @@ class Submitter:
 
     @property
     def awaits_trial(self) -> bool:
-        """True if a level is still to come and no error is known. Older sites have no level."""
+        """True while the trial matches run without an error. False if the site has no levels."""
         trial = self.check and not self.check["error"] and self.check["trial"]
         return bool(trial and "level" in trial and not (trial["is_finished"] or trial["errors"]))
 
@@ -125,7 +125,7 @@ class Submitter:
         self._choose("PUT", submission_id, tournament)
 
     def keep_entries(self, submission_id: int) -> None:
-        """Keep the entries that a stored submission would replace."""
+        """Stop this submission from replacing the team's current entries in tournaments."""
         for one in self._get(f"/submissions/{submission_id}").get("late_penalties", []):
             if one.get("kept_version") and not one["needs_choice"]:
                 self._choose("DELETE", submission_id, one["tournament"]["slug"])

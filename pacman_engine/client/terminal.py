@@ -7,7 +7,7 @@ from typing import TextIO
 
 
 def is_terminal(stream: TextIO | None) -> bool:
-    """On Windows, `isatty` is also true for `NUL`, and `getpass` would then wait for a key."""
+    """Like `isatty`, but false for Windows' `NUL`, on which `getpass` would wait for a key."""
     if stream is None or not stream.isatty():
         return False
     if sys.platform == "win32":

@@ -36,7 +36,7 @@ class Maze(NamedTuple):
 
     @classmethod
     def named(cls, name: str) -> Maze:
-        """Raises `LayoutError` unless the name is that of one maze."""
+        """Parse a maze's name. Raises `LayoutError` if it is invalid or has no seed."""
         digits, dialect = _split(name)
         is_number = digits.isascii() and digits.isdigit()
         if not is_number or len(digits.lstrip("0")) > 19 or int(digits[-19:]) > MAX_MAZE_SEED:

@@ -73,7 +73,7 @@ class _MazeRandom:
         return options[self.below(len(options))]
 
     def sample(self, options: list[T], count: int) -> list[T]:
-        """Return up to `count` of the options, picked at random without replacement."""
+        """Pick up to `count` options without replacement."""
         rest = list(options)
         return [rest.pop(self.below(len(rest))) for _ in range(min(count, len(rest)))]
 
@@ -82,10 +82,7 @@ class _MazeRandom:
 
 
 def _carve(rng: _MazeRandom, columns: int, rows: int) -> Grid:
-    """Return the left half of a maze with only its walls.
-
-    The last column, the *front*, borders the right half.
-    """
+    """Return the walls of a maze's left half. Its last column is called the *front*."""
     inside = [WALL] + [FLOOR] * (columns - 1)
     half = [[WALL] * columns, *(list(inside) for _ in range(rows - 2)), [WALL] * columns]
     has_front_wall = columns > 8 and rng.below(3) > 0
@@ -279,7 +276,6 @@ def _adjacent(spot: Spot) -> list[Spot]:
 
 
 def _floor_neighbours(half: Grid, spot: Spot) -> list[Spot]:
-    """Return the floor cells next to `spot` in `half`, the left half of the maze."""
     return [(y, x) for y, x in _adjacent(spot) if x < len(half[0]) and half[y][x] != WALL]
 
 

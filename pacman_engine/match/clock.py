@@ -28,7 +28,6 @@ class Clock:
         self._warnings = [0] * AGENTS
 
     def startup_left(self, agent: int) -> float:
-        """Return the seconds of start-up time that the agent has left."""
         return max(self.limits.startup - self._startup[agent], MIN_CALL_SECONDS)
 
     def record_startup(self, agent: int, seconds: float) -> None:

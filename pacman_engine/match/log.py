@@ -61,7 +61,6 @@ class TeamLog:
             self._slowest, self._slowest_move = seconds, move
 
     def warn(self, agent: int, move: int, seconds: float) -> None:
-        """Record a move that got a time warning."""
         if len(self._warnings) < MAX_WARNINGS:
             self._warnings.append({"agent": agent, "move": move, "seconds": round(seconds, 3)})
 

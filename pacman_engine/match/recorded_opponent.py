@@ -130,7 +130,7 @@ def find_divergence(recorded: Replay, played: Replay, side: Side) -> Divergence 
 def error_status(recorded: Replay, played: Replay, side: Side) -> ErrorStatus:
     """Compare a team's errors in two finished matches.
 
-    A replay has no exception, so `REPEATED` means the same kind of fault in the same position.
+    Replays do not store exceptions, so `REPEATED` means the same kind of fault at the same move.
     """
     before, after = (_fault_of(replay, side) for replay in (recorded, played))
     if before is None:

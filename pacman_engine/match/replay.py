@@ -200,10 +200,7 @@ def _decode(data: bytes | str) -> dict[str, Any]:
 
 
 def _check_format(found: object) -> None:
-    """Raise `ReplayError` for an unsupported format.
-
-    This is checked first, because the format defines the other fields.
-    """
+    """Raise `ReplayError` for an unsupported format. Call it first: it defines the other fields."""
     if found == FORMAT:
         return
     if str(found).startswith("pacman-replay/"):

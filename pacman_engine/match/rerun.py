@@ -69,7 +69,7 @@ def rerun_match(
 
 
 def spec_of_replay(replay: Replay, library: Library | None = None) -> MatchSpec:
-    """Raises `WrongLibrary` if the replay has evidence, and that names another library."""
+    """Return the replay's `MatchSpec`. Raises `WrongLibrary` if it names another library."""
     if "evidence" in replay:
         require_library(library_of(replay), library)
     return MatchSpec(

@@ -151,7 +151,6 @@ def draw_cell(size: int, appearance: Appearance) -> bytes:
 
 
 def _draw_item(brush: Brush, item: Item) -> None:
-    """Draw food as a small dot, or a capsule as a large dot inside a ring."""
     if item is Item.DOT:
         brush.ellipse((0, 0), 0.125, 0.125, Ink.DOT)
     elif item is Item.CAPSULE:

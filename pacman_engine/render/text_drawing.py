@@ -26,7 +26,7 @@ def _font(size: int) -> ImageFont.FreeTypeFont | ImageFont.ImageFont:
 
 
 def text_width(text: str, size: int) -> int:
-    """Return the width of the text in pixels."""
+    """Return the width in pixels."""
     return round(_font(size).getlength(text))
 
 

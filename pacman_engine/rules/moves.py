@@ -97,10 +97,7 @@ def _bring_home(state: State, agent: int) -> bool:
 
 
 def _on_red_half(state: State, x: int) -> bool:
-    """Return True if column x is red's.
-
-    With an odd width, the middle column is red's only under the classic rules.
-    """
+    """Return True if column x is red's. Only the classic rules give red an odd middle column."""
     width = state.layout.width
     return x * 2 < width if state.rules.middle_capsule_is_red else x < width // 2
 

@@ -119,7 +119,7 @@ class Rules:
 
     @property
     def changes(self) -> dict[str, Value]:
-        """The options that differ from their defaults. Older releases play only rules without."""
+        """The options that differ from their defaults. Older releases cannot play with any."""
         return _changes(self.options)
 
     @property
@@ -128,7 +128,7 @@ class Rules:
         return self.food == "returned"
 
     def first_agent(self, drawn: int) -> int:
-        """Return the agent that moves first, if a random choice would be `drawn`."""
+        """Return the agent that moves first: `drawn` if the rules pick at random, otherwise 0."""
         return drawn if self.starter == "random" else 0
 
     def __setstate__(self, state: list[Any] | dict[str, Any]) -> None:

@@ -123,9 +123,9 @@ def current_image(progress: Progress | None = None, *, build: bool = True) -> Im
 
 
 def released_image() -> Image | None:
-    """Return the image that this version should build, if it is stored, for example from a site.
+    """Return this release's expected image if it is stored, for example after a download.
 
-    A checkout's source may have been edited, so there only its own build is right.
+    Return None in a source checkout, whose code may have been edited since the release.
     """
     return None if _is_checkout() else store().get(expected.IMAGE)
 

@@ -21,10 +21,7 @@ _SHA256_DIGITS = frozenset("0123456789abcdef")
 
 
 class RuntimeMissing(Exception):
-    """Raised when this machine lacks the required runtime.
-
-    The message names the runtime and explains what to do.
-    """
+    """This machine lacks the required runtime. The message names it and says what to do."""
 
 
 class ImageMissing(RuntimeMissing):

@@ -52,10 +52,7 @@ class Side(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """A team's forfeit, as recorded in a replay.
-
-    `move` is the number of moves made before the fault.
-    """
+    """A team's forfeit, as recorded in a replay. `move` counts the moves before the fault."""
 
     team: Side
     agent: int

@@ -20,7 +20,6 @@ class IdleTeam:
 
     @property
     def fuel(self) -> int | None:
-        """Always None, because this team does not run in a sandbox."""
         return None
 
     def ready(self) -> None:
@@ -103,7 +102,6 @@ class RecordingTeam:
 
     @property
     def tolerated(self) -> tuple[MissingModule, ...]:
-        """The imports that failed during loading but were tolerated because no code uses them."""
         return self._team.tolerated
 
     def ready(self) -> None:
@@ -129,7 +127,6 @@ class RecordingTeam:
         return taken
 
     def start(self, agent: int, state: State, seconds: float) -> float:
-        """Call the agent's `registerInitialState` and record the time taken."""
         try:
             taken = self._team.start(agent, state, seconds)
         except TeamFault as fault:
@@ -140,7 +137,6 @@ class RecordingTeam:
         return taken
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Return the agent's action and the seconds taken, and record the time."""
         try:
             action, taken = self._team.act(agent, observation, seconds)
         except TeamFault as fault:
@@ -195,7 +191,6 @@ class RecordingOpener:
 
     @property
     def needs_guest_thread(self) -> bool:
-        """True if the wrapped factory requires its teams to run in a dedicated sandbox thread."""
         return bool(getattr(self._open_team, "needs_guest_thread", False))
 
     def __call__(self, setup: TeamSetup) -> Team:

@@ -19,9 +19,7 @@ MAX_VARIABLE_NAME, MAX_VARIABLE_VALUE = 60, 100  # characters
 
 
 class BackendUnavailable(Exception):
-    """The backend cannot run teams on this machine. The message names what is missing
-    and the fix.
-    """
+    """The backend cannot run on this machine. The message names what is missing and the fix."""
 
     task_error_code = "backend-unavailable"
 

@@ -63,10 +63,10 @@ class Library:
         return {f"{name}/{INSTALLED}": b"" for name in large}
 
     def beside(self, own: Mapping[str, bytes], main: str) -> dict[str, bytes]:
-        """Return a team's `own` files, with the library's in the folder of its `main` file.
+        """Return a team's `own` files, plus the library's files in the folder of its `main` file.
 
-        Folders of the same name are merged. In every other conflict, imports find the team's
-        file: its `plans.py` hides a package `plans`, also from the top of its upload.
+        Folders of the same name are merged. Otherwise the team wins a name clash: its `plans.py`,
+        next to `main` or at the top level, hides the library's package `plans`.
         """
         folder = main[: main.rfind("/") + 1]
         near = {path.removeprefix(folder) for path in own if path.startswith(folder)}

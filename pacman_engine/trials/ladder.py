@@ -56,7 +56,6 @@ _TIPS_WITHOUT_CARRYING = {
 
 
 def label(name: str) -> str:
-    """Return the display name of a built-in team."""
     return name.replace("_", " ").capitalize()
 
 

@@ -145,7 +145,7 @@ def most_warned_match(trial: Mapping[str, Any]) -> Document | None:
 
 
 def next_tip(trial: Mapping[str, Any], record: Record) -> str:
-    """Return an opponent's weakness, or "" if errors cost most of the matches against it."""
+    """Return a tip for beating an opponent, or "" if the team forfeited at least half the time."""
     forfeits = sum(bool(match["fault"]) for match in record.matches)
     if forfeits and 2 * forfeits >= len(record.matches):
         return ""
@@ -192,14 +192,14 @@ def _next_round(trial: Mapping[str, Any]) -> list[Document]:
 
 
 def _first_round(counts: Sequence[int], steps: Sequence[int], start: int) -> list[int]:
-    """Meet every opponent with both colours, going down from `start` and then up."""
+    """Return each opponent's ladder index once per colour, going down from `start`, then up."""
     order = sorted(steps, key=lambda step: start - step if step <= start else step)
     passes = 2 if 2 * len(counts) <= MAX_MATCHES else 1
     return [step for index in range(passes) for step in order if counts[step] <= index]
 
 
 def _later_round(records: Sequence[Record], steps: Sequence[int]) -> list[int]:
-    """Choose the opponents whose records contradict the estimate, and then the closest ones."""
+    """Return ladder indices: opponents with surprising results first, then the closest rivals."""
     values, counts = expected_values(records), [len(record.matches) for record in records]
     surprising = {
         step

@@ -15,7 +15,7 @@ Match = Mapping[str, Any]
 
 
 class Verdict(StrEnum):
-    """`EVEN` is an opponent that the level does not count, although the team holds its own."""
+    """The result against one opponent. `EVEN` is no losing record, but does not raise the level."""
 
     NOT_PLAYED = "not played"
     NOT_BEATEN = "not beaten"
@@ -60,7 +60,7 @@ class Record:
 
     @property
     def finished(self) -> list[Match]:
-        """The matches that say something about the team."""
+        """The matches, except those that were abandoned at the safety limit."""
         return [match for match in self.matches if match["end"] != GIVEN_UP]
 
     @property

@@ -38,7 +38,7 @@ def planned_match(trial: Mapping[str, Any], step: int, index: int) -> Document:
 
 
 def layout_of(match: Mapping[str, Any]) -> Layout:
-    """`match` has a layout's name as `board`, and its text as `layout` unless it is built in."""
+    """Return the layout named `match["board"]`. Unless built in, its text is `match["layout"]`."""
     return _layout(match["board"], match.get("layout", ""))
 
 
@@ -48,7 +48,7 @@ def _layout(name: str, text: str) -> Layout:
 
 
 def _layout_fields(trial: Mapping[str, Any], step: int, index: int) -> Document:
-    """Begin on ordinary layouts, and go on with the others, so that all are played early."""
+    """Choose a match's layout: an ordinary one for an opponent's first match, then all in turn."""
     layouts: list[Document] = sorted(trial["layouts"], key=_is_unusual)
     count, opponents = len(layouts), len(trial["ladder"])
     first = min(opponents, sum(not _is_unusual(one) for one in layouts) or count)

@@ -43,7 +43,7 @@ class Player:
 
 @dataclass(frozen=True)
 class StandaloneMatch:
-    """Two teams on their sides. Create one with `new` or `against_recording`."""
+    """A match that is not part of a job. Create one with `new` or `against_recording`."""
 
     spec: MatchSpec
     players: Mapping[Side, Player]
@@ -61,7 +61,7 @@ class StandaloneMatch:
         image: Image | None,
         backend: str = METERED_BACKEND,
     ) -> StandaloneMatch:
-        """`match` has the team's `side`, and the keys that `spec_of` needs."""
+        """Create a match. `match` has the team's `side` and the keys that `spec_of` needs."""
         side = Side(match["side"])
         players = {one: team if one is side else opponent for one in Side}
         return cls(spec_of(match, image, game), players, game.limits, image, backend)
@@ -77,9 +77,9 @@ class StandaloneMatch:
         library: Library | None,
         backend: str = METERED_BACKEND,
     ) -> StandaloneMatch:
-        """Let `team` play the opponent's moves in `replay`, with its names and options.
+        """Create a match of `team` against the opponent's moves in `replay`, to be played once.
 
-        `substitute` takes over after the team's first different move. It can be played only once.
+        It keeps the replay's names and options. `substitute` takes over once `team` deviates.
         """
         from pacman_engine.match.recorded_opponent import RecordedMatch  # `play` starts faster
 
@@ -92,7 +92,7 @@ class StandaloneMatch:
         return cls(match.spec, players, match.limits, image, backend)
 
     def play(self, **callbacks: Any) -> MatchRecord:
-        """The callbacks and the exceptions are those of `play_match`."""
+        """Play the match. The callbacks and exceptions are those of `play_match`."""
         red, blue = (
             Contestant(one.name, _opener(one, self.backend, self.image), one.options)
             for one in self.players.values()
@@ -100,7 +100,7 @@ class StandaloneMatch:
         return play_match(self.spec, red, blue, limits=self.limits, **callbacks)
 
     def timed_out(self, record: MatchRecord, sides: Iterable[Side] = Side) -> list[Side]:
-        """Return those of `sides` for which `locate_timeouts` has work, which can take a minute."""
+        """Return the `sides` with a timeout for `locate_timeouts`, which can take a minute."""
         forfeited = [side for side in sides if record.logs[side]["fault"]]
         if self.backend != METERED_BACKEND or not forfeited:
             return []
@@ -136,7 +136,7 @@ class StandaloneMatch:
 
 
 def spec_of(match: Mapping[str, Any], image: Image | None, game: Game) -> MatchSpec:
-    """`match` has a `seed`, and the keys that `layout_of` needs."""
+    """Build a `MatchSpec`. `match` has a `seed` and the keys that `layout_of` needs."""
     return MatchSpec(
         layout=layout_of(match),
         rules=game.rules,

@@ -28,9 +28,9 @@ _DOUBT = NormalDist(0.0, 0.45)
 
 
 def value_of(match: Match) -> float:
-    """Return half for the result and half for the margin. A forfeit has no margin, so it is full.
+    """Rate a match from -1 to 1, half by its result and half by its margin. A forfeit is 1 or -1.
 
-    The margin alone is too noisy, because a race that is lost by one move is lost by all its food.
+    The margin alone is too noisy, because coming home one move too late loses all the carried food.
     """
     result = result_of(match)
     if match["fault"] or match["end"] == "fault":
@@ -61,11 +61,11 @@ def expected_values(records: Sequence[Record]) -> list[float]:
 
 
 def beaten_opponents(records: Sequence[Record]) -> list[str]:
-    """Return as many opponents as the level says, weakest first. Only those played can count.
+    """Return the opponents that count as beaten, weakest first. Their number is the team's level.
 
-    The records limit the estimate from both sides, so that the level never contradicts them.
-    The estimate is a sum over all opponents, so it does not justify any single tick: an even
-    record counts only if the team is also expected to win against that opponent.
+    The number is estimated from all matches, but never contradicts the record against one opponent.
+    An unplayed opponent or a losing record never counts, and a clear lead always does. An even
+    record counts only if the team is also expected to beat that opponent.
     """
     pairs = zip(records, expected_values(records), strict=True)
     played = [(record, value) for record, value in pairs if record.finished]

@@ -64,7 +64,7 @@ def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
 
 
 def _with_either_line_end(team: TeamArchive) -> Iterator[TeamArchive]:
-    """Yield the team as Git checks it out on other systems, which changes its text files."""
+    """Yield the team with LF and then CRLF line ends, because Git converts them on checkout."""
     texts = {name: data for name, data in team.files.items() if b"\0" not in data}
     for end in (b"\n", b"\r\n"):
         converted = {name: re.sub(rb"\r?\n", end, data) for name, data in texts.items()}

@@ -107,7 +107,7 @@ def _print_result(recorded: LoadedMatch, record: MatchRecord, side: Side, summar
 def _verdict(
     recorded: LoadedMatch, record: MatchRecord, side: Side, *, is_timed: bool
 ) -> tuple[ErrorStatus, str]:
-    """Compare the two matches. The recorded log, if there is one, tells two exceptions apart."""
+    """Return the error's status and a message. A different exception counts as `CHANGED`."""
     status = error_status(recorded.replay, record.replay, side)
     kinds = {fault.kind for fault in faults_of(recorded.replay) if fault.team is side}
     if status is ErrorStatus.GONE and not is_timed and kinds & _TIMEOUTS:

@@ -53,7 +53,7 @@ def debuggable_opener(
     archive: TeamArchive,
     sources: Mapping[str, Path],
 ) -> Opener:
-    """Like `opener`, but without a sandbox, breakpoints stop in the files that `sources` names."""
+    """Like `opener`, but unsandboxed teams stop at breakpoints in the user's files, `sources`."""
     if sandbox != "none":
         return opener(sandbox, archive, image)
     from pacman_engine.teams.runners.debuggable import DebuggableTeam  # imports the whole agent API

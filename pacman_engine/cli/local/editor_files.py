@@ -31,9 +31,9 @@ _DEBUG_MATCH = {
 
 
 def add_editor_files(folder: Path, team: TeamArchive, library: Library | None) -> list[str]:
-    """Create the files that the team in `folder` lacks, and return their relative paths.
+    """Create the editor files that `folder` lacks, and return their relative paths.
 
-    Only the copy of the library is ever replaced, and no shim hides one of the team's modules.
+    Only the library's copy is ever overwritten. No new file shadows one of the team's modules.
     """
     files = {
         module.replace(".", "/") + ".py": shim_text(module.rpartition(".")[2])
@@ -51,13 +51,13 @@ def add_editor_files(folder: Path, team: TeamArchive, library: Library | None) -
 
 
 def _library_modules(library: Library | None) -> list[str]:
-    """Leave out the names under which a match finds another module first."""
+    """Return the library's modules, except those that Python's or the API's modules shadow."""
     taken = {*sys.stdlib_module_names, *FLAT_NAMES, _PACKAGE}
     return [name for name in library.modules if name not in taken] if library else []
 
 
 def _copy_library(library: Library, copy: Path) -> bool:
-    """Only editors read this copy. Tests import the current library."""
+    """Update the library's copy, which only editors read. Return True if it was written."""
     is_taken = copy.is_symlink() or (copy.exists() and not (copy / LIBRARY_MARKER).is_file())
     if is_taken or not extract_copy(library, copy):
         return False

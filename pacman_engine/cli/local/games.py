@@ -85,7 +85,7 @@ def _check_options(options: argparse.Namespace) -> None:
 
 
 def _play(series: GamesSeries, options: argparse.Namespace) -> Generator[Played, None, None]:
-    """Yield the results in order. Under a debugger, play here, so that breakpoints stop."""
+    """Yield the matches' results in order. Under a debugger, play them in this process."""
     with debug_session(options.sandbox) as session:
         if not session.active:
             cores = 1 if options.keep_files else options.cores

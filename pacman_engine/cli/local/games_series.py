@@ -34,8 +34,8 @@ class GamesSeries:
     """The matches of the `--red` team, which is team 0, against the `--blue` teams.
 
     Only this object writes to the teams' folders, so parallel matches cannot race on them.
-    `written` has the files that the teams wrote by folder. Their contents are empty unless they
-    are kept.
+    `written` maps each folder to the files that its team wrote. Their contents are empty without
+    `--keep-files`.
     """
 
     def __init__(self, options: argparse.Namespace) -> None:
@@ -93,7 +93,7 @@ class GamesSeries:
             )
 
     def requests(self) -> Iterator[MatchRequest]:
-        """Yield the matches, each with the files that have been kept by the time it is taken."""
+        """Yield the matches lazily, so that each gets the files kept from earlier matches."""
         for number in range(self._options.games):
             setup, layout = self.plan[number], self._layout(number)
             match = {"board": layout.name, "layout": layout.text, "side": setup.side}
@@ -139,7 +139,7 @@ class GamesSeries:
         return dict(self.written.get(team.folder.resolve(), {}))
 
     def _seed(self, number: int) -> str:
-        """Give every match its own seed, or a team would play each match against itself twice."""
+        """Return a separate seed per match, or a team playing itself would repeat each match."""
         return f"{self.plan.seed}-{number + 1}"
 
     def _layout(self, number: int) -> Layout:

@@ -96,7 +96,7 @@ class Tally:
 
     @property
     def trend(self) -> str | None:
-        """The change of the win rate from the first to the last stage: rose, fell or unclear."""
+        """How the win rate changed from the first stage to the last: rose, fell or unclear."""
         if not self._stages:
             return None
         first, *later = self._stages

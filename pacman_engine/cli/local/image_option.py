@@ -55,7 +55,7 @@ def _newest_image(numpy: bool) -> Image:
 
 
 def own_image() -> Image:
-    """Return the image that this computer builds. Right after a build, say if it is unexpected."""
+    """Return the image built on this computer. Warn if a new build has an unexpected hash."""
     from pacman_engine.runtime import ImageError, current_image, expected
     from pacman_engine.runtime.images import built_image
 

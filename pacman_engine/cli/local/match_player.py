@@ -33,7 +33,7 @@ def written_names(team: RpcTeam) -> Files:
 
 @dataclass(frozen=True)
 class Entrant:
-    """A team of the series. `collect` gets the files that it wrote, if they are of interest."""
+    """A team in the series. `collect`, if set, fetches the files that the team wrote."""
 
     archive: TeamArchive
     options: Mapping[str, str | int] = field(default_factory=dict)

@@ -80,7 +80,7 @@ def _results(
 
 @contextmanager
 def _pool(player: MatchPlayer) -> Iterator[Callable[[], Pipe]]:
-    """Yield a function that starts a process. Afterwards, kill them and remove their files."""
+    """Yield a function that starts a process. On exit, kill them all and delete their files."""
     spawning = multiprocessing.get_context("spawn")
     temporary = tempfile.TemporaryDirectory(prefix="pacman-pool-", ignore_cleanup_errors=True)
     with temporary as folder, _worker_environment(), ExitStack() as clean_up:

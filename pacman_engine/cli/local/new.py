@@ -69,7 +69,7 @@ def _library() -> Library | None:
 
 
 def _existing_team(name: str) -> TeamArchive:
-    """Return the team whose own folder is `name`. A folder that merely encloses a team has none."""
+    """Return the team whose main file is directly in the folder `name`, or raise `UsageError`."""
     folder = Path(name)
     team = read_files(folder) if name and any(folder.glob("*.py")) else None
     if team is None or "/" in team.main or not (folder / team.main).is_file():

@@ -327,7 +327,7 @@ def _check_distances(documents: Sequence[Document], report: Report) -> None:
 
 
 def _check_forfeits(documents: Sequence[Document], report: Report) -> None:
-    """Expect the original's score, unless it is better than the score that the team had."""
+    """Check that a forfeit gets the worse of the original engine's score and the score before."""
     for number, row in enumerate(documents, start=1):
         side, before = Side.of(row["agent"]), row["score_before"]
         fault = Fault(side, row["agent"], 0, FaultKind.CRASH)

@@ -67,7 +67,6 @@ _JOINERS = dict.fromkeys(map(ord, "\u200c\u200d"))  # zero-width joiners in text
 
 
 def run(options: argparse.Namespace) -> int:
-    """Play a match, print the result and write the requested files."""
     _check_options(options)
     _note_repeated_options(options)
     keeps = options.keep_files or options.sandbox == "none"
@@ -181,13 +180,16 @@ def _is_valid_name(value: str) -> bool:
 
 
 def random_dialect(text: str, course: CourseSettings | None) -> str | None:
-    """Return the dialect if a `--layout` value stands for any maze. "RANDOM" has the course's."""
+    """Return the maze generator's dialect if a `--layout` value asks for a random maze, else None.
+
+    Plain "RANDOM" selects the course's dialect.
+    """
     is_file = text != RANDOM_PREFIX and Path(text).is_file()
     return None if is_file else any_maze_dialect(text, course.maze_dialect if course else BUILT_IN)
 
 
 def random_maze(number: int, dialect: str) -> Layout:
-    """`number` is below `RANDOM_MAZE_SEEDS`. Only the built-in generator has a maze 0."""
+    """Return the maze for a `number` below `RANDOM_MAZE_SEEDS`. Original dialects count from 1."""
     return Maze(number + (dialect != BUILT_IN), dialect).layout()
 
 

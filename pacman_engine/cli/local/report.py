@@ -97,7 +97,6 @@ _ENDS = {
 
 
 def print_summary(replay: Replay) -> None:
-    """Print the teams and layout of a match, its winner, how it ended, and its analysis."""
     red, blue, board, seed = (replay[name] for name in ("red", "blue", "layout_name", "seed"))
     print(
         escape_controls(

@@ -33,7 +33,6 @@ def _build_plain() -> Image:
 
 
 def show(options: argparse.Namespace) -> int:
-    """Print the SHA-256, size and engine version of each runtime image stored on this machine."""
     current, with_numpy = store().of_recipe(recipe().key), numpy_image.find()
     for image in store().all():
         version = version_of(image)

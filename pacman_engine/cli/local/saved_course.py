@@ -20,7 +20,7 @@ from pacman_engine.client.shell import command
 
 
 def use_course() -> CourseSettings | None:
-    """Make the library importable after the team's own files, and return the course, if any."""
+    """Append the course's library to `sys.path`, and return the user's course, if any."""
     course = course_of_login()
     if course and course_library(course):
         folder = library_folder(course)
@@ -30,9 +30,9 @@ def use_course() -> CourseSettings | None:
 
 
 def prepare_imports() -> None:
-    """Set the rules before a team copies constants such as `SIGHT_RANGE`.
+    """Apply the course's rules before a team imports constants such as `SIGHT_RANGE`.
 
-    Errors are left to `first_turn`, because a script may need only the API.
+    Errors are ignored, because a script may need only the API. `first_turn` raises them later.
     """
     with suppress(ClientError, UsageError):
         if course := use_course():

@@ -25,10 +25,7 @@ _CURSOR_LINES = 1  # the line that the cursor stays on
 
 
 class Screen:
-    """Displays the states of one match on stdout.
-
-    Raises `UsageError` if the terminal is too small for the layout.
-    """
+    """Displays a match on stdout. Raises `UsageError` if the terminal is too small."""
 
     def __init__(
         self, layout: Layout, names: tuple[str, str], length: int, fps: float | None = None

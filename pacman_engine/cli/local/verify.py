@@ -34,10 +34,7 @@ _NO_SANDBOX = "none"
 
 
 def run(options: argparse.Namespace) -> int:
-    """Verify each replay.
-
-    Return 1 if any fails, otherwise 2 if any uses another rules version, otherwise 0.
-    """
+    """Verify replays. Return 1 if any fails, else 2 if any has another rules version, else 0."""
     _check_options(options)
     progress, bad, unknown = Progress("Verifying"), 0, 0
     for number, name in enumerate(options.replays):

@@ -75,7 +75,7 @@ def serve(text: str, port: int = 0) -> None:
 
 
 class _Server(ThreadingTCPServer):
-    """Unlike `HTTPServer`, this does not look up the host's name, which can be slow on macOS."""
+    """A server without `HTTPServer`'s host name look-up, which can be slow on macOS."""
 
     daemon_threads = True
     allow_reuse_address = sys.platform != "win32"  # There, it would share a port that is in use.

@@ -100,7 +100,7 @@ def error_lines(error: Mapping[str, Any], context: str, team: Sequence[str]) -> 
 
 
 def sandbox_arguments(submission: Mapping[str, Any] | None) -> list[str]:
-    """Return the option with which this computer can run a submission that needs packages."""
+    """Return the `--sandbox` option for a submission that needs native packages, or []."""
     if not (submission and submission.get("is_native_only")):
         return []
     return ["--sandbox", "native" if os.environ.get("NATIVE_PACKAGES") else "none"]

@@ -138,7 +138,7 @@ def open_session(options: argparse.Namespace) -> Iterator[Session]:
 
 @contextmanager
 def advising(advice: str) -> Iterator[None]:
-    """Give the advice to upgrade: in an error that it may explain, or else as a final warning."""
+    """Show the upgrade `advice` after the block, or in an error that an old version may explain."""
     try:
         yield
     except ClientError as error:

@@ -10,7 +10,7 @@ from pacman_engine.client.submitting import Submitter
 
 
 def check_options(options: argparse.Namespace) -> None:
-    """A workflow that runs on every push has no terminal, so it cannot use the window unasked."""
+    """Reject conflicting options. Without a terminal, as in CI, `--late` also needs `--yes`."""
     if options.late and options.keep:
         raise UsageError("--late replaces your entry and --keep keeps it. Use only one of them.")
     if not options.late and (options.yes or options.tournament):
@@ -23,7 +23,10 @@ def check_options(options: argparse.Namespace) -> None:
 
 
 def choose(submitter: Submitter, options: argparse.Namespace) -> None:
-    """Call this before the check has finished, because the window may end meanwhile."""
+    """Show the late penalty and, if the user agrees, enter the submission in the tournament.
+
+    Call this without waiting for the check, because the late window may close meanwhile.
+    """
     submission = submitter.submission or {}
     named = [
         one

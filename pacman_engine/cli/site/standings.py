@@ -40,7 +40,7 @@ def _leaderboard(session: Session) -> Outcome:
 
 
 def _rating(row: Row) -> str:
-    """Return the rating, and its source if the team's active submission is not rated yet."""
+    """Format a team's rating, adding "from vN" if it is not the active submission's own."""
     rating = format_rating(row["rating"], row["margin"])
     is_inherited = row["rated_version"] not in (None, row["version"])
     return f"{rating} from v{row['rated_version']}" if is_inherited else rating

@@ -168,7 +168,7 @@ def _wait_for_trial(submitter: Submitter, submission_id: int) -> None:
 
 
 def _after_result(session: Session) -> None:
-    """Do the optional work, which must neither delay the upload nor change the exit code."""
+    """Refresh the course's settings and warn if the token expires soon. Errors are ignored."""
     with suppress(ClientError, KeyboardInterrupt):
         session.refresh_settings()
         if warning := expiry_warning(session.connection.get("/me"), session.connection.site_url):

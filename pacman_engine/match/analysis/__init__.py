@@ -1,9 +1,9 @@
-"""What each agent did in a match, and the pattern that cost a side the most.
+"""What each agent did in a match, and the pattern of bad play that cost a side the most.
 
 Everything is derived from the replay, so old matches have an analysis too, and it reveals nothing
 that watching the match does not. Start with `summary`. `events`, `stalls` and `chases` find the
-facts, `patterns` weighs them, and `tips` gives the advice whose premise holds. `table` words the
-figures, and `series` adds up several matches.
+facts, `patterns` weighs them, and `tips` chooses the advice. `table` formats the statistics, and
+`series` adds up several matches.
 """
 
 from __future__ import annotations

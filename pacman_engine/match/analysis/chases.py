@@ -17,9 +17,9 @@ _MIN_CELLS = 6  # a ghost that stays on fewer is blocking the invader
 
 
 class Chase(NamedTuple):
-    """`ghost` stayed close behind `invader` from frame `first` to frame `last`.
+    """A period, from frame `first` to `last`, in which `ghost` stayed close behind `invader`.
 
-    `scored` has the food that the invader scored in the chase or, if it is carried, on that trip.
+    `scored` is the food that the invader scored meanwhile, or on that trip if food is carried home.
     """
 
     ghost: int
@@ -60,7 +60,7 @@ def _close_periods(history: History, ghost: int, invader: int) -> Iterator[tuple
 
 
 def _scored(history: History, invader: int, first: int, last: int) -> frozenset[Food]:
-    """Return nothing if the invader was caught before it left the half."""
+    """Return the food for `Chase.scored`, which is empty if the invader died on this trip."""
     states = history.states
     frames = range(first, len(states))
     left = next((one for one in frames if not states[one].agents[invader].is_pacman), frames[-1])

@@ -8,7 +8,10 @@ from typing import NamedTuple
 
 
 class Pattern(StrEnum):
-    """The codes are part of playback documents. Never rename one, and never parse a sentence."""
+    """A kind of bad play. Playbacks store these codes, so never rename one.
+
+    Programs must use the code, and never parse a finding's sentence.
+    """
 
     STUCK = "stuck"
     STAND_OFF = "stand-off"
@@ -61,5 +64,5 @@ class Finding(NamedTuple):
 
 
 def main_pattern(costs: Mapping[Pattern, float]) -> Pattern:
-    """Return the costliest pattern. Weak defence comes last, because it only restates the score."""
+    """Return the costliest pattern. `WEAK_DEFENCE` ranks last, as it only restates the score."""
     return max(costs, key=lambda pattern: (pattern is not Pattern.WEAK_DEFENCE, costs[pattern]))

@@ -1,4 +1,4 @@
-"""A match from the losing side's point of view, with the queries that the tips' premises share."""
+"""A match from the losing side's point of view, with queries that help to choose a tip."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ NEAR_STEPS = 6
 
 
 def mostly(facts: Iterable[object]) -> bool:
-    """Return True if more than half are true, so a premise never holds without evidence."""
+    """Return True if more than half of `facts` are true, and so False if there are none."""
     found = [bool(one) for one in facts]
     return 2 * sum(found) > len(found)
 
@@ -111,7 +111,7 @@ class Loss:
         )
 
     def raid(self, agent: int, end: int) -> list[int]:
-        """Return the agent's turns before frame `end`, from the last one that began at home."""
+        """Return the agent's turns before frame `end`, since it last left its own half."""
         turns = [turn for turn in self.history.turns(agent) if turn < end]
         at_home = (n for n, turn in enumerate(turns) if not self.at(turn, agent).is_pacman)
         return turns[max(at_home, default=0) :]

@@ -35,7 +35,7 @@ _STAYED_HOME = "Neither agent entered the opponent's half"
 
 
 def detect(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -> list[Finding]:
-    """Return a finding for each pronounced pattern. Tips cost time, so these have none yet."""
+    """Return a finding for each clear pattern of bad play, without tips, which are slow to pick."""
     own = [stalls[agent] for agent in agents_of(side)]
     return [
         *_stuck(history, side, own),
@@ -73,7 +73,7 @@ def _lost_on_kill_points(history: History, side: Side) -> bool:
 
 
 def _food_missed(history: History, side: Side) -> float:
-    """Return the food that the side could still have scored, which limits any loss in attack."""
+    """Return the food that the side did not score, the most that bad attacking can have cost."""
     return history.layout.total_food / 2 - total(history.scored_by(side))
 
 

@@ -11,9 +11,9 @@ M = TypeVar("M")
 
 
 class Recurring(NamedTuple, Generic[M]):
-    """A pattern's number of matches, and the costliest example of its most frequent tip.
+    """A pattern of bad play across matches: the number of `matches` that show it, and an example.
 
-    A pattern has several causes, and the costliest match of all may have a rare one.
+    `example` is the costliest finding with the most frequent tip, so that its cause is typical.
     """
 
     matches: int

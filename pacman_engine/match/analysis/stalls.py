@@ -52,7 +52,7 @@ class Stall(NamedTuple):
 
     @property
     def behaviour(self) -> str:
-        """A predicate that is true of the whole period, such as "stood still"."""
+        """A phrase that describes the whole period, such as "stood still"."""
         cells = len(set(self.path))
         if cells == 1:
             return "stood still"
@@ -113,7 +113,7 @@ def _close_enemies(states: Sequence[State], agent: int) -> list[int]:
 
 
 def _can_eat(states: Sequence[State], enemy: int, agent: int) -> bool:
-    """Return True if the enemy was mostly a ghost that was not scared, or scared the agent."""
+    """Return True if the enemy was mostly an unscared ghost, or a Pacman facing a scared agent."""
     pairs = ((one.agents[enemy], one.agents[agent]) for one in states)
     threats = sum(bool(own.scared) if other.is_pacman else not other.scared for other, own in pairs)
     return 2 * threats >= len(states)

@@ -16,7 +16,10 @@ from pacman_engine.teams.faults import Side
 
 
 class Analysis(NamedTuple):
-    """`rows` and `stalls` have red's agents first. A winner has no finding, nor has a forfeit."""
+    """A match's statistics, stalls and findings. `rows` and `stalls` list red's agents first.
+
+    The winner has no finding, and a forfeited match has none at all.
+    """
 
     columns: Sequence[Column]
     rows: Sequence[Row]

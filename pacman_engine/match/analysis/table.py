@@ -32,7 +32,7 @@ class Totals(NamedTuple):
 
 
 class Row(NamedTuple):
-    """An agent's figures in one match. `moves` has the frames behind each column's figure."""
+    """An agent's statistics in one match. `moves` lists the frames that each column counts."""
 
     agent: int
     totals: Totals

@@ -1,7 +1,7 @@
-"""The tips for each pattern. A tip is shown only if its premise is true of the match.
+"""The tips for each pattern of bad play, each with its premise (the condition for showing it).
 
-A pattern is a symptom, and its tips are for its different causes. The first tip whose premise holds
-is chosen. If none does, the finding has no tip, because wrong advice is worse than none.
+A pattern's tips address its different causes. The first tip whose premise is true is chosen. If
+there is none, the finding has no tip, because wrong advice is worse than none.
 """
 
 from __future__ import annotations

@@ -216,6 +216,5 @@ _BY_MESSAGE = (
 
 
 def error_hint(fault: TeamFault) -> Hint | None:
-    """Return the hint for a well-known exception message, or None."""
     matching = (hint for pattern, hint in _BY_MESSAGE if re.search(pattern, fault.message))
     return capitals_hint(fault) or next(matching, None)

@@ -20,7 +20,7 @@ _DRIVE = re.compile(r"[A-Za-z]:")
 
 
 def capitals_hint(fault: TeamFault) -> Hint | None:
-    """The loader ignores backslashes and extra leading folders, so this search does too."""
+    """Return the hint, or None. Like the loader, accept backslashes and extra leading folders."""
     found = _MISSING_PATH.match(fault.message)
     path = (found["quoted"] or found["from_numpy"]) if found else ""
     if not path or _DRIVE.match(path):

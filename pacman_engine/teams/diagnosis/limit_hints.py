@@ -69,7 +69,7 @@ def limit_hint(fault: TeamFault) -> Hint | None:
 
 
 def with_limit(hint: Hint, fault: TeamFault) -> Hint:
-    """Add the limit that may have caused the fault to a hint that is the same on all backends."""
+    """Append to a generic hint the backend's limit that may have caused the fault."""
     if fault.limits is None:
         return hint
     sentence = _limit_sentence(hint.code, fault, fault.limits)

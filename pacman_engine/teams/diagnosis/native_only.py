@@ -18,14 +18,14 @@ from pacman_engine.teams.upload.import_graph import imported_files
 def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
     """Return the packages that a team failed to import but that native Python could provide.
 
-    A team that needs these packages can play only in tournaments that use native Python instead of
-    the WebAssembly sandbox. Return [] unless all of the following are true:
+    Such a team can play only in native tournaments, not in the WebAssembly sandbox. Return []
+    unless all of the following are true:
 
     - `fault` is a `ModuleNotFoundError`.
     - Every missing package is in the standard library, installed on this machine, or in
       `COMMON_PACKAGES`, and none is in `NEED_THREADS`.
-    - No missing package has the name of a Python file or folder in `archive`, or of a module
-      in the course's library.
+    - No missing package has the name of a Python file or folder in `archive`, or of a module in the
+      course's library.
     """
     if fault is None or fault.error != "ModuleNotFoundError" or not fault.module:
         return []
@@ -45,8 +45,8 @@ def _exists_natively(name: str, archive: TeamArchive) -> bool:
 def imports(archive: TeamArchive, package: str, library: Library | None = None) -> bool:
     """Return True if the main file, or a file that it can import, imports `package`.
 
-    The import may be unused. Other files, such as a script that plots results, do not count. In
-    a large package of the course's `library`, neither do indented imports, which are optional.
+    The import may be unused. Other files, such as a plotting script, do not count. Indented imports
+    in a large package of the course's `library` are taken as optional, and do not count either.
     """
     line = rb"^([ \t]*)(?:from[ \t]+|import[ \t]+(?:[^#\n]*,[ \t]*)?)%s\b" % package.encode()
     pattern = re.compile(line, re.MULTILINE)

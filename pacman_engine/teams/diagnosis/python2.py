@@ -143,7 +143,6 @@ def _first_statement(text: str) -> int:
 
 
 def python2_hint(fault: TeamFault) -> Hint | None:
-    """Return a hint with the Python 3 form of the Python 2 code that failed, or None."""
     code = without_literals(fault.traceback[-1]["code"]) if fault.traceback else ""
     if fault.is_syntax_error:
         form = _in_python_3(_syntax(fault.message, code))

@@ -62,7 +62,6 @@ _SHUFFLE = re.compile(r"shuffle\(\) takes 2 positional arguments but 3")
 
 
 def removed_hint(fault: TeamFault) -> Hint | None:
-    """Return a hint that names the replacement for a removed Python feature, or None."""
     if _SHUFFLE.search(fault.message):
         text = "random.shuffle now takes only the list. Remove the second argument."
         return Hint(HintCode.REMOVED_FROM_PYTHON, text)

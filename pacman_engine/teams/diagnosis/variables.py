@@ -75,7 +75,7 @@ def _look_up(frame: FrameType, name: str) -> Any:
 
 
 def _follow(name: str, value: Any, attributes: list[str]) -> tuple[str, Any]:
-    """Return the longest part of a chain that is stored data, and its value."""
+    """Follow `name.a.b` as far as no code has to run. Return the dotted name and its value."""
     for attribute in attributes if value is not MISSING else ():
         inner = stored_attribute(value, attribute)
         if inner is MISSING:

@@ -71,7 +71,7 @@ class EngineCopy:
 
 
 class _Unsupported(Exception):
-    """Raised with a phrase that follows the name `capture.py`."""
+    """The engine's rules are not supported. The message completes the sentence "capture.py …"."""
 
 
 def find_engine(files: Iterable[Member]) -> EngineCopy | None:
@@ -138,7 +138,7 @@ def _options(engine: Outline, *, is_bypassed: bool) -> dict[str, Value]:
 
 
 def _team_size(load_agents: str) -> int:
-    """Count the indices that are passed to `createTeam`, or else those that are prepared."""
+    """Return the number of agents per team, judging by the source of `loadAgents`."""
     call = _CREATES_TEAM.search(load_agents)
     if indices := _INDEX.findall(call[1]) if call else ():
         return len(indices)
@@ -174,7 +174,7 @@ def _points(values: Mapping[str, float], name: str) -> int:
 
 
 def _view(observation: str, values: Mapping[str, float]) -> dict[str, Value]:
-    """Return the options `sight` and `distances`. A range counts only if it has an effect."""
+    """Infer the options `sight` and `distances` from `makeObservation`. Ignore unused ranges."""
     sees_all = not _HIDES.search(observation) or values.get("SIGHT_RANGE", 0) >= _FULL_SIGHT_FROM
     if not sees_all:
         _require(values, "SIGHT_RANGE", SIGHT_RANGE)

@@ -13,9 +13,9 @@ from pacman_engine.teams.engine_copies.signs import EngineCopy
 
 
 class RulesNotice(NamedTuple):
-    """The parts of the message. The advice for `suggestion` belongs between the two texts.
+    """A message for the instructor: `finding`, then advice on the `suggestion`, then `rest`.
 
-    `finding` describes the largest group of engines, and `rest` the others, if there are any.
+    `finding` describes the most common differing engine, and `rest` the others, if there are any.
     """
 
     finding: str
@@ -26,12 +26,12 @@ class RulesNotice(NamedTuple):
 def rules_notice(
     engines: Sequence[EngineCopy | None], in_use: Rules, own: EngineCopy | None = None
 ) -> RulesNotice | None:
-    """Summarise the engines that contradict the rules in use. `engines` has an item per submission.
+    """Summarise the submitted engines whose rules differ from `in_use`, or return None.
 
-    An unchanged engine contradicts nothing, because a course that changes the rules here has no
-    reason to hand out a changed engine. Rules that fewer engines have than the rules in use, or
-    than the standard rules, are probably a student's experiment and are not suggested. The
-    instructor's `own` engine outranks all others.
+    `engines` has one item per submission. Unchanged engines are not reported, because a course can
+    change its rules without handing out a new engine. Rules are not suggested if more engines have
+    `in_use` or the standard rules, since they are then probably a student's experiment. The
+    instructor's `own` engine takes precedence.
     """
     if own and own.rules != CLASSIC.name and not own.may_play(in_use):
         finding = (

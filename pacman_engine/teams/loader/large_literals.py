@@ -88,7 +88,6 @@ class TableLoader(SourceFileLoader):
     """A source file loader that compiles large literals in chunks."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Execute the module like `SourceFileLoader`, with less memory for large literals."""
         source = decode_source(self.get_data(self.path))
         try:
             short, found = extract_large_literals(source)
@@ -113,7 +112,6 @@ class TableFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return `PathFinder`'s spec, with `TableLoader` if the module is a large team file."""
         spec = PathFinder.find_spec(fullname, path, target)
         if spec is not None and (spec.origin or "").startswith(self._top):
             spec.loader = loader_of(fullname, str(spec.origin)) or spec.loader

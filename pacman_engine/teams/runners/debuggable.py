@@ -57,7 +57,7 @@ class DebuggableTeam(InProcessTeam):
 
 
 class _DebuggableServer(LocalServer):
-    """Restores the copy's file names before an error is examined, so that reports do not differ."""
+    """Undoes `DebugSession.rename` after an error, so that a debugger does not alter the report."""
 
     def __init__(self, folder: Path, session: DebugSession) -> None:
         super().__init__(folder)

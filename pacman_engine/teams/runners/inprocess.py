@@ -32,8 +32,8 @@ DRAWINGS = 3
 class _OpenTeams:
     """Reference count that keeps the agent API importable while any in-process team is open.
 
-    The process gets its own random state back only after the last team, because doing so after
-    every move would add 7% to a match of fast teams.
+    The process's random state is restored only when the last team closes. Restoring it after every
+    move would add 7% to a match of fast teams.
     """
 
     def __init__(self) -> None:

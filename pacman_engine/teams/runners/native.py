@@ -46,8 +46,8 @@ class JailedTeam(RpcTeam):
 
     The constructor does not wait for the process, so both teams can start in parallel. A failure to
     start (`HostFault`) or to isolate (`BackendUnavailable`) is raised by the first call. The
-    constructor raises `BackendUnavailable` if `NATIVE_PACKAGES` is not a folder. Without
-    `is_native`, hints are the sandbox's, which the `process` backend replaces in development.
+    constructor raises `BackendUnavailable` if `NATIVE_PACKAGES` is not a folder. If `is_native` is
+    false (the `process` backend, for development), hints are worded for the WebAssembly sandbox.
     """
 
     _limits: ResourceLimits
@@ -97,10 +97,10 @@ class JailedTeam(RpcTeam):
             raise _not_isolated(error) from error
 
     def _await_process(self) -> None:
-        """Start again without any import that fails.
+        """Wait for the process. If preloading a module fails, restart it without that module.
 
-        A team chooses these imports, so their failure must not void a match. It may never execute
-        them, so it must not forfeit either.
+        Such a failure must not void the match, because the team chooses the modules. It is no
+        forfeit either, because the team may never execute the import.
         """
         for failures in count(1):
             try:

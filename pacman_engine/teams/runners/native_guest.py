@@ -44,7 +44,7 @@ def prepare(folder: str, note: Callable[[str], None]) -> Callable[[list[Any]], d
 
 
 def _keep_keras_on_one_thread() -> None:
-    """Otherwise `predict` and `fit` run their callbacks in a thread. There is no public option."""
+    """Stop Keras from running callbacks in a thread. It has no public option for this."""
     if backend := sys.modules.get("keras.src.backend"):
         vars(backend)["IS_THREAD_SAFE"] = False
 
@@ -57,7 +57,7 @@ class _SupportedPackages(machinery.FileFinder):
 
 
 def _hide_unsupported_packages(folder: str) -> None:
-    """Make them look missing, so that Keras and a team's `except ImportError` do without them."""
+    """Make unsupported packages look missing, so that Keras and teams can do without them."""
     finder_for = _SupportedPackages.path_hook(
         (machinery.ExtensionFileLoader, machinery.EXTENSION_SUFFIXES),
         (machinery.SourceFileLoader, machinery.SOURCE_SUFFIXES),

@@ -190,18 +190,13 @@ class RpcTeam(ABC):
 
     @property
     def tolerated(self) -> tuple[MissingModule, ...]:
-        """The imports that failed during loading but were tolerated because no code uses them."""
         return self._spared
 
     @abstractmethod
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Send a request and return `(reply, seconds taken)`.
-
-        Raises `TeamFault` if there is no reply.
-        """
+        """Send a request and return `(reply, seconds)`. Raises `TeamFault` if none arrives."""
 
     def ready(self) -> None:
-        """Wait until the team can accept calls."""
         return
 
     @abstractmethod
@@ -222,15 +217,12 @@ class RpcTeam(ABC):
         return taken
 
     def create(self, seconds: float) -> float:
-        """Call the team's `createTeam` or `create_team` and return the seconds taken."""
         return self._call(["create"], seconds)[1]
 
     def start(self, agent: int, state: State, seconds: float) -> float:
-        """Call the agent's `registerInitialState` and return the seconds taken."""
         return self._call(["start", agent, state_message(state)], seconds, state)[1]
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Return the action and the seconds taken. The caller must check that it is legal."""
         request = ["act", agent, observation_message(observation)]
         reply, taken = self._call(request, seconds, observation.state)
         return checked_action(reply, taken), taken
@@ -310,6 +302,5 @@ def call_fault(call: str, kind: FaultKind, message: str, seconds: float) -> Team
 
 
 def timeout_fault(call: str, limit: float, seconds: float) -> TeamFault:
-    """Return the `TeamFault` for a call that did not finish within `limit` seconds."""
     kind = FaultKind.MOVE_TIME if call == "act" else KIND_OF_CALL[call]
     return call_fault(call, kind, f"{_NAMES[call]} was not done after {limit:.1f} s.", seconds)

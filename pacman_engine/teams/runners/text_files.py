@@ -26,7 +26,7 @@ class TextFunctions(NamedTuple):
     wrapper: Any
 
     def install(self) -> TextFunctions:
-        """Return the functions that were installed before."""
+        """Install these functions for the whole process, and return the previous ones."""
         previous = TextFunctions(builtins.open, io.open, io.TextIOWrapper)
         builtins.open, io.open, io.TextIOWrapper = self  # type: ignore[misc]
         return previous
@@ -60,13 +60,13 @@ def _encoding(given: str | None) -> str:
 
 
 def _newline(given: str | None, *, is_readable: bool) -> str | None:
-    """A file that is also read keeps the default, the only value that translates CRLF on input."""
+    """Default `newline` to LF for write-only files. Readable ones need None to translate CRLF."""
     return "\n" if given is None and not is_readable else given
 
 
 class _WrapperType(ABCMeta):
     def __instancecheck__(cls, instance: object) -> bool:
-        """Count the files from `open`, and `sys.stdout`, which have the original class."""
+        """Make `isinstance` also accept real `TextIOWrapper` objects, such as `sys.stdout`."""
         return type.__instancecheck__(_Wrapper if cls is _SandboxWrapper else cls, instance)
 
 
@@ -87,7 +87,7 @@ class _SandboxWrapper(io.TextIOWrapper, metaclass=_WrapperType):
 
 
 class _BuiltinOpen(staticmethod):  # type: ignore[type-arg]
-    """Like the real `open`, it never becomes a method of a class, and is pickled by its name."""
+    """Makes our `open` act like a built-in: it never becomes a method, and pickles by name."""
 
     def __reduce__(self) -> str:
         return "open"

@@ -161,7 +161,7 @@ class WasmTeam(RpcTeam):
 
 
 def sandbox_limits(memory: int) -> ResourceLimits:
-    """Repeat the limits in `pymw_bridge.interpreter.guest`, which only a guest can import."""
+    """Return a copy of the limits in `pymw_bridge.interpreter.guest`, which only guests import."""
     return ResourceLimits(
         f"{memory >> 20} MiB", "16 MB", files=5_000, depth=60, open_files=64, recursion=50_000
     )

@@ -102,7 +102,7 @@ def answer(request: str) -> str:
 
 @lru_cache(maxsize=16)
 def _action_reply(dumps: Callable[[Any], str], action: str) -> str:
-    """The encoder is part of the key, because the attack tests replace it to forge replies."""
+    """Encode a reply. `dumps` is in the cache key, as attack tests replace it to forge replies."""
     return dumps({"ok": action})
 
 

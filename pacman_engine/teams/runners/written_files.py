@@ -1,8 +1,7 @@
 """Retrieval of the files that a team wrote during a match, just before the team is closed.
 
-Everything that a team writes is deleted after the match. Students may not expect this, because the
-files persist on their own computers. This module lets callers warn the student or copy the files
-first.
+These files are deleted after the match, unlike on students' own computers. Callers can warn the
+student or copy the files first.
 """
 
 from __future__ import annotations
@@ -35,7 +34,6 @@ class BeforeClose:
 
     @property
     def needs_guest_thread(self) -> bool:
-        """True if the wrapped factory requires its teams to run in a dedicated sandbox thread."""
         return bool(getattr(self._open_team, "needs_guest_thread", False))
 
     def __call__(self, setup: TeamSetup) -> Team:

@@ -122,7 +122,7 @@ class FileReferences:
 def _split(
     members: Iterable[Member], chosen: Callable[[Member], bool]
 ) -> tuple[list[Member], list[Member]]:
-    """Partition `members` into `(those for which chosen() is true, the rest)`."""
+    """Return `(chosen members, the rest)`."""
     sides: tuple[list[Member], list[Member]] = ([], [])
     for member in members:
         sides[not chosen(member)].append(member)

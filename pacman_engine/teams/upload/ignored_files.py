@@ -70,9 +70,9 @@ def _ignore_files(found: Sequence[Member]) -> dict[str, bytes]:
 
 
 def _needed(members: Sequence[Member], ignored: set[str], limits: Limits, main: str) -> set[str]:
-    """Return the paths that must stay.
+    """Return the paths of the files that the agent uses, which are kept even if Git ignores them.
 
-    An ignored file can be the main file, but it loses a tie against a file that is not ignored.
+    If the choice of main file is ambiguous, only files that are not ignored are candidates.
     """
     sources = {path: _decoded(path, data) for path, data in read_sources(members, limits).items()}
     tracked = {path: data for path, data in sources.items() if path not in ignored}

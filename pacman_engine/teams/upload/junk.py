@@ -92,7 +92,6 @@ def _marked(paths: set[str], marker: str) -> set[str]:
 
 
 def _enclosing(path: str, folders: set[str]) -> list[str]:
-    """Return those of the `folders` that contain `path`."""
     ends = (index for index, letter in enumerate(path, 1) if letter == "/") if folders else ()
     return [path[:end] for end in (0, *ends) if path[:end] in folders]
 

@@ -58,25 +58,25 @@ def without_wrapper(found: Sequence[Member]) -> Sequence[Member]:
 
 
 def arrangements(found: Sequence[Member]) -> list[list[Member]]:
-    """Return the ways to put the files on the import path, the most complete one first.
+    """Return three ways to arrange a library's files on the import path, in order of preference.
 
-    The second is that of release 0.23, which is close to pip's. The third is that of 0.16, which
-    moved nothing. The first has the import paths of both, so the others are needed only if it
-    breaks a rule, or to find the library of an earlier match by its hash.
+    The second, from release 0.23, is close to pip's. The third, from 0.16, moves nothing. The first
+    supports the imports of both. The others are used only if the first is rejected, or to find an
+    earlier match's library by its hash.
     """
     as_given = [one for one in found if not _METADATA.fullmatch(one.path)]
     return [_installed(_with_both_paths(found)), _installed(_as_project(found)), as_given]
 
 
 def left_out(found: Sequence[Member], kept: Sequence[Member]) -> list[str]:
-    """Return the top-level names under which teams cannot import what the instructor gave."""
+    """Return the top-level modules and folders with a Python file that `kept` lacks."""
     by_path = {one.path: one for one in kept}
     lost = (one.path for one in _installed(found) if by_path.get(one.path) != one)
     return sorted({"".join(path.partition("/")[:2]) for path in lost if path.endswith(".py")})
 
 
 def _installed(found: Sequence[Member]) -> list[Member]:
-    """Leave out a wheel's or an installation's commands and records."""
+    """Return the files without the launcher scripts and records of a wheel or a pip install."""
     commands, outside = set(), set()
     for one in found:
         metadata = _METADATA.fullmatch(one.path)
@@ -100,8 +100,8 @@ def _installed(found: Sequence[Member]) -> list[Member]:
 def _with_both_paths(found: Sequence[Member]) -> list[Member]:
     """Keep every file in place, and copy those in `src/` to the top level.
 
-    A declared package loses its tests and build scripts, unless its code imports them. Its modules
-    in `src/` also win over others of the same name.
+    If the upload declares itself a package, its tests and build scripts are dropped unless its code
+    imports them. Its modules in `src/` then also win name clashes.
     """
     is_declared = any(
         one.path in _DECLARATIONS and not one.fault and _DECLARATIONS[one.path].search(one.read())
@@ -146,7 +146,7 @@ def _top(file: Member) -> str:
 
 
 def _name(file: Member) -> str:
-    """Return what must be unique: the top-level module of a source, or the path of other files."""
+    """Return the key for name clashes: a Python file's top-level module, or else the path."""
     return _top(file) if file.path.endswith(".py") else file.path
 
 

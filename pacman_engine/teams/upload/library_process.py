@@ -22,9 +22,9 @@ _PACKAGE_ROOT = Path(__file__).parents[3]
 def read_and_try(
     data: bytes, filename: str, *, startup: float | None, elsewhere: Collection[str]
 ) -> tuple[Library, list[str]]:
-    """Return the library and notes for staff. Raises `ArchiveError`.
+    """Read a library and test its imports. Return it with notes for staff, or raise `ArchiveError`.
 
-    If `startup` is None, teams do not play in the sandbox, and nothing is imported.
+    `startup` is the time limit, or None to skip the test because teams do not use the sandbox.
     """
     request = json.dumps([filename, startup, list(elsewhere)]).encode()
     try:

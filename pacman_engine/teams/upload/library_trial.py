@@ -69,7 +69,7 @@ class _Trial:
     _restarts: int = 0
 
     def run(self, waiting: list[str]) -> dict[str, str]:
-        """Return the explanation for each module that fails. A failure ends the interpreter."""
+        """Import the modules and return errors by module. Each failure restarts the sandbox."""
         failures: dict[str, str] = {}
         while waiting and self._restarts < _MAX_RESTARTS:
             at, fault = self._first_fault(waiting)
@@ -125,9 +125,9 @@ def _modules_in(library: Library, folder: str) -> list[str]:
 
 
 def compiles_in_sandbox(source: bytes) -> bool | None:
-    """Ask the sandbox, whose memory is limited and whose Python may be newer than this one.
+    """Return whether `source` compiles in the sandbox, or None if no sandbox is available.
 
-    Return None if there is no sandbox to ask.
+    The sandbox has limited memory, and its Python may be newer than this one.
     """
     from pacman_engine.runtime import ImageError, current_image
 
@@ -139,7 +139,7 @@ def compiles_in_sandbox(source: bytes) -> bool | None:
 
 
 class _Loaded(NamedTuple):
-    """`tolerated` has the missing imports that no code has used."""
+    """The outcome of loading code in the sandbox. `tolerated` has missing but unused imports."""
 
     fault: TeamFault | None = None
     printed: str = ""

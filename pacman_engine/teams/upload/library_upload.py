@@ -178,7 +178,7 @@ def _check_agent_api(found: Sequence[Member]) -> None:
 
 
 def _check_syntax(files: Mapping[str, bytes]) -> list[str]:
-    """Compile every module without running it, and without the tables that the loader splits.
+    """Raise `ArchiveError` if a module does not compile. Very large literals are skipped.
 
     Return a note for each module that is too large, which only matters to teams that import it.
     """
@@ -197,7 +197,7 @@ def _check_syntax(files: Mapping[str, bytes]) -> list[str]:
 
 
 def _syntax_problem(source: bytes) -> str:
-    """Return the text that follows the file's name in the message, or ""."""
+    """Describe a syntax error in words that can follow the file's name, or return "" if none."""
     try:
         with warnings.catch_warnings(action="ignore"):
             compile(source, "library", "exec", dont_inherit=True)

@@ -92,7 +92,6 @@ def too_many(count: int, limits: Limits, hint: str = "") -> ArchiveError:
 
 
 def too_large(total: int, limits: Limits, hint: str = "") -> ArchiveError:
-    """Return the error for an upload whose files exceed the total size limit."""
     return ArchiveError(
         "unpacked",
         f"The files add up to {megabytes(total)}{hint}, and the limit is "

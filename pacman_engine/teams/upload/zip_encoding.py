@@ -50,11 +50,7 @@ def decode_names(infos: Sequence[ZipInfo]) -> list[str]:
 
 
 def _has_codec(page: str) -> bool:
-    """Return True if Python has a codec for the code page.
-
-    Codecs can be missing because this module also runs in browsers, on a WebAssembly build of
-    Python that has only Western codecs.
-    """
+    """Return True if Python has this codec. The browser's build has only Western ones."""
     try:
         codecs.lookup(page)
     except LookupError:

@@ -1,5 +1,5 @@
-"""The premises of the tips. Each is a function that says whether something is true of a `Loss`.
+"""Premises: the conditions under which a tip is shown. Each is a predicate on a `Loss`.
 
-One symptom can have several causes, so a pattern alone does not justify a tip. The modules follow
-the families of patterns: `progress`, `deaths`, `delivery` and `defence`.
+One pattern of bad play can have several causes, so the pattern alone does not justify a tip. There
+is one module per family of patterns: `progress`, `deaths`, `delivery` and `defence`.
 """

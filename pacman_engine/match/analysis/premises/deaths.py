@@ -1,4 +1,4 @@
-"""Premises about how a team's Pacmen were eaten. Each must be true of most of the deaths."""
+"""Conditions for the tips on how a team's Pacmen were eaten. Each must fit most of the deaths."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ _SPARE_TURNS = 4  # in a dead end, beyond those that it takes to walk in and out
 
 
 def _of_most_deaths(premise: Callable[[Loss, Death], bool]) -> Callable[[Loss], bool]:
-    """Apply a premise to the deaths that the finding is about.
+    """Decorate a test of one death, so that it checks whether most of a finding's deaths pass.
 
-    If the finding is about lost food, a death counts once for each piece.
+    If the finding is about lost food, each death is weighted by the food that it lost.
     """
 
     def holds(loss: Loss) -> bool:
@@ -45,7 +45,7 @@ def _dead_end_turns(loss: Loss, death: Death) -> list[int]:
 
 
 def _has_lingered(loss: Loss, death: Death) -> bool:
-    """Count only the turns on which the way home was open, because a trapped agent must wait."""
+    """Return True if the agent wasted turns in the dead end while it could still get home."""
     free = [one for one in _dead_end_turns(loss, death) if loss.can_get_home(one, death.agent)]
     return len(free) > 2 * len({loss.at(one, death.agent).cell for one in free}) + _SPARE_TURNS
 

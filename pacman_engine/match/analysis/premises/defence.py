@@ -1,4 +1,4 @@
-"""Premises about how the opponent's invaders got their food and their capsules."""
+"""Conditions for the tips on defence, which test how invaders got the team's food and capsules."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def _able_ghosts(loss: Loss, frame: int) -> list[int]:
 
 
 def _defenders(loss: Loss, frame: int) -> list[int]:
-    """Return the able ghosts, except those that are still walking back after a death."""
+    """Return the team's ghosts that are neither scared nor still walking back after a death."""
     layout = loss.history.layout
     returning = {
         one.agent
@@ -37,7 +37,7 @@ def _defenders(loss: Loss, frame: int) -> list[int]:
 
 
 def _defended_meals(loss: Loss) -> list[Food]:
-    """Return the meals at which a defender was available, or [] if most meals had none."""
+    """Return the food eaten while the team had a defender, or [] unless that was most of it."""
     meals = _meals(loss)
     defended = [one for one in meals if _defenders(loss, one.move)]
     return defended if 2 * len(defended) > len(meals) else []
@@ -91,16 +91,16 @@ def _left_while_scared(loss: Loss, frame: int) -> bool:
 
 
 def _could_have_defended(loss: Loss) -> bool:
-    """Return False if a scared ghost left to attack, which is right.
+    """Return True if being scared mostly does not explain why both agents were attacking.
 
-    A capsule does not excuse a team that was already away.
+    A scared ghost is right to attack, but that does not excuse an agent that had already left.
     """
     away = [one for one in _meals(loss) if all(loss.at(one.move, a).is_pacman for a in loss.own)]
     return mostly(not _left_while_scared(loss, one.move) for one in away)
 
 
 def _has_a_defender(loss: Loss) -> bool:
-    """Leave out the turns under a capsule, in which even a defender may attack."""
+    """Return True if one agent attacked rarely or never. Turns spent scared do not count."""
     fewer, more = sorted(
         sum(not loss.at(turn, agent).scared for turn in loss.history.attacking_turns(agent))
         for agent in loss.own
@@ -162,7 +162,7 @@ def lost_food_to_unguarded_capsules(loss: Loss) -> bool:
 
 
 def _has_fled(loss: Loss, death: Death) -> bool:
-    """Return True unless the agent had turns while it was scared, and did not use them to flee."""
+    """Return True if a scared ghost tried to flee before it was eaten, or had no chance to."""
     turns = [one for one in loss.history.turns(death.agent) if one < death.move]
     scared = [one for one in turns[-_FLEEING_TURNS:] if loss.at(one, death.agent).scared]
     if loss.history.states[death.move].agent_moved == death.agent:

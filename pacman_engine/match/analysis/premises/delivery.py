@@ -1,4 +1,4 @@
-"""Premises about food that was still carried at the end, and about small loads."""
+"""Conditions for the tips on food that was never brought home, or only in small loads."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def carrier(loss: Loss) -> int:
 
 
 def could_deliver(loss: Loss, agent: int, end: int, load: int) -> bool:
-    """Return True if the raid before frame `end` had a safe way home with half of its `load`."""
+    """Return True if the agent could have got home with half of `load` on its trip before `end`."""
     return any(
         2 * loss.at(turn, agent).carrying >= load and loss.can_get_home(turn, agent)
         for turn in loss.raid(agent, end)

@@ -1,4 +1,4 @@
-"""Premises about an agent that made no progress, and about a team that ate little."""
+"""Conditions for the tips on an agent that made no progress, or a team that ate little."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _LAST_MOVES = 4 * AGENTS  # a stall does not include the last steps out of its l
 
 
 def _of_stall(premise: Callable[[Loss, Stall], bool]) -> Callable[[Loss], bool]:
-    """Apply a premise to the stall that the finding is about. It is false if there is none."""
+    """Decorate a test so that it receives the finding's stall, and is false without one."""
 
     def holds(loss: Loss) -> bool:
         if loss.finding.pattern is Pattern.UNDELIVERED:
@@ -66,10 +66,9 @@ def _is_forward(loss: Loss, frame: int, agent: int) -> bool:
 
 
 def _could_bring_teammate(loss: Loss, agent: int, first: int, last: int) -> bool:
-    """Return True if the teammate stayed away in this period, and could use another entrance.
+    """Return True if the teammate stayed away from the border, and a second entrance exists.
 
-    Agents that take turns at the border have both tried. One ghost can hold a single doorway
-    against both.
+    Only frames `first` to `last` count. With a single entrance, one ghost can block both agents.
     """
     other = teammate(agent)
     turns = [one for one in loss.history.turns(other) if first <= one <= last]
@@ -112,7 +111,7 @@ def was_shut_in(loss: Loss, stall: Stall) -> bool:
 
 @_of_stall
 def kept_a_full_load(loss: Loss, stall: Stall) -> bool:
-    """Return True if only the way home remained, and no ghost kept the agent from taking it."""
+    """Return True if the team carried enough food to win, and no ghost kept the agent from home."""
     agent = stall.agent
     return loss.history.rules.carries_food and mostly(
         loss.at(turn, agent).carrying
@@ -143,7 +142,7 @@ def waited_alone(loss: Loss, stall: Stall) -> bool:
 
 @_of_stall
 def was_blocked(loss: Loss, stall: Stall) -> bool:
-    """Return True if a ghost held up an attacker, other than at the entrances, which have tips."""
+    """Return True if a ghost held up an attacker. Stand-offs at the border have their own tips."""
     is_raid = mostly(loss.at(turn, stall.agent).is_pacman for turn in _turns(stall))
     is_elsewhere = is_raid or loss.finding.pattern is not Pattern.STAND_OFF
     blocked = sum(loss.is_ghost_in_the_way(turn, stall.agent) for turn in _turns(stall))
@@ -174,7 +173,7 @@ def _forward_turns(loss: Loss) -> list[tuple[int, int]]:
 
 
 def _held_off_turns(loss: Loss) -> list[tuple[int, int]]:
-    """Return the forward turns near a ghost, if they are most of some agent's forward turns."""
+    """Return the `_forward_turns` near a ghost, for agents that spent most such turns near one."""
     found = []
     for agent in loss.own:
         forward = [one for one in _forward_turns(loss) if one[1] == agent]
@@ -187,7 +186,7 @@ def _held_off_turns(loss: Loss) -> list[tuple[int, int]]:
 def never_set_out(loss: Loss) -> bool:
     """Return True if no agent crossed the border, and ghosts were not the reason.
 
-    An agent that often faced a ghost counts too, if it also let many free turns pass.
+    Ghosts are no excuse for an agent that also had many turns at the border with no ghost near.
     """
     if not loss.entrances or any(map(loss.history.attacking_turns, loss.own)):
         return False
