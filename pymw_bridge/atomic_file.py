@@ -46,7 +46,7 @@ def open_atomic(path: Path, mode: int = PRIVATE) -> Iterator[IO[bytes]]:
 
 
 def _replace(source: str, target: Path) -> None:
-    """Windows refuses while another process, such as a virus scanner, has either file open."""
+    """Call `os.replace`, with retries on Windows, where a virus scanner may have a file open."""
     for pause in _RETRY_PAUSES if sys.platform == "win32" else ():
         with suppress(PermissionError):
             return os.replace(source, target)

@@ -26,9 +26,7 @@ _PLATFORM = re.compile(r"(?=.{1,80}$)[a-z0-9_]+(-[a-z0-9_]+)*", re.ASCII)
 
 
 class UnusableFolder(Exception):
-    """The build folder or executable cannot be used. The message explains how to fix
-    the problem.
-    """
+    """The build folder or executable cannot be used. The message explains the fix."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,10 +57,7 @@ class WorkerFolder:
 
     @classmethod
     def read(cls, folder: Path) -> WorkerFolder:
-        """Read a build folder.
-
-        Raises UnusableFolder if the manifest is invalid or a file has changed since the build.
-        """
+        """Read a build. Raises UnusableFolder for an invalid manifest or a changed file."""
         try:
             content = json.loads((folder / MANIFEST_NAME).read_text("utf-8"))
             if content["format"] != FORMAT:

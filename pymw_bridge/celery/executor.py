@@ -90,10 +90,7 @@ class Executor:
         self._transport.open()
 
     def leave(self) -> None:
-        """Cancel all running tasks, without waiting.
-
-        Each task's thread then returns the task to its master and exits.
-        """
+        """Cancel all running tasks without waiting. Their threads return them to the masters."""
         self._rpc.leave()
         self._is_leaving.set()
         self._images.leave()

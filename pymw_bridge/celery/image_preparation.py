@@ -34,10 +34,10 @@ def compile_image(sha256: str, path: str) -> None:
 
 
 class ImagePreparation:
-    """Prepares one image at a time, in a process of `pymw`.
+    """Downloads one runtime image at a time, and compiles it as a task of the local master `pymw`.
 
-    If that fails, or the machine code cannot be cached, tasks run without it for a while. They then
-    compile the image themselves, or report the error to their master.
+    If that fails, or the machine code cannot be cached, this step is skipped for a while. Tasks
+    then compile the image themselves, or report the error to their master.
     """
 
     def __init__(self, cache: FileCache, pymw: Master) -> None:

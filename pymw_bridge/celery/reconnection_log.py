@@ -10,7 +10,7 @@ _LOGGERS = ("celery.worker.consumer.consumer", "celery.worker.consumer.connectio
 
 
 class _OneWarning(logging.Filter):
-    """Celery logs every attempt to reconnect as an error, which would be reported as a bug."""
+    """Turns Celery's reconnection errors, which would be reported as bugs, into one warning."""
 
     is_disconnected = False
 

@@ -173,7 +173,7 @@ class TaskServer:
         return pending is not None and not pending.attempt
 
     def has_working_hosts(self) -> bool:
-        """Return True if a task is running on a worker that has no failure to its name."""
+        """Return True if a task is running on a worker that has not failed recently."""
         with self._lock:
             return not all(self._is_failing(one.worker) for one in self._attempts.values())
 
@@ -185,7 +185,7 @@ class TaskServer:
         return self._health is not None and self._health.is_failing(worker)
 
     def give_up_without_progress(self, task: Task, seconds: float) -> str:
-        """Count it against a worker if its task has stood still for `seconds`, and say so."""
+        """Blame the worker if the task made no progress for `seconds`. Return the reason, or ""."""
         with self._lock:
             pending = self._pending.get(task)
             attempt = self._attempts.get(pending.attempt) if pending else None

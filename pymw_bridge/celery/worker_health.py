@@ -1,8 +1,8 @@
-"""A master's record of the workers whose tasks fail, and of how long each of them rests.
+"""A master's record of the workers whose tasks fail, and of how long each must back off ("rest").
 
-One failure does not show whether the worker or the task is at fault. Every failure makes the worker
-rest, because a broken one fails quickly and would otherwise take most tasks. The worker is reported
-only if the error can have no other cause, or once the same task has succeeded elsewhere.
+One failure does not show whether the worker or the task is at fault. The worker always backs off,
+because a broken one fails quickly and would otherwise take most tasks. It is reported only if the
+error can have no other cause, or once the same task has succeeded elsewhere.
 """
 
 from __future__ import annotations
@@ -42,10 +42,10 @@ class _Failures:
 
 
 class WorkerHealth:
-    """Thread-safe, so the masters of one process can share it.
+    """Tracks which workers fail tasks. Thread-safe, so the masters of one process can share it.
 
-    `machine_cause` describes an error that only the machine can have caused, and returns "" for any
-    other. The program must call `accept` or `reject` for each result.
+    `machine_cause(error)` returns a description if only the machine can have caused the error, and
+    otherwise "". The program must call `accept` or `reject` for each result.
     """
 
     def __init__(self, machine_cause: Callable[[TaskError], str] = lambda error: "") -> None:
@@ -62,7 +62,10 @@ class WorkerHealth:
         self._record(task, reason, is_proven=False)
 
     def accept(self, *tasks: _Task) -> None:
-        """Note that some work has succeeded. `tasks` are all attempts at it, on any master."""
+        """Record a success, and blame the workers that failed earlier attempts at the same work.
+
+        `tasks` are all the attempts, on any master, with the successful one last.
+        """
         with self._lock:
             for task in tasks:
                 for worker in task.workers.failed:
@@ -112,7 +115,11 @@ class WorkerHealth:
         found.is_proven = True
 
     def _clear(self, worker: str, host: str) -> None:
-        """Also forget the host's earlier workers, which would have failed again by now."""
+        """Forget the failures of a worker that has succeeded, unless it is still backing off.
+
+        Also forget old failures on its host. Those workers are gone, or they would have failed
+        again.
+        """
         earliest = time.monotonic() - MAX_REST
         for name, found in list(self._failures.items()):
             is_replaced = found.host == host and found.rests_until < earliest

@@ -124,7 +124,7 @@ class _ModuleOverride:
 
 
 def _ignore(ratio: float) -> None:
-    """Discard a progress report. This is the callback while no task is running."""
+    """The progress callback while no task is running."""
 
 
 def _find(module: ModuleType, name: str) -> Any:

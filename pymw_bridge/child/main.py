@@ -97,10 +97,10 @@ def _configure(config: dict[str, Any]) -> None:
 
 
 def lower_session_priority() -> bool:
-    """Give the worker's session the worker's niceness. Return False to be called again later.
+    """Give the worker's session the worker's niceness. Return False if the caller should retry.
 
-    Linux can share the CPU between sessions first ("autogroup"), and each worker has its own. Its
-    niceness alone would then have no effect. Ordinary users may change one session per 0.1 s.
+    With "autogroup", Linux shares the CPU between sessions. Each worker has its own session, so its
+    niceness alone would have no effect. Ordinary users may change one session per 0.1 s.
     """
     try:
         with open("/proc/self/autogroup", "wb", buffering=0) as file:

@@ -133,7 +133,7 @@ class CeleryInterface(RemoteInterface):
     def _check_for_workers(self) -> None:
         """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long.
 
-        Failing workers stay the reason when the queue is empty, which may be due to a fallback.
+        "All workers fail" is raised even with an empty queue, as a fallback may have emptied it.
         """
         if super().trouble == _ALL_FAILING and self._tasks.has_only_failing_workers():
             raise _NoWorkers(_ALL_FAILING)

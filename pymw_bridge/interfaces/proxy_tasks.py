@@ -129,7 +129,7 @@ class ProxyTasks:
 
 
 def _merged(earlier: Workers, present: Workers) -> Workers:
-    """Return `present` itself, because the proxy's interface goes on updating it."""
+    """Add the earlier failures to `present` in place, because its interface still updates it."""
     present.failed[:0] = earlier.failed
     return present
 

@@ -208,4 +208,4 @@ def _summary(values: list[float]) -> dict[str, float]:
 
 
 def _no_op() -> None:
-    """Do nothing. This is the `wake` callback until a master attaches."""
+    """The `wake` callback until a master attaches."""

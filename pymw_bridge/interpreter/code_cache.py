@@ -22,7 +22,10 @@ _PROCESSOR = Path("/proc/cpuinfo")
 
 
 def folder_for(image: Image) -> Path:
-    """Return a folder beside the image, unless Windows would let other users write there."""
+    """Return the cache folder: beside the image, but on Windows always in the user's home.
+
+    Other Windows folders may be writable by other users.
+    """
     if sys.platform == "win32" and not _is_in_home(image.path):
         return Path.home() / "AppData" / "Local" / "pymw" / "compiled"
     return image.path.parent / "compiled"

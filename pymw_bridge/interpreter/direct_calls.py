@@ -60,7 +60,7 @@ class TextFunction:
         self._results = ctypes.cast(ctypes.pointer(self._reply), pointer)
 
     def __call__(self, store: Store, text: str) -> str:
-        """Raises `WasmtimeError` if the guest traps, or the error of a failed conversion."""
+        """Call the guest. Raises `WasmtimeError` if it traps. Conversion errors propagate."""
         ffi, reply = self._ffi, self._reply
         # wasmtime only borrows the request, so it can stay in Python's memory.
         self._data.value = data = text.encode()
@@ -120,7 +120,7 @@ class DirectImports:
         self._add(instance, name, callback)
 
     def _add(self, instance: LinkerInstance, name: str, function: Callable[..., int]) -> None:
-        """`function` gets three pointers, then the address and number of arguments and results."""
+        """Link a callback taking three pointers, then (address, count) of inputs and results."""
         from wasmtime import WasmtimeError, _ffi
 
         self._callbacks.append(_Callback(function))

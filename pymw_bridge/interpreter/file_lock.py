@@ -8,9 +8,9 @@ from typing import IO
 
 
 def try_lock(file: IO[str], *, shared: bool = False) -> bool:
-    """Return False if another process has the lock. Raises `OSError` if locks are not supported.
+    """Lock the file without waiting. Return False if another process has the lock.
 
-    On Windows, a shared lock is exclusive too.
+    Raises `OSError` if locks are not supported. On Windows, a shared lock is exclusive too.
     """
     if sys.platform == "win32":
         import msvcrt

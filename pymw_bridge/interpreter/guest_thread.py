@@ -39,7 +39,11 @@ class _GuestThread:
         self._timed: tuple[list[float], Timer] | None = None
 
     def is_overdue(self) -> bool:
-        """Each call has a new list, and is timed from its first check. Most end before that."""
+        """Return True if the current guest call has used up its CPU time.
+
+        Timing starts at the first check, as most calls end sooner. A new `deadline` list marks a
+        new call.
+        """
         deadline = self.deadline  # Read it once, because the guest thread may clear it.
         if deadline is None:
             return False

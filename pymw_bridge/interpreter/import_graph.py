@@ -24,7 +24,7 @@ def module_file(root: Path, module: str) -> Path | None:
 
 @cache
 def _names_in(root: Path, package: str) -> frozenset[str]:
-    """List each folder once. Most imported names are not modules, and every command tests them."""
+    """List a package's folder. Cached, because every command looks up many names in it."""
     folder = os.path.join(root, *package.split("."))
     return frozenset(os.listdir(folder) if os.path.isdir(folder) else ())
 

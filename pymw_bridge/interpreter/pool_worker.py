@@ -20,7 +20,7 @@ def follow_parent() -> None:
 
 
 def run_worker(pipe: Any) -> None:
-    """Follow the parent, and call the function that it sends through `pipe`, with that pipe.
+    """Call `follow_parent`, then receive a function through `pipe` and call it with that pipe.
 
     Receiving the function imports its modules, which can take seconds, so it comes last.
     """
@@ -29,11 +29,7 @@ def run_worker(pipe: Any) -> None:
 
 
 def _exit_with_parent() -> None:
-    """Wait for the parent process to die, then exit.
-
-    A killed parent cannot stop its pool workers, which would otherwise wait for the next task
-    forever.
-    """
+    """Exit when the parent dies. A killed parent would leave its workers waiting forever."""
     parent = multiprocessing.parent_process()
     if parent is not None:
         parent.join()

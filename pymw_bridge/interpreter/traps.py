@@ -60,8 +60,8 @@ def _is_out_of_memory(trap: TrapInfo) -> bool:
     """Return True if the trap's message and backtrace show that a memory allocation failed.
 
     The componentize-py runtime crashes if it cannot allocate a request or a reply. A crash in
-    `_Py_Dealloc` can follow from any corruption. It counts only in an image without the append fix,
-    whose own referee on volunteers' computers counts it too.
+    `_Py_Dealloc` can have other causes, so it counts only with `lacks_append_fix`. The referee
+    inside those old images counts it too, and the server must agree with volunteers' computers.
     """
     functions = [line for line in trap.error.splitlines() if "!" in line]
     if trap.error.rstrip().endswith("uninitialized element"):

@@ -410,4 +410,4 @@ class Pool:
 
 
 def _no_op() -> None:
-    """Do nothing. This is the `wake` callback until a master attaches."""
+    """The `wake` callback until a master attaches."""

@@ -132,10 +132,7 @@ class Completion:
         self._resolve(task, value=value)
 
     def _resolve(self, task: Task, error: BaseException | None = None, value: Any = None) -> None:
-        """Set the future's result or exception.
-
-        The task is already in a final state, so no other thread can resolve it too.
-        """
+        """Resolve the future. The task's state is already final, so no other thread can."""
         task.completion_order = next(self._numbers)
         if task.times.finished is None:
             task.times.finished = time.time()

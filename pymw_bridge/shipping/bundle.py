@@ -271,10 +271,7 @@ class Bundle:
 
 
 class _NameClash(BadExecutable):
-    """Raised when one name would refer to two different objects in the code sent to a worker.
-
-    Omitting a value cannot fix this conflict.
-    """
+    """One name would refer to two objects on the worker. Omitting a value cannot fix this."""
 
 
 def _candidate_modules(value: Any, names: Collection[str]) -> list[str]:

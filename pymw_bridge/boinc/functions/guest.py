@@ -44,10 +44,9 @@ _file_contents: dict[str, bytearray] = {}
 
 
 def prepare(machine: _Machine) -> None:
-    """Keep a reference to the sandbox's virtual file system, `machine.files`.
+    """Keep `machine.files`, the virtual file system. Called once during the image's build.
 
-    Called once while the runtime image is built, before `machine.install()` patches the standard
-    library for the sandbox.
+    The standard library is not yet patched for the sandbox at that point.
     """
     _files.append(machine.files)
 

@@ -35,11 +35,7 @@ def parse_job(name: str) -> tuple[str, int] | None:
 
 
 def batch_name() -> str:
-    """Return a new random batch name.
-
-    Names must be unique, because the server accepts a duplicate name but then confuses the two
-    batches.
-    """
+    """Return a new random name. The server accepts duplicates, but then confuses the batches."""
     return f"pymw_{secrets.token_hex(16)}"
 
 

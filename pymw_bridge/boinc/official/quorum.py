@@ -78,10 +78,7 @@ class Quorum:
         self._examine = examine
 
     def result(self, task: Task, job: str) -> ResultDocument:
-        """Return the agreed result of a finished job.
-
-        Raises UnusableOutput, InvalidOutput or ServerAway.
-        """
+        """Return a job's agreed result, or raise UnusableOutput, InvalidOutput or ServerAway."""
         votes: dict[str, int] = {}
         problem = ""
         for output in self._outputs(job):

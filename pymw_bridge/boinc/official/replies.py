@@ -65,10 +65,7 @@ class RequestRejected(Exception):
 
 
 class AccessDenied(RequestRejected):
-    """The account lacks a permission or the project lacks the app.
-
-    Only the project's operator can fix this.
-    """
+    """A permission or the app is missing. Only the project's operator can fix this."""
 
 
 class BatchState(IntEnum):

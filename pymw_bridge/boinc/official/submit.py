@@ -1,7 +1,4 @@
-"""Submission of tasks to an official BOINC server in batches.
-
-Lost requests or replies never duplicate a job.
-"""
+"""Batch submission of tasks to an official BOINC server. Lost messages never duplicate a job."""
 
 from __future__ import annotations
 

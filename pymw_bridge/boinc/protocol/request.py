@@ -85,10 +85,7 @@ class HostInfo:
 
 @dataclass(frozen=True, slots=True)
 class GpuRequest:
-    """The seconds of work that a client requests for one type of GPU.
-
-    `kind` is the type name used in replies.
-    """
+    """The seconds of work requested for one GPU type. `kind` is the type's name in replies."""
 
     kind: str
     req_secs: float = 0.0
@@ -251,10 +248,7 @@ def _platforms(root: Element) -> tuple[str, ...]:
 
 
 def _gpus(root: Element) -> Iterator[GpuRequest]:
-    """Return one work request per GPU type.
-
-    A client may list a GPU type twice, the second time without requesting work.
-    """
+    """Return one work request per GPU type. Clients may list a type again without a request."""
     found: dict[str, float] = {}
     for gpu in (gpu for container in root.all("coprocs") for gpu in container.children):
         kind = _GPUS.get(gpu.name, "") or gpu.text_of("type")

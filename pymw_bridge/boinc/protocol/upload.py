@@ -68,10 +68,7 @@ class Upload:
 
 @dataclass(frozen=True, slots=True)
 class UploadReply:
-    """The upload handler's reply.
-
-    `file_size` answers a `SizeQuery`, and `message` explains a rejection.
-    """
+    """`file_size` answers a `SizeQuery`, and `message` explains a rejected upload."""
 
     status: UploadStatus
     file_size: int | None = None

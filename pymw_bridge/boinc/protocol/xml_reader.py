@@ -53,7 +53,7 @@ class Element:
         return next(self.all(name), None)
 
     def text_of(self, name: str, default: str = "", *, max_bytes: int = 255) -> str:
-        """Return the first such child's text, truncated to `max_bytes` bytes of UTF-8."""
+        """Return the text of the first child called `name`, cut to `max_bytes` bytes of UTF-8."""
         child = self.child(name)
         return default if child is None else _truncate(child.text, max_bytes)
 
@@ -82,10 +82,7 @@ class Element:
     def integer_of(
         self, name: str, default: int = 0, *, minimum: int = 0, maximum: int = 2**31 - 1
     ) -> int:
-        """Return a child's value as an integer, or `default`.
-
-        Clients may write integers as `12.000000`.
-        """
+        """Return a child's integer value, or `default`. Clients may write it as `12.000000`."""
         return int(self.number_of(name, default, minimum=minimum, maximum=maximum))
 
     def flag_of(self, name: str) -> bool:

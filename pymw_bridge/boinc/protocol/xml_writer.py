@@ -84,10 +84,7 @@ class XmlWriter:
         self._lines += [f"<{tag}>", *([text] if text else []), f"</{tag}>"]
 
     def cdata(self, text: str) -> None:
-        """Write a CDATA section.
-
-        Bytes above 127 are written as `&#NNN;`, as BOINC clients do even in CDATA.
-        """
+        """Write a CDATA section. Bytes above 127 become `&#NNN;`, as in BOINC clients' CDATA."""
         raw = "".join(f"&#{byte};" if byte > 127 else chr(byte) for byte in text.encode())
         self._lines.append("<![CDATA[\n" + raw.replace("]]>", "]]&gt;") + "\n]]>")
 

@@ -148,7 +148,6 @@ def _gather(
     now: float,
     batches: Collection[str] | None,
 ) -> Selection:
-    """Page through the queue and choose results for the host."""
     host = allowance.host
     chosen = Selection()
     after: tuple[int, float, int] | None = None

@@ -71,9 +71,7 @@ class Outputs(Protocol):
     """The operations that the scheduler needs from the storage of uploaded outputs."""
 
     def has_output(self, result_name: str, nbytes: int, md5: str) -> bool:
-        """Return True if the result's output has been uploaded completely, with this size and MD5
-        digest.
-        """
+        """Return True if the output was uploaded completely, with this size and MD5 digest."""
 
     def delete_output(self, result_name: str) -> None:
         """Delete any complete or partial upload for the result."""

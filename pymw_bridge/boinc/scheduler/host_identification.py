@@ -106,10 +106,7 @@ def check_claim(
 
 
 def _check_number_of_hosts(store: Store, device: Device, now: float) -> None:
-    """Raise TooManyHosts if the device's owner has reached the daily limit of new hosts.
-
-    The limit keeps a client that attaches repeatedly from filling the database.
-    """
+    """Raise TooManyHosts at the owner's daily limit, which stops clients filling the database."""
     limit = _MAX_NEW_HOSTS if device.admitted else _MAX_NEW_HOSTS_UNADMITTED
     if store.new_hosts(owner=device.owner, since=now - _DAY) >= limit:
         raise TooManyHosts
@@ -125,7 +122,7 @@ def cpid_of(host_cpid: str, email: str) -> str:
 
 
 def _lock_by_id(store: Store, host_id: int) -> tuple[Host | None, bool]:
-    """Lock the host or the one it was merged into. Return it (or None), and True for a merge."""
+    """Lock a host, following merges. Return `(host or None, whether a merge was followed)`."""
     host = store.host(host_id, lock=True) if host_id > 0 else None
     for links in range(_MAX_MERGE_DEPTH):
         if host is None or not host.merged_into:

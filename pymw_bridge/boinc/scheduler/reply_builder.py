@@ -118,7 +118,6 @@ class _FileDescriber:
             )
 
     def output(self, each: Assignment) -> ExpectedFile:
-        """Return the description of a result's output file, with its upload URL."""
         name = each.result.name
         token = upload_token(self.settings.secret, name)
         url = f"{self.settings.urls[1]}{name}/{token}"

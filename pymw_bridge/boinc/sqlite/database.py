@@ -24,9 +24,7 @@ _PRIMARY_CODE = 0xFF  # the lowest byte of an extended error code is the primary
 
 
 class _LockConflict(StoreUnavailable):
-    """SQLite aborted a transaction, or could not start it, because another connection
-    held a lock.
-    """
+    """A transaction was aborted or could not start, because another connection held a lock."""
 
 
 _APP_FILES = ", ".join(

@@ -37,7 +37,6 @@ class SqliteStore(Store):
         self._file.close()
 
     def device(self, key: str) -> Device | None:
-        """Return the device with this account key, or None if the key is unknown or revoked."""
         return next(iter(self._devices("AND d.key_sha256 = ?", _digest(key))), None)
 
     def add_device(

@@ -135,7 +135,7 @@ class _Stream(io.RawIOBase):
         return True
 
     def readinto(self, buffer: Any) -> int:
-        """Read from the socket into `buffer`. Raises TimeoutError if the deadline passes."""
+        """Raises TimeoutError if the deadline passes."""
         left = self._deadline - time.monotonic()
         if left <= 0:
             raise TimeoutError("the client was too slow")
@@ -146,8 +146,6 @@ class _Stream(io.RawIOBase):
 
 
 class _Connection(BaseHTTPRequestHandler):
-    """Handles all HTTP requests on one connection."""
-
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True  # headers and body are written separately
     server: ProjectServer
@@ -233,9 +231,7 @@ class _Connection(BaseHTTPRequestHandler):
         _log.info("%s %s %s %s", self.client_address[0], method, route, int(code))
 
     def log_message(self, format: str, *args: Any) -> None:
-        """Suppress the base class's log messages, which quote request URLs that may contain
-        secrets.
-        """
+        """Suppress the default log messages, whose URLs may contain secrets."""
 
     def version_string(self) -> str:
         return "PyMW"

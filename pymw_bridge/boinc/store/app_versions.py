@@ -25,10 +25,7 @@ class AppVersions(StoreMixin, ABC):
         return [replace(version, files=tuple(files.get(version.id, ()))) for version in usable]
 
     def add_app_version(self, version: AppVersion) -> AppVersion:
-        """Publish an app version.
-
-        Raises ValueError if a version with the same app, number and platform exists.
-        """
+        """Publish a version. Raises ValueError if its app, number and platform already exist."""
         try:
             return replace(version, id=self._db.atomically(lambda: self._publish(version)))
         except self._db.integrity_error as error:

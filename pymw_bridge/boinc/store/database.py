@@ -20,10 +20,7 @@ _MAX_IN_VALUES = 1000
 
 
 class StoreUnavailable(Exception):
-    """The database is unreachable or stayed busy for too long.
-
-    Nothing was changed, so the call can be retried.
-    """
+    """The database is unreachable or stayed busy. Nothing was changed, so a retry is safe."""
 
 
 class Database(ABC):
@@ -62,10 +59,7 @@ class Database(ABC):
 
     @abstractmethod
     def cursor(self) -> AbstractContextManager[Any]:
-        """Return a context manager with a cursor for one statement.
-
-        Database failures raise StoreUnavailable.
-        """
+        """Provide a cursor for one statement. Database failures raise StoreUnavailable."""
 
     def converter_for(self, kind: type, name: str) -> Convert | None:
         """Return the function that converts a field's values for storage, if one is needed."""
@@ -148,7 +142,6 @@ class Database(ABC):
             yield statement.replace("IN ()", f"IN ({placeholders})"), [*parameters, *chunk]
 
     def _translate(self, sql: str) -> str:
-        """Translate a statement into this database's dialect. The translation is cached."""
         if sql not in self._translated:
             self._translated[sql] = self._pattern.sub(lambda found: self.dialect[found[0]], sql)
         return self._translated[sql]

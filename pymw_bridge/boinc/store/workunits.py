@@ -36,10 +36,7 @@ class Workunits(Results):
     )
 
     def add_workunits(self, workunits: Sequence[Workunit]) -> list[Workunit]:
-        """Insert new workunits and their input files in bulk.
-
-        Raises ValueError if a name or key is already in use.
-        """
+        """Insert workunits with their input files. Raises ValueError for a name or key in use."""
         table, files = self._tables.workunits, self._tables.input_files
 
         def add() -> list[Workunit]:

@@ -96,7 +96,7 @@ class Monitor:
             self._woken &= open_ids
 
     def _wake(self, workunits: Sequence[int], now: float) -> None:
-        """Make workunits due, whose next transition may be from before the clock went back."""
+        """Make workunits due now, once each, because the clock has been set back."""
         if new := [number for number in workunits if number not in self._woken]:
             self._store.atomically(lambda: self._store.wake(new, now=now))
             self._woken.update(new)

@@ -97,10 +97,7 @@ def when_final(task: Task, callback: Callable[[], None]) -> None:
 def outcome_of_workunit(
     workunit: Workunit, results: Sequence[Result], output: Callable[[str], Path]
 ) -> TaskOutcome:
-    """Return the outcome of a finished workunit.
-
-    `output` maps a result name to the path of its output file.
-    """
+    """Return a finished workunit's outcome. `output` maps a result name to its output's path."""
     if workunit.error_mask:
         return _failed(workunit, results)
     canonical = next((result for result in results if result.id == workunit.canonical), None)

@@ -169,11 +169,7 @@ class Packer:
         return self._hashes[cache_key]
 
     def _function_and_source(self, call: Call) -> tuple[str, str]:
-        """Return the (function name, source code) pair for a call, from a cache if possible.
-
-        The pair is cached because collecting a function's source code can take over a thousand
-        times as long as calling the function.
-        """
+        """Return (function name, source). Cached, as this can take 1000 times the call itself."""
         if call.shipment is not None or not isinstance(call.executable, FunctionType):
             return function_and_source(call, self._entries)
         key = (call.executable, call.modules, call.dep_funcs)

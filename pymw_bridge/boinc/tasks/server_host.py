@@ -97,10 +97,7 @@ class ServerHost:
         return reported or started > 0
 
     def run(self, task: Task) -> None:
-        """Run a task on the server because no host may compute it.
-
-        Call this from the thread that calls `step`.
-        """
+        """Run a task that no host may compute. Call this from the thread that calls `step`."""
         task.set_progress(0.0)
         self._tasks.begin(task, self._open_master())
 
@@ -170,7 +167,7 @@ class ServerHost:
     def _start(self, assignment: Assignment) -> None:
         """Start computing a result, or record a failure if it cannot be started.
 
-        An error of the machine would hit every result, so it is raised, and a later step retries.
+        An OSError other than a missing file would hit every result, so it is raised for a retry.
         """
         result = assignment.result
         try:

@@ -33,10 +33,7 @@ class Download:
 
 
 class Downloads:
-    """Finds a project's downloadable files.
-
-    `locate` returns a file's path or raises FileNotFoundError.
-    """
+    """Finds downloadable files. `locate` returns a file's path or raises FileNotFoundError."""
 
     def __init__(
         self, store: Store, settings: ProjectSettings, locate: Callable[[InputFile | AppFile], Path]

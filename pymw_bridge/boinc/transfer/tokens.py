@@ -36,7 +36,6 @@ def private_name(secret: bytes, content: str) -> str:
 
 
 def upload_token(secret: bytes, result_name: str) -> str:
-    """Return the token that authorises uploading a result's output."""
     return _mac(secret, f"upload|{result_name}")[:_DIGITS]
 
 
@@ -46,7 +45,6 @@ def download_token(secret: bytes, result_name: str) -> str:
 
 
 def constant_time_equal(given: str, expected: str) -> bool:
-    """Compare two strings in constant time, to prevent timing attacks on tokens."""
     return hmac.compare_digest(given.encode("utf-8", "replace"), expected.encode())
 
 

@@ -49,10 +49,7 @@ class Workload:
 
 @dataclass(frozen=True, slots=True)
 class Progress:
-    """The number of workunits that each phase of a step processed.
-
-    `more` is True if further work is ready.
-    """
+    """The number of workunits that each phase processed. `more` is True if more work is ready."""
 
     expired: int = 0
     transitioned: int = 0

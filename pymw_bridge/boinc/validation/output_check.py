@@ -51,10 +51,7 @@ class Finding:
 
 
 class Judge(Protocol):
-    """Interface for checking output files.
-
-    An implementation may use subprocesses but must not use the store.
-    """
+    """Interface for checking output files. It may use subprocesses but must not use the store."""
 
     def examine(self, jobs: Sequence[tuple[Workunit, Result, Path]]) -> list[Finding]:
         """Return one `Finding` for each (workunit, result, output path), in the same order.

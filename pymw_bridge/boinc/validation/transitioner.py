@@ -154,10 +154,7 @@ def build_transition(
 
 
 def _expire(workunit: Workunit, results: list[Result], now: float) -> tuple[HostUpdate, ...]:
-    """End the results that missed their deadline.
-
-    Their hosts are penalised only if the workunit is still unfinished.
-    """
+    """End overdue results. Their hosts are penalised only if the workunit is unfinished."""
     missed = [r for r in results if _is_in_progress(r) and r.deadline <= now]
     for result in missed:
         result.server_state, result.outcome = ServerState.OVER, Outcome.NO_REPLY

@@ -32,10 +32,7 @@ _CREDIT_PER_DAY = 200  # for a 1 GFLOPS machine, which is the speed that estimat
 
 @dataclass(frozen=True, slots=True)
 class HostUpdate:
-    """The change to a host's record after one result.
-
-    The fields are the arguments of `Store.record_outcomes`.
-    """
+    """The change to a host's record after one result, as `Store.record_outcomes` arguments."""
 
     host: int
     valid: int = 0

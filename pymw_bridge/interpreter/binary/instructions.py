@@ -49,7 +49,7 @@ class Body:
 
     @classmethod
     def decode(cls, body: bytes) -> Body:
-        """Raises `ValueError` for an instruction that clang does not generate by default."""
+        """Parse a body. Raises `ValueError` for instructions outside clang's default set."""
         reader, decoded = Reader(body), cls(bytearray(), [])
         for _ in range(reader.read_uint()):
             count = reader.read_uint()

@@ -74,7 +74,10 @@ def add_fast_paths(image: LinkedImage) -> None:
 
 
 def _apply_append_fix(bodies: Mapping[int, Body], indices: Mapping[str, int]) -> None:
-    """Redirect only the bytecode loop's call, because other callers expect the null pointer."""
+    """Make the bytecode loop call `append_fix.wat` instead of `PyUnicode_Append`.
+
+    Other callers keep the original, because they expect a null pointer after a failure.
+    """
     names = ("_PyEval_EvalFrameDefault", "PyUnicode_Append", "append_to_local")
     loop, plain, fixed = _find(names, indices)
     code = bodies[loop].instructions

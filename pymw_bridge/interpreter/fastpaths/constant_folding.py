@@ -17,7 +17,7 @@ _ONLY_VARIABLE = "__stack_pointer"
 
 
 def fold_addresses(image: LinkedImage, library: str, bodies: Sequence[Body]) -> None:
-    """Edit `bodies`, which are functions of this library, in place."""
+    """Replace reads of known addresses with constants in `bodies`, the library's functions."""
     module = image.module_named(library)
     imported = [
         None

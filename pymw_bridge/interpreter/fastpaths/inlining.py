@@ -51,7 +51,7 @@ def inline_calls(caller: Body, signature: bytes, callees: Mapping[int, tuple[byt
 
 
 def _copy(callee: Body, signature: bytes, first_local: int) -> Iterator[bytes]:
-    """Yield a block that takes the arguments from the stack, and that the callee's `end` closes."""
+    """Yield the callee as an inline block, which takes its arguments from the stack."""
     parameters, results = parameters_and_results(signature)
     for index in reversed(range(len(parameters))):
         yield instruction(Op.LOCAL_SET, first_local + index)

@@ -22,7 +22,6 @@ class Clocks:
         self._sleep = sleep
 
     def functions(self) -> dict[str, Callable[..., Any]]:
-        """Return the replacement functions, keyed by their names in the `time` module."""
         now = self._now
 
         def since_start() -> float:

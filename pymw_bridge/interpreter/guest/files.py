@@ -154,7 +154,6 @@ class MemoryFiles:
         self._put(path, File(data, self._number()))
 
     def mount_sink(self, path: str) -> None:
-        """Add a device like `/dev/null` at `path`, which discards all writes."""
         self._put(path, Sink(b"", self._number()))
 
     def link(self, target: str, path: str) -> None:

@@ -64,7 +64,6 @@ class OpenFile(io.RawIOBase):
             raise ValueError("I/O operation on closed file")
 
     def readinto(self, buffer: Any, /) -> int:
-        """Read from the current position into `buffer` and return the number of bytes read."""
         self._check_open()
         if not self._may_read:
             raise io.UnsupportedOperation("not readable")
@@ -109,7 +108,6 @@ class OpenFile(io.RawIOBase):
         return self._position
 
     def truncate(self, size: int | None = None, /) -> int:
-        """Shrink or extend the file to `size` bytes, by default to the current position."""
         self._check_open()
         if not self._may_write:
             raise io.UnsupportedOperation("not writable")

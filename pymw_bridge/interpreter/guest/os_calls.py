@@ -99,7 +99,6 @@ class System:
         self.opened = OpenFiles(files)
 
     def functions(self) -> dict[str, Callable[..., Any]]:
-        """Return the replacement functions, keyed by their names in the `os` module."""
         own = {
             name: getattr(self, name)
             for name in dir(type(self))
@@ -108,7 +107,6 @@ class System:
         return {**dict.fromkeys(UNSUPPORTED, _unsupported), **own}
 
     def stat(self, path: Any, *, dir_fd: None = None, follow_symlinks: bool = True) -> Any:
-        """Emulate `os.stat` for a path or a file descriptor."""
         if isinstance(path, int):
             return self.fstat(path)
         return self._files.status(path) if follow_symlinks else self._files.status_of_entry(path)
@@ -211,7 +209,6 @@ class System:
             file.truncate(length)
 
     def isatty(self, fd: int) -> bool:
-        """Return False, because a guest has no terminal."""
         return False
 
     def getpid(self) -> int:

@@ -57,9 +57,7 @@ MAX_SKIPPED_EVENTS = 200
 
 
 class Unwind(BaseException):
-    """Base class of the exceptions that unwind emulated threads. Only the scheduler
-    handles them.
-    """
+    """Base of the exceptions that unwind emulated threads. Only the scheduler handles them."""
 
 
 class Deferred(Unwind):
@@ -110,10 +108,10 @@ class Job:
         raise NotImplementedError
 
     def on_time_limit(self) -> None:
-        """Handle the expiry of the job's time limit. Subclasses may override this hook."""
+        """A hook for subclasses."""
 
     def on_finished(self) -> None:
-        """Clean up after the job has ended. Subclasses may override this hook."""
+        """A clean-up hook for subclasses."""
 
 
 class Scheduler:

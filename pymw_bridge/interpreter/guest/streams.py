@@ -29,11 +29,7 @@ class HostStream(io.RawIOBase):
         return self._number
 
     def write(self, data: Any, /) -> int:
-        """Send up to `_CHUNK_SIZE` bytes of `data`, and return the number of bytes sent.
-
-        The `io.BufferedWriter` that wraps this stream calls the method again with any remaining
-        bytes.
-        """
+        """Send up to `_CHUNK_SIZE` bytes. The `BufferedWriter` calls again with the rest."""
         piece = str(data[:_CHUNK_SIZE], "latin-1")
         self._write(self._number, piece)
         return len(piece)

@@ -72,7 +72,7 @@ def command(mounts: Mounts, info: int) -> list[str]:
 
 
 def open_cpu_info() -> int:
-    """Return a descriptor of a fixed description of one processor.
+    """Return a file descriptor for the jail's `/proc/cpuinfo`, a fixed copy with one processor.
 
     The real file would show how busy the machine's other processors are.
     """

@@ -35,10 +35,7 @@ class FrameBuffer:
         return len(self._bytes)
 
     def feed(self, piece: bytes) -> None:
-        """Append received bytes to the buffer.
-
-        Call `pop` after each `feed`, so that the buffer never holds much more than one frame.
-        """
+        """Append bytes. Call `pop` after each `feed`, to keep the buffer to about one frame."""
         self._bytes += piece
 
     def pop(self) -> Any:

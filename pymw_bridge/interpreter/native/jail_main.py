@@ -60,9 +60,9 @@ def _reset_environment(packages: str | None) -> None:
 
 
 def _import(module: str) -> bool:
-    """Return False if the import failed, because the package may then be half initialised.
+    """Import a module. Return False on failure, which may leave its package half initialised.
 
-    A name that is not a module is no failure, since `from a import b` can also mean a function.
+    A missing module is not a failure, because the `b` in `from a import b` may be a function.
     """
     try:
         import_module(module)

@@ -73,7 +73,7 @@ class MemoryWatch:
 
     @property
     def was_nearly_full(self) -> bool:
-        """Whether the last `check` was close to a limit. C code often crashes there silently."""
+        """True if the last `check` was near a limit, where C code often crashes silently."""
         sizes = {"RLIMIT_AS": self._last.mapped, "RLIMIT_DATA": self._last.writable}
         return any(sizes[name] > limit - _MARGIN for name, limit in self.rlimits().items())
 

@@ -195,7 +195,7 @@ class JailedProcess:
         return self.number
 
     def _read_child_pid(self) -> int:
-        """Wait for bubblewrap to report the PID of the jailed process, and return that PID."""
+        """Wait for bubblewrap to report the jailed process's PID."""
         text, end = b"", monotonic() + BOOT_SECONDS
         poller = select.poll()
         poller.register(self._info, select.POLLIN)
@@ -254,7 +254,7 @@ class JailedProcess:
             )
 
     def is_folder_full(self) -> bool:
-        """A single file reaches its own limit a few pages before the tmpfs is full."""
+        """Return True if the tmpfs has under 1 MB free. One large file never fills it entirely."""
         return self._mounted >= 0 and os.fstatvfs(self._mounted).f_bavail * _PAGE < MEGABYTE
 
     def signal(self, number: signal.Signals) -> None:

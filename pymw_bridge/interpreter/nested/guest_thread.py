@@ -9,10 +9,8 @@ T = TypeVar("T")
 
 
 def in_guest_thread(function: Callable[[], T]) -> T:
-    """Call `function` directly, because no separate thread is needed inside a guest."""
     return function()
 
 
 def in_calling_thread(function: Callable[[], T]) -> T:
-    """Call `function` directly, because there is no other thread inside a guest."""
     return function()

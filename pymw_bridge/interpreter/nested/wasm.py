@@ -41,10 +41,7 @@ _CHUNK_SIZE = 1 << 20
 
 
 def unavailable_reason() -> None:
-    """Return None, which means that the sandbox is available.
-
-    This code already runs inside a sandbox, so the host is able to start further ones.
-    """
+    """Return None: code that already runs in a sandbox can always start further ones."""
 
 
 class Guest:

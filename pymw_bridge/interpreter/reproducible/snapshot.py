@@ -20,7 +20,7 @@ _MAX_HEAP_SIZE = 2048
 
 
 def erase_build_traces(image: LinkedImage) -> None:
-    """Raises `ImageError` if the libraries are not the ones that this module was written for."""
+    """Zero the build's clock and random values. Raises `ImageError` for unknown libraries."""
     memory = image.main.memory()
     for start, size in [*_variables(image, memory)]:
         memory[start : start + size] = bytes(size)

@@ -25,7 +25,7 @@ _SKIPPABLE_MAGIC = 0x184D2A50
 
 
 def copy_builder(folder: Path) -> bool:
-    """Write the corrected module into `folder`. Return False unless the installed one needs it."""
+    """Write a patched copy of the Windows builder into `folder`. Return False for any other."""
     path = Path(str(importlib.metadata.distribution(BUILDER).locate_file("componentize_py")))
     if not (path / _MODULE).is_file():
         return False
@@ -40,6 +40,6 @@ def copy_builder(folder: Path) -> bool:
 
 
 def padded(compressed: bytes, size: int) -> bytes:
-    """Return `size` bytes that decompress like `compressed`. Raises `ValueError` if too few."""
+    """Pad zstd data to `size` bytes with a skippable frame. Raises `ValueError` if too long."""
     padding = bytes(size - len(compressed) - _SKIPPABLE_FRAME.size)
     return compressed + _SKIPPABLE_FRAME.pack(_SKIPPABLE_MAGIC, len(padding)) + padding
