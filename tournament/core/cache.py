@@ -121,9 +121,9 @@ class TimedCache(Generic[K, T]):
 
 @contextmanager
 def bypassed() -> Iterator[None]:
-    """Make this thread compute every value and store none, for changes that will be rolled back.
+    """Bypass the caches in this thread, while it makes changes that will be rolled back.
 
-    A version that counts rows would otherwise match again after the next, different change.
+    Otherwise a version based on a row count could match again after a different change.
     """
     token = _is_bypassed.set(True)
     try:

@@ -23,7 +23,7 @@ def core_count() -> int:
 
 
 def least_used_core(used: Sequence[int]) -> int:
-    """Return a core that is least often in `used`. Two sites on a server tend to choose apart."""
+    """Return the core that is least often in `used`. The PID breaks ties, to spread sites out."""
     cores = sorted(os.sched_getaffinity(0))
     first = os.getpid() % len(cores)
     return min(cores[first:] + cores[:first], key=used.count)

@@ -31,10 +31,9 @@ def use_only(variables: Mapping[str, str]) -> None:
 
 
 def text(name: str, default: str = "") -> str:
-    """Return the value of the environment variable `name`, or `default` if it is not set.
+    """Return the environment variable `name`, or `default` if it is not set.
 
-    The variable `name` + "_FILE" may instead give the path of a file that contains the value. The
-    file's content is stripped of surrounding whitespace.
+    `name` + "_FILE" may instead name a file with the value, which is stripped of whitespace.
     """
     path = _variables.get(f"{name}_FILE")
     if path is None:

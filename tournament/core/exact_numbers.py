@@ -12,7 +12,7 @@ Exact = int | Fraction
 
 
 def exact(number: float | Decimal) -> Exact:
-    """Return the number as it is written, so 0.1 is a tenth. Whole numbers stay fast integers."""
+    """Convert a number to a fraction, so that 0.1 is exactly 1/10. Whole numbers become `int`."""
     return int(number) if number == int(number) else Fraction(str(number))
 
 

@@ -94,7 +94,7 @@ def run_in_lab(
 
 
 def is_waiting(task: Task) -> bool:
-    """Return True until a machine takes the task, and again if it returns the task or is lost."""
+    """Return True if the task is unfinished and no lab machine is running it at the moment."""
     return not task.done() and task.workers.current is None
 
 
@@ -126,10 +126,9 @@ def _master(pid: int) -> Master:
 
 
 def _image_of(task: Task) -> Image | None:
-    """Return the runtime image (a WebAssembly build of Python) that a lab machine needs for `task`.
+    """Return the runtime image that a lab machine needs for `task`, or None if it runs no agents.
 
-    Returns None if the task runs no agents. Raises WorkunitFailed if the task plays matches outside
-    the WebAssembly sandbox, because those can only run on the server.
+    Raises WorkunitFailed for matches outside the WebAssembly sandbox, which only the server runs.
     """
     if task.executable == PLAY:
         spec = task.input_data[0]

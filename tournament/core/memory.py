@@ -27,11 +27,11 @@ def live_matches() -> int:
 
 
 def match_workers() -> int:
-    """Return `MATCH_WORKERS`, or else one per core, as far as they fit beside the checks."""
+    """Return `MATCH_WORKERS`, or else one per core, limited to the memory that checks leave."""
     fitting = max(1, live_matches() - settings.WORKER_PROCESSES)
     return int(settings.MATCH_WORKERS or min(core_count(), fitting))
 
 
 def lab_processes() -> int:
-    """A lab machine has no site, but its users need at least as much memory."""
+    """Return how many matches a lab machine may run. Its users get the site's share of memory."""
     return max(1, min(core_count(), live_matches()))

@@ -14,7 +14,7 @@ _ROOT = "tournament."
 
 
 def _package_of(alias: str) -> str:
-    """Return the package of the installed app that `tournament.LABEL` stands for, or "".
+    """Return the package of the installed app that the alias `tournament.LABEL` names, or "".
 
     Models cannot be imported before Django is set up, so this function need not import Django.
     """

@@ -1,7 +1,7 @@
-"""Whether agents can import the packages in `NATIVE_PACKAGES` on this server.
+"""Tests of whether agents can import the packages in `NATIVE_PACKAGES` on this server.
 
-A package is imported by a team in the jail. That finds what an import outside would miss, such as
-files that the jail's user cannot read.
+A test team imports the package in the jail. That finds problems that an import outside would miss,
+such as files that the jail's user cannot read.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _tried: dict[tuple[str, str], tuple[str, float]] = {}
 
 
 def folder_digest() -> str:
-    """Return a value that changes when the folder is another, or gains or loses a package."""
+    """Return a digest that changes with the package folder's path or list of packages."""
     folder = os.environ.get(PACKAGES, "")
     changed = Path(folder).stat().st_mtime_ns if os.path.isdir(folder) else 0
     return hashlib.sha256(repr((folder, changed)).encode()).hexdigest()[:16]
@@ -42,7 +42,7 @@ def packages_of(archive: TeamArchive, library: Library | None) -> list[str]:
 
 
 def known_import_error(package: str) -> str:
-    """Like `import_error`, which takes seconds. A success counts until the folder changes."""
+    """Return `import_error`, cached. A success is valid until the package folder changes."""
     key = folder_digest(), package
     reason, valid_until = _tried.get(key, ("", -inf))
     if time.monotonic() >= valid_until:

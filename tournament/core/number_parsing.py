@@ -58,10 +58,9 @@ def parse_score(text: str) -> Score | None:
 
 
 def as_thousands(text: str) -> Decimal | None:
-    """Parse a number whose point or comma could be either a decimal sign or a thousands separator.
+    """Parse an ambiguous number such as `1,200` or `1.200` as 1200.
 
-    The sign is read as a thousands separator, so `1,200` and `1.200` both give 1200. Returns None
-    for text of any other form, such as `1,2` or `1200`.
+    Returns None for text of any other form, such as `1,2` or `1200`.
     """
     return Decimal(re.sub("[.,]", "", text)) if _AMBIGUOUS.fullmatch(text) else None
 

@@ -81,16 +81,15 @@ def offers_native() -> bool:
 
 
 def packages_elsewhere(*, native: bool) -> set[str]:
-    """Return the packages that a library may import even if the present image lacks them."""
+    """Return the packages that a course's library may import even if the image lacks them."""
     others = {*COMMON_PACKAGES, *sys.stdlib_module_names} if native else set()
     return others | ({"numpy"} if settings.NUMPY else set())
 
 
 def current_image_or_none(*, numpy: bool = True) -> Image | None:
-    """Return the WebAssembly runtime image for new matches, or None if none has been built.
+    """Return the runtime image for new matches, or None. This never builds an image.
 
-    This never builds an image. If both exist, `numpy` chooses between the image with numpy and the
-    one without.
+    If both exist, `numpy` chooses between the image with numpy and the one without.
     """
     from pacman_engine.numpy_image import newest_image
 
@@ -110,10 +109,9 @@ def image_for_team(archive: TeamArchive, library: Library | None = None) -> Imag
 
 
 def request_numpy() -> str:
-    """Ask for the runtime image with numpy to be built by a background worker.
+    """Ask a background worker to build the runtime image with numpy.
 
-    Returns a description of the current build step, or "" if the image is ready or will not be
-    built.
+    Returns the current build step as text, or "" if the image is ready or will not be built.
     """
     from pacman_engine.numpy_image import Phase, want
 

@@ -21,7 +21,7 @@ class Part(NamedTuple):
 
 
 class Sentence(str):
-    """Text with its parts. Like Django's `SafeString`, it survives `+`, but not an f-string."""
+    """A string that keeps its `Part`s. Like `SafeString`, it survives `+`, but not an f-string."""
 
     __slots__ = ("parts",)
     parts: tuple[Part, ...]
@@ -48,7 +48,7 @@ def subject_key(row: models.Model) -> str:
 
 
 def mention(*subjects: models.Model, name: str = "") -> Sentence:
-    """Return the name of a team, user or host. It defaults to the first subject's."""
+    """Return `name`, by default the first subject's, marked as personal data of `subjects`."""
     return Sentence.of([Part(name or str(subjects[0]), tuple(map(subject_key, subjects)))])
 
 

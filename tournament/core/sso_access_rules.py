@@ -47,10 +47,9 @@ _CASE_INSENSITIVE = {"hd", "tid"}  # a domain name and a GUID
 
 
 def read_rules(setting: str) -> dict[str, list[str]]:
-    """Parse the environment variable `setting` as comma-separated NAME=VALUE pairs.
+    """Parse the variable `setting` as comma-separated NAME=VALUE pairs, into a list for each name.
 
-    Returns the list of values for each name, since a name may be repeated. Raises
-    ImproperlyConfigured if a pair is malformed.
+    Raises ImproperlyConfigured if a pair is malformed.
     """
     rules: dict[str, list[str]] = {}
     if _is_waived(setting):

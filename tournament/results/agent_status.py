@@ -38,14 +38,11 @@ Counts = tuple[int, int, int]  # (submission ID, matches played, matches forfeit
 
 
 def display_status(agent: Agent, failing: Collection[int]) -> str:
-    """Return the status to display for a submission.
+    """Return the first of these statuses that applies to a submission.
 
-    The status is the first of these that applies:
-
-    - `CHECK_FAILED`, if a server error broke the automatic test of the upload.
-    - `FAILING`, if the submission is ready to play but often forfeits matches. `failing` contains
-      the primary keys of the submissions that often forfeit.
-    - The submission's own `state`.
+    - `CHECK_FAILED`, if a server error broke its check.
+    - `FAILING`, if it is ready but in `failing`, the IDs of the submissions that often forfeit.
+    - Its own `state`.
     """
     check = getattr(agent, "check_row", None)
     if check is not None and check.state == WorkState.FAILED:
@@ -62,7 +59,7 @@ def failing_ids(agents: Iterable[Agent]) -> frozenset[int]:
 def failing_in_public(keys: list[int]) -> frozenset[int]:
     """Return the submissions among `keys` that often forfeit, according to public results.
 
-    Those that fail their check since the course's game changed count too.
+    This includes those that failed their re-check after a change of the course's game.
     """
     rows = Agent.objects.filter(pk__in=keys).order_by()
     own = list(rows.values_list("pk", "trial__report", "recheck__fault"))

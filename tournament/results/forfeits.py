@@ -91,10 +91,9 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
 
 
 def in_trial(agent: Agent) -> ForfeitSummary | None:
-    """Summarise a submission's forfeits in the trial matches played after its upload.
+    """Summarise a submission's forfeits in its trial matches.
 
-    Returns None if the submission forfeited no trial match. Also returns None once it has forfeited
-    a tournament match whose result is public.
+    Returns None if there are none, or once it has forfeited a public tournament match.
     """
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
@@ -169,8 +168,7 @@ def logged_fault(fault: Fault, match: Match) -> LoggedFault:
 def _faults(logs: str) -> list[LoggedFault | None]:
     """Return the agent error, or None, for each match in the stored log file named `logs`.
 
-    The result can be cached indefinitely, because stored files are named by the hash of their
-    content.
+    The result can be cached indefinitely, because a stored file never changes.
     """
     return [log["fault"] for log in json.loads(store.get(logs))]
 

@@ -64,10 +64,9 @@ def update_totals(tournament: Tournament, *, is_deleted: bool = False) -> None:
 
 
 def store_missing_totals() -> int:
-    """Store totals for the finished, public tournaments that lack them.
+    """Store totals for the finished, public tournaments that lack them, and return their number.
 
-    Returns the number of such tournaments. Totals are missing for data from a release that did not
-    store them, including imported rows.
+    Totals are missing for data from a release that did not store them, including imported rows.
     """
     missing = Tournament.objects.filter(SETTLED, totals=None)
     pks = list(missing.order_by("pk").values_list("pk", flat=True))
@@ -131,10 +130,9 @@ def _update_team_totals(
 
 
 def _merge(table: Numbers, other: Mapping[str, Any], change: Any) -> None:
-    """Add the per-opponent tallies in `other` to `table`, or subtract them from it.
+    """Apply `change` (`operator.add` or `sub`) to the per-opponent tallies in `table` and `other`.
 
-    `change` is `operator.add` or `operator.sub`. An opponent whose number of pairings drops to 0 is
-    removed from `table`.
+    `table` is updated in place, and loses any opponent whose number of pairings drops to 0.
     """
     for key, numbers in other.items():
         table[key] = list(starmap(change, zip_longest(table.get(key, ()), numbers, fillvalue=0)))

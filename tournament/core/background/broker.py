@@ -27,10 +27,7 @@ _FAILOVER_SEPARATOR = re.compile(r";(?=[a-z+]+://)")  # separates the URLs of fa
 
 class Channel(filesystem.Channel):
     def _put(self, queue: str, payload: Any, **kwargs: Any) -> None:
-        """Queue a message by writing it to a new file.
-
-        The file name starts with a timestamp, because consumers read the files in order of name.
-        """
+        """Write a message to a new file, named by time because consumers read in name order."""
         name = f"{time.monotonic_ns():020d}_{uuid.uuid4()}.{queue}.msg"
         folder = Path(self.data_folder_out)
         unfinished = folder / f"{name}.new"
@@ -53,9 +50,7 @@ def install() -> None:
 
 
 def make_folders(root: Path) -> dict[str, Any]:
-    """Create the file-based broker's private folders under `root`, and return the transport
-    options.
-    """
+    """Create the file broker's private folders under `root`, and return the transport options."""
     messages, control = root / "messages", root / "control"
     for folder in (root, messages, control):
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -16,10 +16,7 @@ MAX_LENGTH = 200
 
 
 def new_owner() -> str:
-    """Return a new token that identifies this process as the holder of one lease.
-
-    The token is unique and at most `MAX_LENGTH` characters long.
-    """
+    """Return a unique token of at most `MAX_LENGTH` characters, for one lease of this process."""
     pid = os.getpid()
     return f"{_host_name()}/{_boot_id()}/{pid}/{_start_time(pid)}/{secrets.token_hex(8)}"
 

@@ -137,8 +137,7 @@ def send_now(kind: str, mail: Mail) -> None:
 def send_again(mail: Mail) -> bool:
     """Queue an undelivered email for an immediate retry with the same Message-ID.
 
-    The email must have failed, or be waiting for a retry after a temporary failure. Otherwise,
-    nothing changes and False is returned.
+    Returns False and changes nothing unless the email has failed or is waiting for a retry.
     """
     if mail.is_deferred:
         return bool(type(mail)._default_manager.filter(pk=mail.pk).update(retry_at=None))

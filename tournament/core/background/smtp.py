@@ -49,7 +49,7 @@ class Outcome:
 
 
 def mail_domain() -> str:
-    """Return the name with which the site greets a mail server, and that ends its message IDs.
+    """Return the domain name for the SMTP greeting and for message IDs.
 
     Strict servers accept only a full domain name or a bracketed address. A container's own host
     name is neither.

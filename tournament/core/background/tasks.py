@@ -9,9 +9,6 @@ from tournament.core.failures import outages
 
 @app.task(name=wakeups.TASK, ignore_result=True)
 def run_work(kind: str, pk: int) -> None:
-    """Run one queued background task, unless it is not due or another worker has claimed it.
-
-    `kind` is the name of a registered kind of work, and `pk` is the primary key of the task's row.
-    """
+    """Run the task `pk` of the registered `kind`, unless it is not due or is already claimed."""
     with outages.attempt("claiming background tasks"):  # A later sweep sends the task again.
         work_queue.run(kind, pk)

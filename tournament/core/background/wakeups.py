@@ -49,8 +49,7 @@ def send(kind: str, pk: int) -> None:
 def _publish(messages: Iterable[tuple[str, int]]) -> None:
     """Send a wake-up message for each (kind, primary key) pair, and log any failure.
 
-    This opens a new connection every time. RabbitMQ does not reply to messages, so an old
-    connection could be dead without anyone noticing.
+    Each call reconnects. RabbitMQ sends no replies, so a dead connection would go unnoticed.
     """
     try:
         with app.connection_for_write() as connection:

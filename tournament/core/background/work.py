@@ -54,10 +54,7 @@ TRANSITIONS: dict[WorkState, frozenset[WorkState]] = {
 
 
 class LeaseLost(Exception):
-    """Raised when another worker has taken over the background task that this worker is running.
-
-    This worker must not write any results.
-    """
+    """Another worker has taken over the task, so this worker must not write any results."""
 
 
 class Preempted(Exception):
@@ -95,10 +92,9 @@ class Work(models.Model):
 
     @property
     def is_due(self) -> bool:
-        """True if a worker may claim this queued task now.
+        """True if a worker may claim this queued task now, even if a wake-up message came earlier.
 
-        A subclass can return False to delay the task, for example until an email's retry time. The
-        delay applies even if a worker has been notified of the task.
+        A subclass can return False to delay the task, for example until an email's retry time.
         """
         return True
 
@@ -216,8 +212,7 @@ def started_before(other: Work, row: Work) -> bool:
 def is_lease_valid(until: datetime | None, length: timedelta) -> bool:
     """Return True if a lease of the given `length` that expires at `until` is still valid.
 
-    A lease that expires further ahead than its length allows is invalid, because the clock must
-    have been set back.
+    An expiry more than `length` ahead is invalid, because the clock must have been set back.
     """
     return until is not None and timedelta(0) < until - timezone.now() <= length + _MAX_CLOCK_SKEW
 
@@ -236,10 +231,9 @@ def fail_if_exhausted(row: Work) -> None:
 
 
 def _transition(row: Work, target: WorkState, **fields: Any) -> bool:
-    """Move `row` to the `target` state and save `fields`.
+    """Move `row` to `target` and save `fields`. Return False if another worker has changed it.
 
-    Returns False if another worker has changed the row. All state changes go through this function,
-    which does a compare-and-swap on state, attempt and owner.
+    Every state change uses this compare-and-swap on state, attempt and owner.
     """
     if target not in TRANSITIONS[WorkState(row.state)]:
         raise ValueError(f"work cannot go from {row.state} to {target}")

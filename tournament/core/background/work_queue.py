@@ -73,7 +73,6 @@ def kinds() -> list[Kind]:
 
 
 def worker_kinds() -> list[Kind]:
-    """Return the kinds of work that background workers run."""
     return [kind for kind in kinds() if kind.runner]
 
 
@@ -84,10 +83,7 @@ def has_due_rows(kind: Kind) -> bool:
 
 
 def wake(kind: str, pk: int) -> None:
-    """Notify a worker that a row is queued.
-
-    Call this after the transaction has committed. If the message is lost, a sweep sends it again.
-    """
+    """Notify a worker of a queued row, after the commit. A sweep repeats a lost message."""
     wakeups.send(kind, pk)
 
 
@@ -104,10 +100,9 @@ def wake_next(kind: str) -> None:
 
 
 def retry_all(kind: str) -> int:
-    """Requeue every failed task of one kind of work, and return the number of tasks.
+    """Requeue and count the failed tasks of one kind. Raises KeyError for an unknown kind.
 
-    Workers are notified of the first tasks immediately, and of the rest by later calls of `sweep`.
-    Raises KeyError for an unknown kind.
+    Workers are notified of the first tasks at once, and of the rest by `sweep`.
     """
     failed = _kinds[kind].model._default_manager.filter(state=WorkState.FAILED).order_by("pk")
     queued = [row.pk for row in failed.only("state", "attempt", "owner") if work.retry(row)]
@@ -201,7 +196,7 @@ def _release_later(row: Work) -> None:
 
 
 def record_error(row: Work, error: Exception) -> None:
-    """Release a claimed row after an error, which counts as a failure unless it is the site's."""
+    """Release a claimed row after an error. An outage of the site does not count as a failure."""
     try:
         if cause := cause_of(error):
             outages.report_error(_activity(row), error)

@@ -13,10 +13,10 @@ from tournament.core.database.pool import connect_with_retry
 
 
 class DatabaseFeatures(features.DatabaseFeatures):
-    """From MariaDB 10.7, Django would write UUIDs with hyphens.
+    """Makes Django write UUIDs without hyphens, which it would add from MariaDB 10.7.
 
-    They do not fit the columns that were created before an upgrade of the server. MariaDB's own
-    UUID type, which some sites have, accepts them without hyphens too.
+    Hyphens do not fit the columns that were created before an upgrade of the server. MariaDB's own
+    UUID type, which some sites have, accepts both forms.
     """
 
     has_native_uuid_field = False

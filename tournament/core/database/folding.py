@@ -67,7 +67,7 @@ class Folded(Func):
 
 
 def add_sqlite_function(connection: Any, **_: Any) -> None:
-    """The handler of Django's `connection_created` signal."""
+    """Register `fold` as an SQL function on SQLite. Handles the `connection_created` signal."""
     if connection.vendor == "sqlite":
         connection.connection.create_function(
             Folded.function, 1, lambda text: text and fold(text), deterministic=True

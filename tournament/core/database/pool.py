@@ -63,7 +63,7 @@ class Pool:
                 self.drop(connection)
 
     def release(self, connection: Any) -> None:
-        """Return a connection to the pool. The connection must not be in a transaction."""
+        """Return a connection, which must not be in a transaction, to the pool."""
         now = time.monotonic()
         with self._condition:
             self._idle.append((connection, now))
@@ -185,10 +185,7 @@ class ConnectionLimit:
 
     @classmethod
     def of(cls, max_connections: int, max_user_connections: int) -> ConnectionLimit:
-        """Build the limit from the server's `max_connections` and `max_user_connections` variables.
-
-        A per-user limit of 0 means unlimited.
-        """
+        """Build the limit from these server variables. A per-user limit of 0 means unlimited."""
         return cls(min(int(max_connections), int(max_user_connections) or int(max_connections)))
 
     @property

@@ -47,7 +47,7 @@ def try_write(write: Callable[[], object]) -> None:
 
 
 def refuse(execute: Callable[..., Any], sql: str, params: Any, many: bool, context: Any) -> Any:
-    """An execute wrapper, without which waiting writes would use up a web process's threads."""
+    """Execute a query, but reject writes on a stalled server, where each would block a thread."""
     global _latest
     if written_table(sql) or sql.endswith("FOR UPDATE"):
         latest, now = _latest, time.monotonic()
@@ -63,7 +63,10 @@ def _raise(number: int) -> None:
 
 
 def _error_number(wrapper: Any, waited: int) -> int:
-    """Every user may list their own threads. One that waits for a locked row does not count."""
+    """Return the MySQL error code for a query that has been stalled for `waited` seconds, or 0.
+
+    Waiting for a row lock does not count. Listing one's own threads needs no privilege.
+    """
     with wrapper.wrap_database_errors, wrapper.connection.cursor() as cursor:
         cursor.execute("SHOW PROCESSLIST")
         threads = cursor.fetchall()

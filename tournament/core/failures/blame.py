@@ -38,17 +38,17 @@ lab_machines = WorkerHealth(_machine_cause)
 
 
 def site_cause(error: BaseException) -> Cause | None:
-    """Return why playing on the server has failed, or None if the error is the job's own.
+    """Return the site problem that caused `error`, or None if the job itself is to blame.
 
-    Raises StillRunning if the self-test needs more than a moment. Ask again in the next step.
+    Raises StillRunning if the server's self-test needs more than a moment. Call again later.
     """
     return cause_of(error) or _store_cause(error) or self_test.failure(_WAIT_SECONDS)
 
 
 def _store_cause(error: BaseException) -> Cause | None:
-    """A task that was submitted before the store went away just finds its files missing.
+    """Return a cause if the file store is not mounted, or recently was not and a file is missing.
 
-    The store may be back by the time that the task's error is read.
+    The store may be mounted again by the time that a task's error is read.
     """
     is_late = is_missing_file(error) and store.was_absent_within(_LATE_ERROR_SECONDS)
     return folders.absent_store() or (NOT_MOUNTED if is_late else None)
@@ -56,7 +56,7 @@ def _store_cause(error: BaseException) -> Cause | None:
 
 @contextmanager
 def site_errors(*, ignore: tuple[type[Exception], ...] = ()) -> Iterator[None]:
-    """Apply `site_cause` to agents that play in this process, whose caller can wait."""
+    """Turn an unexplained error in the block into SiteError if the server fails its self-test."""
     try:
         yield
     except ignore:

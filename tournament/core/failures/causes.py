@@ -19,7 +19,7 @@ from pymw_bridge.errors import TaskError
 
 
 class Kind(StrEnum):
-    """What is not working. The values are stored, and are labels of a metric."""
+    """The kind of outage. The values are stored, and are labels of a metric."""
 
     DATABASE = "database"
     DISK = "disk"
@@ -37,7 +37,7 @@ class Cause(NamedTuple):
 
 
 class SiteError(Exception):
-    """An error that has turned out to be the site's, although its class does not show that."""
+    """Wraps an error that a site problem caused, although the error's class does not show that."""
 
     def __init__(self, cause: Cause) -> None:
         super().__init__(cause.sentence)
@@ -78,7 +78,7 @@ _DATABASE_STATES: dict[str, tuple[int | str, ...]] = {  # MySQL's numbers and SQ
 
 
 def cause_of(error: BaseException | None) -> Cause | None:
-    """Return the cause in the environment, from anywhere in the chain of exceptions.
+    """Return the environmental cause, such as a full disk, of `error` or a chained one, or None.
 
     `error` can also be that of a PyMW task.
     """
@@ -127,7 +127,7 @@ def database_outage(error: BaseException | None) -> str:
 
 
 def _task_error_code(error: TaskError) -> str:
-    """Only a lab machine with release 0.9.0 or earlier sends no code, so its message is read."""
+    """Return a task's error code. Releases up to 0.9.0 send none, so their message is parsed."""
     from pacman_engine.teams.interface import BackendUnavailable
 
     if error.code is not None:

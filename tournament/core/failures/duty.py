@@ -1,4 +1,4 @@
-"""One of the recurring activities of a long-running process, which fails and backs off alone."""
+"""A recurring activity of a long-running process, which backs off without stopping the others."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ MIN_DELAY, MAX_DELAY = 1.0, 10.0
 
 
 class Duty:
-    """`name` completes "while …" in the log. `action` runs at most once in `interval` seconds."""
+    """Runs `action` at most once in `interval` seconds. `name` completes "while …" in the log."""
 
     def __init__(self, name: str, action: Callable[[], object], *, interval: float = 0.0) -> None:
         self.name, self._action, self._interval = name, action, interval

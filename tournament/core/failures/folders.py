@@ -45,7 +45,10 @@ def temporary_folder_failure() -> Cause | None:
 
 
 def write_failure(folder: Path, name: str) -> Cause | None:
-    """A folder that does not exist yet is judged by its parent, because `doctor` may be root."""
+    """Return why no file can be written in `folder`, or None.
+
+    For a missing folder, its parent is tested, because `doctor` must not create it as root.
+    """
     existing = next(one for one in (folder, *folder.parents) if os.path.exists(one))
     try:
         with tempfile.NamedTemporaryFile(dir=existing, prefix=TEMP_PREFIX) as file:

@@ -71,7 +71,7 @@ def clear(reporter: str) -> None:
 
 @contextmanager
 def attempt(reporter: str) -> Iterator[None]:
-    """Record the outcome of the block, and swallow its exception."""
+    """Report and swallow an exception in the block. Success clears the reporter's outage."""
     try:
         yield
     except Exception as error:
@@ -81,7 +81,7 @@ def attempt(reporter: str) -> Iterator[None]:
 
 
 def current(*, older_than: float = 0.0) -> list[Cause]:
-    """Return the causes of the present outages, without those that another one spells out."""
+    """Return the causes of the current outages, except those that a longer message repeats."""
     with _lock:
         _end("")
         found = {

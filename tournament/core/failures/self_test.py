@@ -28,9 +28,9 @@ class StillRunning(Exception):
 
 
 def failure(seconds: float | None) -> Cause | None:
-    """Return why the server cannot play, or None if it can. Call this from one thread only.
+    """Run the self-test and return why it failed, or None. Call this from one thread only.
 
-    The call that starts a test waits for up to `seconds`. Errors that arrive together share a test.
+    Waits up to `seconds` for a new test, then raises StillRunning. A recent result is reused.
     """
     global _running, _latest
     if _latest and time.monotonic() - _latest[0] < _REUSE_SECONDS:

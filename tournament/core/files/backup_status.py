@@ -29,9 +29,9 @@ class Outcome(StrEnum):
 
 @dataclass(frozen=True)
 class Status:
-    """The last run, and the last *good* backup, which is one that lacks no files.
+    """The last backup attempt, and the last *good* backup, which is one that lacks no files.
 
-    Times are Unix times at the start of a run. `reason` explains a failed or incomplete run.
+    Times are Unix times at an attempt's start. `reason` explains a failed or incomplete one.
     """
 
     outcome: str = Outcome.NEVER_RUN
@@ -51,10 +51,7 @@ class Status:
 
 
 def space_needed(size: int) -> int:
-    """Return the free space that a backup of this size needs.
-
-    The site's reserve always counts, because a database server may use the same disk unnoticed.
-    """
+    """Return `size` plus `MIN_FREE_BYTES`, because a database server may share the backup disk."""
     return size + disk.MIN_FREE_BYTES
 
 

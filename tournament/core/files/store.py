@@ -54,7 +54,7 @@ def root() -> Path:
 
 
 def usage_marker() -> Path:
-    """Return the file, outside the store, that exists if the store has been seen with files."""
+    """Return the path of the marker, outside the store, which shows that it once had files."""
     return Path(settings.VAR, "store.used")
 
 
@@ -134,7 +134,7 @@ def paths(sha256: str) -> list[Path]:
 
 
 def has(sha256: str) -> bool:
-    """Return True if the store has a file with this digest. An empty digest returns False."""
+    """Return True if the store has a file with this digest, which may be empty."""
     is_stored = bool(sha256) and any(form.is_file() for form in _forms(sha256))
     if sha256 and not is_stored:
         require_mounted()
@@ -213,7 +213,7 @@ def _forms(name: str) -> tuple[Path, Path]:
 
 
 def _set_time(file: Path) -> None:
-    """Date a file by this machine's clock, like the database's rows, not by a file server's."""
+    """Set the modification time by this machine's clock, as for rows, not by a file server's."""
     now = time.time()
     try:
         os.utime(file, (now, now))

@@ -99,10 +99,9 @@ _LAST_DATA_OFFSET = 52
 
 
 def _time_since_last_data(connection: Any) -> timedelta:
-    """Return the time since the socket `connection` last received data, or zero if that is unknown.
+    """Return the time since the socket last received data, or zero if that is unknown.
 
-    The result is a lower bound on the current request's age, because the request began no later
-    than its most recent data.
+    This is a lower bound on the current request's age.
     """
     try:
         tcp_info = connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _LAST_DATA_OFFSET + 4)

@@ -47,7 +47,7 @@ class BufferedSocket(socket.socket):
         self._buffered += len(data)
 
     def sendfile(self, file: Any, offset: int = 0, count: int | None = None) -> int:
-        """Send a deleted file at once, because it takes disk space for as long as it is open."""
+        """Buffer a file. A large deleted file is sent at once, to free its disk space."""
         status = os.fstat(file.fileno())
         length = min(status.st_size - offset, count or status.st_size)
         if length <= SMALL_FILE:
@@ -61,7 +61,7 @@ class BufferedSocket(socket.socket):
         return length
 
     def send_what_fits(self) -> None:
-        """Send as much as the kernel takes without waiting, which is all of most responses."""
+        """Send as much as the kernel accepts without blocking, usually the whole response."""
         if self._unsent and isinstance(first := self._unsent[0], memoryview):
             if self.gettimeout():
                 self.setblocking(False)

@@ -53,11 +53,7 @@ class Slots:
 
 
 class SlotFile:
-    """A file wrapper that counts towards the limit on concurrent transfers until it is closed.
-
-    A view that returns the file in a response need not close it, because every WSGI server does so
-    after sending it.
-    """
+    """A file that holds a transfer slot until it is closed, which WSGI servers do after sending."""
 
     name = ""  # hides the file's path, which FileResponse would otherwise reveal
 

@@ -45,9 +45,9 @@ _published: Path | None = None
 
 
 def with_static_files(application: Application) -> Application:
-    """Answer requests for the current files without Django, which saves a third of their cost.
+    """Wrap a WSGI application to serve static files without Django, at two thirds of the cost.
 
-    A page that was opened before an upgrade gets the source files, which it may not keep for long.
+    URLs from before an upgrade get the source files, which browsers may cache only briefly.
     """
     global _published
 
@@ -75,7 +75,7 @@ def _add_headers(headers: Headers, path: str, url: str) -> None:
 
 
 def _publish() -> Path | None:
-    """Return the files' folder in `VAR_DIR/static`, which the first process to start fills."""
+    """Write the files to `VAR_DIR/static` if needed, and return their folder, or None on error."""
     files, digest = contents(), hashlib.sha256()
     for name, content in sorted(files.items()):
         digest.update(b"%b %d %b" % (name.encode(), len(content), content))
@@ -102,7 +102,6 @@ class VersionedStorage(StaticFilesStorage):
 
 
 def contents() -> dict[str, bytes]:
-    """Return the files to publish, by name."""
     paths: dict[str, Path] = {}
     for finder in finders.get_finders():
         for name, storage in finder.list(_UNUSED):
@@ -122,7 +121,7 @@ def _with_imports(sheet: Path) -> str:
 
 
 def _has_all(files: dict[str, bytes], folder: Path) -> bool:
-    """Compare every byte, because browsers would keep a file that a power failure has damaged."""
+    """Return True if `folder` has exactly these bytes. Browsers would cache a damaged file."""
     try:
         return all(
             (folder / name).read_bytes() == content
@@ -135,7 +134,7 @@ def _has_all(files: dict[str, bytes], folder: Path) -> bool:
 
 
 def _write(files: dict[str, bytes], folder: Path) -> None:
-    """Replace the files of every version with these."""
+    """Write `files` to `folder`, and delete the folders of all other versions."""
     for other in folder.parent.glob("*/"):
         shutil.rmtree(other)
     compressor = Compressor(use_brotli=False, quiet=True)

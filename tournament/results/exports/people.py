@@ -73,11 +73,9 @@ def tournament_rows(tournament: Tournament) -> list[Row]:
 def _person_row(
     person: Enrolment, part: Membership | Participant | None, version: int | None
 ) -> Row:
-    """Return one person's export row.
+    """Return one person's export row. `version` is the number of their team's submission.
 
-    `part` links the person to a team. It is a `Membership` for their current team, a `Participant`
-    for their team in a tournament, or None if they have no team. `version` is the number of the
-    team's submission.
+    `part` is their current `Membership`, their `Participant` in a tournament, or None.
     """
     return {
         "user": "" if person.user.is_placeholder else person.user.username,

@@ -73,7 +73,7 @@ def bracket_rows(tournament: Tournament) -> list[Row]:
 
 
 def bracket_row(knockout: Knockout, pairing: Pairing) -> Row:
-    """A team's columns are None while it is not known, and for a bye."""
+    """Return a knockout pairing's export row, with None for an undecided team or a bye."""
     row: Row = {"round": pairing.round, "position": pairing.position + 1, "stage": pairing.stage}
     for side, seed in zip(("upper", "lower"), pairing.teams, strict=True):
         entry = knockout.entry(seed)
@@ -90,7 +90,7 @@ def bracket_row(knockout: Knockout, pairing: Pairing) -> Row:
 
 
 def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
-    """Everyone sees for whom a pairing counts. Only the staff see who replaced a submission."""
+    """Yield an export row for each visible job. Only staff see which submissions were replaced."""
     entries = _entries(tournament)
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
     jobs = jobs.annotate(

@@ -36,8 +36,8 @@ class OwnDeadline(NamedTuple):
 class Deadlines:
     """A snapshot of the deadlines of one draft, or of one run that has no draft yet.
 
-    `fixed` has the ends of the extensions that were not given in hours. `run` has its settings,
-    and may be unsaved.
+    `fixed` has the ends of the extensions that were given as a date, not in hours. `run` is the
+    tournament, which may be unsaved.
     """
 
     name: str
@@ -74,9 +74,9 @@ def deadlines_of(draft: Tournament) -> Deadlines:
 
 
 def announce(course: Course, moves: Iterable[Move]) -> list[str]:
-    """Notify the teams whose deadlines differ, and return warnings for staff.
+    """Notify the teams whose deadlines have moved, and return warnings for staff.
 
-    A notification gives the details of the team's first move. Call this last in a transaction,
+    A team is told the details of its first moved deadline only. Call this last in a transaction,
     because notifications come late in the lock order.
     """
     by_team: dict[int, list[Move]] = defaultdict(list)
@@ -141,7 +141,7 @@ def _sentence(team: int, moves: list[Move], zone: tzinfo) -> str:
 
 
 def _fixed_time_warnings(after: Deadlines, zone: tzinfo) -> Iterator[str]:
-    """Extra time that stays while its deadline moves changes in length, which staff must know."""
+    """Yield a warning for each extension whose fixed end did not move with the deadline."""
     for team, until in after.fixed.items():
         is_overtaken = after.common is not None and until <= after.common
         yield (

@@ -47,12 +47,10 @@ def notify_teams(course: int, notifications: Mapping[int, Notification]) -> None
 def notify_users(
     course: int, notifications: Mapping[int, Notification], *, update_existing: bool = False
 ) -> None:
-    """Store a notification for each user, and queue emails for the users who subscribe to them.
+    """Store a notification for each user ID in `notifications`, and queue emails for subscribers.
 
-    `notifications` maps user IDs to notifications. Each notification has a `key` that identifies
-    the event it reports. A user who already has a notification with that key gets no second
-    notification and no email. With `update_existing`, the text of that user's existing notification
-    is updated.
+    A user who already has a notification with the same `key` gets no second one and no email. With
+    `update_existing`, the text of the existing notification is updated.
     """
     people = User.objects.filter(
         pk__in=notifications, is_active=True, is_placeholder=False
@@ -84,9 +82,7 @@ def notify_users(
 def _reports_a_change(stored: str, new: str) -> bool:
     """Return True if a notification's new text differs in substance from its stored text.
 
-    Earlier releases worded notifications of a team's rank differently, and rewording alone is not a
-    change. If `stored` has that old wording, only the numbers that appear in the two texts are
-    compared.
+    If `stored` has an earlier release's wording of a team's rank, only the numbers are compared.
     """
     if _OLD_RANK_WORDING.match(stored):
         return sorted(re.findall(r"\d+", stored)) != sorted(re.findall(r"\d+", new))

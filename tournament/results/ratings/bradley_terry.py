@@ -74,10 +74,9 @@ def match_expectation(difference: float, drawing: float) -> tuple[float, float, 
 
 
 def inverse_variance_weights(strengths: Mapping[int, Strength]) -> dict[int, float]:
-    """Return each player's weight for averaging the players' strengths. The weights sum to 1.
+    """Return weights that sum to 1 and are proportional to 1 / (standard error)².
 
-    A weight is proportional to 1 / (standard error)². Uncertain strengths thus count less, which
-    makes the average as precise as possible.
+    They give the most precise average of the players' strengths.
     """
     total = sum(error**-2 for _, error in strengths.values())
     return {player: error**-2 / total for player, (_, error) in strengths.items()}

@@ -45,10 +45,9 @@ def pairs_of(tournament: Tournament) -> Pairs:
 
 
 def split_pairs(tournament: Tournament) -> tuple[Pairs, dict[int, Pairs]]:
-    """Return the result of `pairs_of` in two parts.
+    """Return `pairs_of` in two parts: the regular schedule, and the one-sided matches.
 
-    The first part has the regular schedule. The second has the matches that count only for a late
-    submission, keyed by that submission's ID.
+    One-sided matches count only for a late submission, and are keyed by its ID.
     """
     agents = dict(tournament.entries.filter(state=EntryState.ACTIVE).values_list("pk", "agent"))
     done = Job.objects.filter(VALID, tournament=tournament).order_by()
@@ -88,11 +87,9 @@ def count_outcomes(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[i
 
 
 def count_job_outcomes(jobs: Iterable[JobResult]) -> dict[tuple[int, int], list[int]]:
-    """Return match `[wins, draws, losses]` for each pair of tournament entries that met in `jobs`.
+    """Return the first entry's `[wins, draws, losses]` for each pair of entries that met in `jobs`.
 
-    The wins and losses are those of the pair's first entry. The counts come from each job's totals,
-    so no individual matches are loaded. This makes the function cheap enough for pairing teams in a
-    new round.
+    The matches are counted from each job's totals, which is cheap enough for pairing a new round.
     """
     found: defaultdict[tuple[int, int], list[int]] = defaultdict(lambda: [0, 0, 0])
     for job in jobs:

@@ -59,7 +59,7 @@ class RatedTournaments:
 
     @property
     def in_trend(self) -> list[tuple[int, Tournament]]:
-        """The tournaments that a trend covers, each with its position counted from 1."""
+        """The tournaments that the rank trend covers, each with its position counted from 1."""
         return list(enumerate(self.tournaments, start=1))[-MAX_TREND:]
 
 

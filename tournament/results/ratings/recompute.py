@@ -167,7 +167,7 @@ def _includes_deleted(tournaments: Collection[int]) -> bool:
 def _anchors_after_deletion(
     course: int, rated: RatedTournaments, lineup: list[Agent], before: list[VersionRating]
 ) -> list[VersionRating]:
-    """Return the baselines' ratings, with anchors that owe nothing to a deleted tournament.
+    """Return the baselines' ratings, refitting those that depended on a deleted tournament.
 
     A baseline's first estimate (`kept`) anchors the scale. It is fitted again if the baseline's
     first tournament, or an earlier one, has been deleted.
@@ -188,10 +188,9 @@ def _anchors_after_deletion(
 
 
 def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]:
-    """Return the strengths that the baseline opponents had in an earlier course, by submission ID.
+    """Return the baselines' strengths in the latest earlier course that rated any of them.
 
-    Baselines are matched by the hash of their code. The most recent earlier course that rated any
-    of them is used.
+    Baselines are matched by the hash of their code. The keys are submission IDs.
     """
     sources = [one.sha256 for one in baselines]
     same = VersionRating.objects.filter(agent__sha256__in=sources, course__lt=course)

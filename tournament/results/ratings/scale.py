@@ -71,7 +71,6 @@ def provisional_strength(strength: Strength) -> Strength:
 
 
 def points(mean: float) -> int:
-    """Convert a Bradley-Terry strength to rating points for display."""
     return round(ORIGIN + UNIT * mean)
 
 

@@ -35,10 +35,7 @@ def get_or_queue_gif(*, match: Match) -> Gif:
 
 
 def due(waiting: QuerySet[Gif]) -> QuerySet[Gif]:
-    """Return the queued GIFs whose tournament is not running.
-
-    These GIFs may be rendered even if no user has asked to see them.
-    """
+    """Return the queued GIFs whose tournament is not running, which are rendered unasked."""
     return waiting.exclude(match__job__tournament__state=TournamentState.RUNNING)
 
 
@@ -51,8 +48,7 @@ def render_now(*, gif: Gif) -> None:
 def render_all(*, tournament: Tournament) -> None:
     """Wake background workers to render all queued GIFs of a tournament.
 
-    A tournament in a recurring series gets only one GIF, for the front page, because such a
-    tournament has thousands of matches that nobody opens.
+    A run of a series gets only one GIF, for the front page, as nobody opens most of its matches.
     """
     if tournament.night is not None:
         played = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))

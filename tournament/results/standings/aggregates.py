@@ -62,7 +62,10 @@ def counted_results(*tournaments: Tournament) -> list[JobResult]:
 
 
 def counts_for(side: str, tournament: Tournament) -> Q:
-    """Return `COUNTS_FOR`, also for a copy from `Tournament.as_restored`."""
+    """Return a filter for the jobs that count for their "first" or "second" team (`side`).
+
+    For a preview from `Tournament.as_restored`, the restored submission's jobs count instead.
+    """
     if (earlier := tournament.restored) is None:
         return COUNTS_FOR[side]
     own = (
@@ -74,7 +77,7 @@ def counts_for(side: str, tournament: Tournament) -> Q:
 
 
 def _as_restored(job: JobResult, earlier: ReplacedSubmission) -> JobResult:
-    """Exchange the pairings of an entry's present submission with those of `earlier`."""
+    """Return the job's result as if `earlier` were restored and the current submission replaced."""
     exchanged = {None: earlier.pk, earlier.pk: None}
     if job.first == earlier.entry_id:
         return replace(job, first_replaced=exchanged.get(job.first_replaced, job.first_replaced))
@@ -88,10 +91,9 @@ def job_result(job: Job) -> JobResult:
 
 
 def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
-    """Yield `(opponent's team ID, tally)` for each finished pairing of the given entries.
+    """Yield `(opponent's team ID, the entry's tally)` for each finished pairing of the entries.
 
-    The tally is the pairing's result from the given entry's point of view. Annulled pairings,
-    hidden results and pairings with a withdrawn or disqualified team are left out.
+    Annulled pairings, hidden results and pairings with a removed team are left out.
     """
     counted = Job.objects.filter(COUNTED, public_jobs()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):

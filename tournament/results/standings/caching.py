@@ -13,9 +13,9 @@ T = TypeVar("T")
 
 
 def cached_while_live(tournament: Tournament, name: str, compute: Callable[[], T]) -> T:
-    """Return the result of `compute`, which must be the same for all who see the same results.
+    """Return the result of `compute`, cached until the live tournament changes.
 
-    Frozen and complete results are cached separately.
+    It must depend only on the visible results. Frozen and complete results are cached separately.
     """
     if not tournament.is_live:  # GIFs and ratings may still be added, without a new version
         return compute()

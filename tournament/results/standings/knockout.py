@@ -37,7 +37,7 @@ class Knockout:
 
     @cached_property
     def bracket(self) -> Bracket:
-        """It has no pairings before the start, or if the tournament has another format."""
+        """The bracket, which is empty before the start or if the tournament is not a knockout."""
         if not self.entries:
             return Bracket(range(0), (), [])
         seeds = {entry.pk: seed for seed, entry in self.entries.items()}
@@ -87,7 +87,10 @@ class Knockout:
 
 
 def _result(job: Job, first: int, second: int) -> tuple[JobKey, Played]:
-    """A superseded job keeps its result, which applies again if its teams meet again."""
+    """Return a job's key and result for the bracket, given its teams' seeds.
+
+    A job that dropped out of the bracket keeps its result, in case its teams meet again.
+    """
     is_annulled = bool(job.annulled) and not job.is_superseded
     winners: dict[str, int] = {JobWinner.FIRST: first, JobWinner.SECOND: second}
     has_result = job.state == JobState.DONE and not is_annulled

@@ -14,10 +14,9 @@ from tournament.results.standings.points import Tally
 
 
 class Totals(models.Model):
-    """Abstract base model that stores a team's `Tally` (wins, draws and score) as columns.
+    """Abstract model that stores a team's `Tally` (wins, draws and score) as columns.
 
-    `against` maps each opponent's team ID to the team's tally against that opponent. Each of those
-    tallies is stored as a list of its field values.
+    `against` maps each opponent's team ID to the `Tally.numbers` against that opponent.
     """
 
     jobs = models.PositiveIntegerField(default=0)

@@ -24,10 +24,9 @@ from tournament.results.standings.scoring import BY_PAIRINGS, Scored, Scoring
 
 @dataclass
 class Tally:
-    """A team's results, summed over its pairings with other teams.
+    """A team's results, summed over its pairings.
 
-    `jobs` is the number of pairings. `score` is the sum of the team's match scores, which are
-    positive when the team led and negative when it trailed.
+    `jobs` is the number of pairings. `score` sums the match scores from the team's point of view.
     """
 
     jobs: int = 0
@@ -41,7 +40,7 @@ class Tally:
 
     @property
     def points(self) -> Exact:
-        """The points of the leaderboard. A tournament's own come from its `Scoring`."""
+        """The points under the leaderboard's scoring. A tournament uses its own `Scoring`."""
         return BY_PAIRINGS.points(self)
 
     @property

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Record(NamedTuple):
-    """Numbers of pairings, or of matches. The last four add up to `played`."""
+    """A team's results, counted in pairings or in matches. The last four add up to `played`."""
 
     played: int
     won: int
@@ -27,7 +27,7 @@ class Record(NamedTuple):
 
 @dataclass(frozen=True)
 class Scoring:
-    """With `RankedBy.SCORE`, a team's *points* are its average score per match."""
+    """The rule that turns a tally into points, which with `RankedBy.SCORE` are the mean score."""
 
     ranked_by: str = RankedBy.PAIRINGS
     win: Exact = WIN_POINTS
@@ -65,7 +65,7 @@ class Scoring:
         return self.win * self.record(tally).played
 
     def average(self, tally: Tally) -> Exact:
-        """Return the points in a form that does not grow with the number of pairings."""
+        """Return the points per pairing or per match, whichever this scoring counts."""
         points = self.points(tally)
         return points if self.is_by_score else Fraction(points, self.record(tally).played or 1)
 
@@ -90,7 +90,7 @@ BY_PAIRINGS = Scoring()
 
 
 class Scored:
-    """The points of a class that has a `tally` and a `scoring`."""
+    """Mixin that derives points from a `tally` and a `scoring`."""
 
     tally: Tally
     scoring: Scoring

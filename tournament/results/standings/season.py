@@ -11,10 +11,10 @@ from tournament.results.standings.models import EntryTotals
 
 
 def average_ranks(counted: Sequence[Tournament]) -> dict[int, Fraction]:
-    """Return each ranked team's average over the finished, public runs, by the team's ID.
+    """Return each team's average rank over the finished, public runs, by team ID.
 
-    Pass the runs that `Season.counts`. A run without a rank counts as last place among all teams
-    of those runs. No run has a worse rank to give, so staying away never helps.
+    Pass the runs for which `Season.counts` is true. A missed run counts as last place among the
+    teams of all those runs, so missing a run never helps.
     """
     ranked = EntryTotals.objects.filter(entry__tournament__in=counted, rank__gt=0).order_by()
     by_team: defaultdict[int, dict[int, int]] = defaultdict(dict)

@@ -96,7 +96,7 @@ def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
 def stage_tables(
     tournament: Tournament, lines: list[StandingsLine]
 ) -> dict[str, list[StandingsLine]]:
-    """Split `lines` into the final and the groups with their own tallies, or return {}."""
+    """Split the standings into a table per group and the final. Return {} for other formats."""
     if tournament.system != System.GROUPS:
         return {}
     by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]

@@ -78,7 +78,7 @@ class Statistics:
         )
 
     def __sub__(self, other: Statistics) -> Statistics:
-        """Subtract statistics that were previously added to these statistics."""
+        """Subtract statistics that were added earlier."""
         left = {name: self._on(name) - other._on(name) for name in self.layouts}
         return Statistics(
             {name: sums for name, sums in left.items() if sums.matches},
