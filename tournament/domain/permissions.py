@@ -43,8 +43,7 @@ class Audience(StrEnum):
 class Resource(StrEnum):
     """A part of the site, or an action, that requires a permission.
 
-    Some resources, such as `LOGS`, belong to a team. For those, pass the team as the `scope`
-    argument of `require` or `allowed`.
+    For a team's resources, such as `LOGS`, pass the team as `scope` to `require` or `allowed`.
     """
 
     STANDINGS = "standings"  # leaderboard, tournaments, cross-tables, jobs, public team pages
@@ -207,7 +206,7 @@ def course_access(user: Person) -> dict[int, CourseAccess]:
 
 @cache
 def _access_query() -> tuple[str, tuple[Any, ...]]:
-    """Compile the query once: every request runs it, and compiling costs more than running."""
+    """Return the SQL for `course_access`, compiled once, as that costs more than running it."""
     own = {"course": OuterRef("pk"), "user": _USER}
     return Course.objects.annotate(
         role=Subquery(Enrolment.objects.filter(has_left=False, **own).values("role")),

@@ -67,7 +67,7 @@ def _missing_runtime(spec: Mapping[str, Any]) -> str:
 
 
 def _missing_package(spec: Mapping[str, Any]) -> str:
-    """A team must not forfeit because a package that its check had is now gone or broken."""
+    """Return a message if a package that a team's check used is now missing or broken, or ""."""
     if spec["backend"] != Backend.NATIVE:
         return ""
     for team in spec["teams"]:

@@ -89,13 +89,8 @@ def set_visibility(
 ) -> None:
     """Set which of the tournament's results the public can see.
 
-    `shown_until` is one of:
-
-    - None: all results are public.
-    - A time: results after that time are hidden, which is called freezing the results.
-    - The constant `HIDDEN`: all results are hidden.
-
-    If the time `public_at` is given, hidden results become public then.
+    Results after `shown_until` are hidden, which is called freezing. None shows all results, and
+    `HIDDEN` hides all. Hidden results become public at `public_at`, if it is given.
     """
     with locked_tournament(tournament) as row:
         row.shown_until, row.public_at = shown_until, shown_until and public_at
@@ -175,9 +170,8 @@ def finish_if_complete(*, tournament: Tournament) -> bool:
 def locked_tournament(tournament: Tournament) -> Iterator[Tournament]:
     """Lock the tournament in a transaction, yield its row, and update derived data on exit.
 
-    When the block exits without an exception, the same transaction updates the tournament's stored
-    totals, queues any rating update that is due, and notifies students of their final ranks once
-    those are public. A knockout goes on if the change has affected its bracket.
+    Unless the block raises, the transaction then updates the totals, queues any rating update,
+    notifies students of their public final ranks, and resumes a knockout whose bracket changed.
     """
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
@@ -205,11 +199,9 @@ def cancel_jobs(jobs: QuerySet[Job], states: tuple[JobState, ...]) -> int:
 
 
 def reopen(tournament: Tournament, *, pair: bool = False) -> None:
-    """Set the tournament back to running if it has finished.
+    """Set a finished tournament back to running. Call this inside `locked_tournament`.
 
-    Pass `pair=True` if new pairings are needed, for example for a late entrant. This flags the
-    tournament so that the jobs for those pairings are created later. Call this function inside
-    `locked_tournament`.
+    Pass `pair=True` to have new pairings created later, for example for a late entrant.
     """
     if pair:
         tournament.unpaired += 1

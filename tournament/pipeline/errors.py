@@ -45,10 +45,7 @@ class ConcurrentChange(CannotStart):
 
 
 def backend_unavailable_message(backend: BackendStatus) -> str:
-    """Return the message for an instructor who chose a backend that this server lacks.
-
-    Instructors cannot fix the server, so the message asks them to contact the operator.
-    """
+    """Return the message that refers an instructor to the operator about a missing backend."""
     return (
         f"The “{Backend(backend.name).label}” option is not available on this site yet. Send this"
         f" message to the site's operator: {backend.missing}"

@@ -41,10 +41,10 @@ from tournament.results.notices.services import Notification, notify_users
 
 @dataclass
 class GameChange:
-    """The effects of a change, with the names of the drafts, series and tournaments concerned.
+    """The effects of a change of game, with the names of the drafts and series concerned.
 
     `differing` has the labels of the settings in which each one now differs from the game.
-    `baselines` names those that got the current code of their built-in team.
+    `baselines` names the built-in baselines whose code was updated.
     """
 
     before: CourseGame
@@ -65,14 +65,12 @@ class GameChange:
 def change_game(
     course: AnyCourse, actor: User | None, *, announces: bool = True, **fields: Any
 ) -> GameChange:
-    """Store validated values for any of the fields of `CourseGame`.
+    """Store validated values for fields of `CourseGame`, and notify the students.
 
-    Empty `layouts` stand for all that the course offers, and `library` is a `Library` or None.
-    Without an `actor`, nothing is logged or checked again, because `run` checks its submissions
-    itself. Raises Refusal if the course is archived.
-
-    Students are notified. A caller that goes on to lock other rows turns off `announces`, and ends
-    its transaction with `announce_game`.
+    Empty `layouts` mean all that the course offers, and `library` is a `Library` or None. Without
+    an `actor`, as in the `run` command, nothing is logged, announced or checked again. A caller
+    that will lock more rows passes `announces=False` and calls `announce_game` last. Raises Refusal
+    if the course is archived.
     """
     row = lock(course)
     before = game_of(row)
@@ -150,7 +148,7 @@ def _checked_parts(game: CourseGame) -> tuple[object, ...]:
 def _update_built_in_baselines(course: Course) -> list[str]:
     """Submit the current code for baselines that are built-in teams of an earlier release.
 
-    That code goes home when it has eaten a few dots, even if food need not be carried.
+    The old code returns home with its food, even under rules in which food need not be carried.
     """
     names = {old.sha256: name for name in baselines() for old in earlier_teams(name)}
     agents = Agent.objects.filter(team__course=course, team__is_baseline=True)

@@ -84,12 +84,10 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
 
 
 def reset_job(*, job: Job, actor: Actor, why: str) -> None:
-    """Requeue a job so that nothing computed for it so far can become its result.
+    """Requeue a job under a new task key, so that no earlier computation can become its result.
 
-    Unlike `requeue`, this also accepts a waiting job. A waiting job may still have a BOINC workunit
-    from an earlier master process, and the next master would find that workunit by the job's task
-    key and reuse it. To prevent that, this function changes the key by incrementing
-    `Job.generation`.
+    Unlike `requeue`, this also accepts a waiting job, which may have a BOINC workunit from an
+    earlier master process. The next master would find that workunit by the old key and reuse it.
     """
     with locked_tournament(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)

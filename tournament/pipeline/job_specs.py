@@ -99,13 +99,9 @@ def _draw_of_round(
 
 
 def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> dict[str, Any]:
-    """Return a copy of a job spec in which each match has a new random seed.
+    """Return a copy of a spec with new seeds and first movers, but the same layouts and colours.
 
-    The team that moves first in each match is also picked again. The layouts and the teams' colours
-    stay the same.
-
-    The random values are derived from the tournament's secret and from `name`, an arbitrary string.
-    To get new values, pass a `name` that this tournament has not used before.
+    They are derived from the tournament's secret and `name`, so pass a `name` that is new to it.
     """
     rng = JobRandom(tournament.secret, tournament.slug, name)
     rules = Rules.named(spec["rules"])

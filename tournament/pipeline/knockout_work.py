@@ -1,4 +1,4 @@
-"""The work that brings a knockout's jobs into line with its bracket."""
+"""The changes that make a knockout's jobs match its bracket."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tournament.results.standings.knockout import Knockout
 
 @dataclass(frozen=True)
 class KnockoutWork:
-    """The jobs to create, and the played jobs whose unsaved annulment has changed.
+    """The jobs that a knockout must create, and the unsaved ones that were annulled or restored.
 
     `later` counts the pairings whose teams are not known yet.
     """
@@ -34,7 +34,10 @@ class KnockoutWork:
 
 
 def knockout_work(tournament: Tournament) -> KnockoutWork:
-    """Nothing is done while a job is open, because its result may keep later rounds valid."""
+    """Work out which jobs a knockout must create, annul or restore to match its bracket.
+
+    There are none while a job is unfinished, because its result may keep later rounds valid.
+    """
     knockout = Knockout.of(tournament.in_full())
     pairings, jobs = knockout.bracket.pairings, knockout.jobs.values()
     later = sum(None in one.teams for one in pairings)

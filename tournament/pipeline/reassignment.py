@@ -23,9 +23,8 @@ class CannotReassign(Exception):
 def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -> None:
     """Change which machines may compute the tournament's unfinished jobs.
 
-    A BOINC workunit keeps the host restrictions that it was created with. Each job's `generation`
-    counter is therefore incremented, so that the job gets a new workunit and the master cancels the
-    old one. Raise CannotReassign if `computed_by` is already selected or is not available.
+    Each job gets a new `generation`, and so a new workunit, as a workunit's host restrictions are
+    fixed. Raise CannotReassign if `computed_by` is already selected or is not available.
     """
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if computed_by not in computed_by_alternatives(row):

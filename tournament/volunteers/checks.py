@@ -47,7 +47,7 @@ def check_official(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.database)
 def check_program(**kwargs: Any) -> list[CheckMessage]:
-    """Warn if no current volunteer app is published, because BOINC clients then receive no work.
+    """Warn if no current volunteer app is published, as BOINC clients then receive no work.
 
     The check is skipped if the database cannot be queried.
     """

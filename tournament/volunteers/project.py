@@ -65,11 +65,9 @@ def native_app(wasmtime: str = WASMTIME) -> str:
 
 
 def programs() -> dict[str, tuple[str, ...]]:
-    """Return a dict that lists the BOINC apps that can play each kind of job.
+    """Map each BOINC app name under which jobs are submitted to the apps that may play them.
 
-    Jobs are submitted under one BOINC app name per game engine version, and those names are the
-    keys. Each value has the names of the apps that a host may run for such a job, preferred app
-    first.
+    There is one key per engine version. The preferred app is listed first.
     """
     native = native_app()
     return {
@@ -91,7 +89,7 @@ def playable_apps() -> set[str]:
 
 
 def master_url() -> str:
-    """Return the URL that clients attach to: the familiar home page. `/boinc/` works as well."""
+    """Return the URL that clients attach to, which is the home page. `/boinc/` works as well."""
     return f"{settings.SITE_URL}/"
 
 

@@ -1,8 +1,7 @@
 """The comparison of people's names, however they were typed.
 
-Case, accents, punctuation, spaces and the order of words make no difference to a likeness. They
-only decide between several people who are alike. A name is only a hint, so the caller decides
-whether a match needs a question.
+Case, accents, punctuation, spaces and word order are ignored, except to choose between several
+matches. A name is only a hint, so the caller decides whether a user must confirm a match.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ _LATIN_LETTER = re.compile("i\u0307|([a-z\u00df-\u02af\u1e00-\u1eff])([\u0300-\u
 
 
 class Likeness(IntEnum):
-    """How the name that is searched for compares with a person's, in ascending order."""
+    """How closely a search text matches a person's name, from worst to best."""
 
     NONE = 0
     ONE_WORD = 1  # they share a word, but each has another
@@ -45,19 +44,19 @@ class Likeness(IntEnum):
 
 @dataclass(frozen=True)
 class Identified(Generic[T]):
-    """If `has_other_accents`, the name may be someone else's, as Hưng is not Hùng."""
+    """The people that a name matches. `has_other_accents` marks a doubtful match: Hưng for Hùng."""
 
     people: list[T]
     has_other_accents: bool = False
 
 
 def name_words(text: str) -> list[str]:
-    """Return the folded words."""
+    """Return the words of a name, in lower case and without accents."""
     return _split(fold(text))
 
 
 def _split(text: str) -> list[str]:
-    """`\\w` would cut the words of Indian scripts at their vowel signs."""
+    """Split text into words. Unlike a regex word class, this keeps Indic vowel signs."""
     if text.isascii():
         return re.findall("[a-z0-9]+", text.replace("'", ""))
     kinds = ((one, unicodedata.category(one)) for one in text if fold(one) != "'")
@@ -65,7 +64,7 @@ def _split(text: str) -> list[str]:
 
 
 def _accents(word: str) -> list[str]:
-    """Return the accents of a decomposed word in any position, because Thúy is also Thuý.
+    """Return a decomposed word's accents, sorted, as their position varies (Thúy is also Thuý).
 
     Only Latin letters count. In Russian or Arabic, writers omit some marks and keep others.
     """
@@ -78,13 +77,13 @@ def likeness(wanted: str, name: str) -> Likeness:
 
 
 class NameIndex(Generic[T]):
-    """A search among pairs of a person and a name. A person may have several names."""
+    """A search index of (person, name) pairs. A person may have several names."""
 
     def __init__(self, names: Iterable[tuple[T, str]]) -> None:
         self._names = [(person, _Name(text)) for person, text in names if text]
 
     def find(self, text: str, least: Likeness = Likeness.SAME) -> list[T]:
-        """Only a search for the same name is indexed. Any other compares every name."""
+        """Return the people who match `text` at `least` this well. Only `SAME` uses the index."""
         wanted = _Name(text)
         candidates = self._candidates(wanted) if least == Likeness.SAME else self._names
         return list(
@@ -148,7 +147,7 @@ class _Name:
         return Likeness.MORE_WORDS if other._is_part_of(self) else Likeness.ONE_WORD
 
     def distance(self, other: _Name) -> _Distance:
-        """The two names must be the same."""
+        """Return how the spellings differ, for two names whose likeness is `SAME`."""
         if self.exact == other.exact:
             return _Distance.EXACT
         if self._written == other._written:
@@ -160,7 +159,7 @@ class _Name:
 
     @property
     def keys(self) -> set[str]:
-        """Two names that are the same share a key."""
+        """The index keys. Two spellings of the same name share at least one."""
         return self._sorted | self._joined | {self.exact}
 
     @cached_property
@@ -189,7 +188,7 @@ class _Name:
 
     @cached_property
     def _joined(self) -> set[str]:
-        """The spellings without spaces, from each starting word."""
+        """The spellings without spaces, for each rotation of the words."""
         return {
             "".join(words[start:] + words[:start])
             for words in self._spellings()
@@ -197,7 +196,7 @@ class _Name:
         }
 
     def _spellings(self) -> Iterator[tuple[str, ...]]:
-        """The plain and the second spelling of the whole name, and then their mixtures."""
+        """Yield the name unaccented (Muller), transliterated (Mueller), and in mixed forms."""
         if self._words:
             yield from (tuple(word[end] for word in self._words) for end in (0, -1))
             yield from islice(product(*self._words), 1, _MAX_SPELLINGS)

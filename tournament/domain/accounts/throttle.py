@@ -66,10 +66,9 @@ def client_address(request: HttpRequest) -> str:
 
 
 def retry_after(*tried: tuple[Limit, str]) -> timedelta | None:
-    """Return the time until another attempt is allowed, or None if no rate limit is reached.
+    """Return the time until another attempt is allowed, or None if no limit is reached.
 
-    Each argument pairs a limit with its subject, such as a username or an IP address. If several
-    limits are reached, the first one found is used.
+    Each argument is a (limit, subject) pair. The first limit that is reached decides.
     """
     now = timezone.now()
     limits = {limit.key(subject): limit for limit, subject in tried}
@@ -85,11 +84,7 @@ def retry_after(*tried: tuple[Limit, str]) -> timedelta | None:
 
 @transaction.atomic
 def record_attempt(*tried: tuple[Limit, str]) -> None:
-    """Count one attempt against each of the given rate limits.
-
-    Each argument pairs a limit with its subject, such as a username or an IP address. Expired
-    counters restart from zero.
-    """
+    """Count one attempt against each (limit, subject) pair. Expired counters restart from zero."""
     now = timezone.now()
     for limit, subject in tried:
         row, _ = Attempts.objects.select_for_update().get_or_create(
@@ -102,11 +97,7 @@ def record_attempt(*tried: tuple[Limit, str]) -> None:
 
 
 def reset(*tried: tuple[Limit, str]) -> None:
-    """Reset rate-limit counters after a successful attempt, such as a sign-in.
-
-    Each argument identifies a counter by its limit and its subject, such as a username. All
-    counters older than a day are deleted too.
-    """
+    """Reset each (limit, subject) counter after a success, and delete all over a day old."""
     keys = [limit.key(subject) for limit, subject in tried]
     Attempts.objects.filter(key__in=keys).delete()
     Attempts.objects.filter(since__lt=timezone.now() - timedelta(days=1)).delete()

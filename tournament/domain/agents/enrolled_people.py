@@ -43,7 +43,7 @@ def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enro
 
 
 def matching(found: QuerySet[Enrolment], text: str, *more_fields: str) -> set[int]:
-    """Return the IDs of the people whose details contain `text`, or whose name it spells."""
+    """Return the IDs of the people whose details contain `text`, or whose name matches it."""
     rows = found.order_by().values_list("pk", *_NAMES)
     names = NameIndex((row[0], f"{row[at]} {row[at + 1]}".strip()) for row in rows for at in (1, 3))
     containing = folding.search(found, (*_NAMES, *_DETAILS, *more_fields), text)

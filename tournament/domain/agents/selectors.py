@@ -49,7 +49,6 @@ def playing_agent(team: Team) -> AgentWithPriority | None:
 
 
 def playing_agents_of(teams: Iterable[int]) -> QuerySet[AgentWithPriority]:
-    """Return the active submissions of the teams with the given primary keys."""
     ready = Agent.objects.filter(state=AgentState.READY)
     return active_versions(Team.objects.filter(pk__in=teams), ready)
 
@@ -93,10 +92,7 @@ def members(team: Team) -> QuerySet[Membership]:
 def members_of(teams: Iterable[Team]) -> QuerySet[Membership]:
     """Return the teams' memberships in the order of joining.
 
-    Each row has two annotations:
-
-    - `enrolment` is the primary key of the member's enrolment in the course.
-    - `roster_name` is the member's full name on the course roster.
+    Each is annotated with the member's `enrolment` ID and full `roster_name`.
     """
     enrolled = Enrolment.objects.filter(course=OuterRef("course"), user=OuterRef("user"))
     name = Trim(Concat("first_name", Value(" "), "last_name"))

@@ -15,7 +15,7 @@ LABELS = {"rules": "rules", "length": "match length", "limits": "time limits", "
 
 @dataclass(frozen=True)
 class GameFields:
-    """The fields that a game shares with a tournament, with every limit and layout spelled out."""
+    """The fields that a game shares with a tournament, with all defaults filled in."""
 
     rules: str
     length: int
@@ -24,7 +24,7 @@ class GameFields:
 
     @classmethod
     def of(cls, game: CourseGame, offered: list[str] | None = None) -> GameFields:
-        """Pass the names of the course's `offered` layouts to save a query."""
+        """Read a game's fields. Pass the course's `offered` layout names to save a query."""
         layouts = game.layouts or offered or game_layout_names(game)
         limits = TimeLimits.parse(game.limits).document()
         return cls(game.rules, game.length, limits, layouts)
@@ -40,7 +40,7 @@ class GameFields:
         return [label for name, label in LABELS.items() if mine[name] != theirs[name]]
 
     def following(self, old: GameFields, new: GameFields) -> GameFields:
-        """Return a copy in which each value that equals the `old` game's is the `new` game's."""
+        """Return a copy with the `new` game's values wherever this one had the `old` game's."""
         limits = {
             name: new.limits[name] if value == old.limits[name] else value
             for name, value in self.limits.items()

@@ -1,4 +1,4 @@
-"""The words in which pages describe a game."""
+"""Display text for a course's game."""
 
 from __future__ import annotations
 

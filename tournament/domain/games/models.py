@@ -65,7 +65,7 @@ class CourseLibrary(models.Model):
 
 
 class Recheck(Work):
-    """A submission's check under the game as it was last changed. The next change replaces it."""
+    """A submission's check after the latest change of the game. The next change replaces it."""
 
     agent = models.OneToOneField("agents.Agent", on_delete=models.CASCADE, related_name="recheck")
     was_rejected = models.BooleanField(default=False)

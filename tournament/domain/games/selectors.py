@@ -33,7 +33,7 @@ def game_layout_names(game: CourseGame) -> list[str]:
 def check_layouts(game: CourseGame) -> list[Layout]:
     """Return the layouts for checks and trial matches, with the course's own first.
 
-    The list is empty for exactly the built-in layouts, which the engine puts in its own order.
+    Returns [] if the game has exactly the built-in layouts, so that the engine orders them.
     """
     layouts, built_in = game_layouts(game), set(layout_names())
     if {layout.name for layout in layouts} == built_in:

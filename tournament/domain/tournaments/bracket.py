@@ -73,12 +73,12 @@ class Pairing:
 
     @property
     def wins(self) -> Mapping[int, int]:
-        """The matches won by seed in the job that decided the pairing, or else the last one."""
+        """Each seed's match wins in the pairing's last job. Empty until there is a winner."""
         return self.played[-1].wins if self.winner and self.played else {}
 
     @property
     def loser(self) -> int | None:
-        """The team that can go on to play for third place."""
+        """The losing seed: None while undecided, or `NOBODY` if the pairing was not played."""
         if self.winner is None:
             return None
         return next(team for team in self.teams if team != self.winner) if self.played else NOBODY
@@ -86,7 +86,7 @@ class Pairing:
 
 @dataclass(frozen=True)
 class Bracket:
-    """`pairings` is in the order of play: round by round, with third place before the final."""
+    """A knockout's pairings in order of play: round by round, with third place before the final."""
 
     seeds: range
     removed: Collection[int]

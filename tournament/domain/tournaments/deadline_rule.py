@@ -12,7 +12,7 @@ MINUTE = timedelta(minutes=1)
 
 
 class CommonDeadline(NamedTuple):
-    """The moments of a tournament that close its submissions. The earliest one counts."""
+    """The times that can close submissions for teams without extra time. The earliest counts."""
 
     announced: datetime | None
     start_asked_at: datetime | None = None
@@ -34,7 +34,10 @@ class CommonDeadline(NamedTuple):
 
 
 class Grant(NamedTuple):
-    """A one-off extension. `excused_until` ends an earlier, free one, and outlasts a revocation."""
+    """A one-off extension until `until`.
+
+    `excused_until` is the end of an earlier one without a penalty. It survives a revocation.
+    """
 
     until: datetime | None = None
     is_penalised: bool = False
@@ -60,7 +63,7 @@ class Deadline(NamedTuple):
 
     @property
     def extra_until(self) -> datetime:
-        """The end of the extra time, even if the common deadline is later. Otherwise `closes`."""
+        """The end of the team's own extra time, or `closes` without any or in a late window."""
         return self.own_until if self.own_until and not self.is_late_window else self.closes
 
     def closes_before(self, window_end: datetime) -> bool:
@@ -76,8 +79,8 @@ def team_deadline(
 ) -> Deadline:
     """Combine a team's kinds of extra time. At least one argument must contain a deadline.
 
-    Free extra time stays free in a late window. So does the time until the announced deadline,
-    which an early start does not bring forward.
+    A late window's penalty starts only after any penalty-free extra time, and after the announced
+    deadline, even if the tournament started early.
     """
     own_until = latest(grant.until, accommodation)
     closes = max(filter(None, (common.closes(own_until), window and window.until)))
@@ -124,7 +127,7 @@ def hours_after(deadline: datetime, hours: int, zone: tzinfo) -> datetime:
 
 
 def started_days(due: datetime, moment: datetime, zone: tzinfo) -> int:
-    """Count days by the clock in `zone`. A day has 23 or 25 hours when the clocks change."""
+    """Return the days from `due` to `moment`, rounded up. A clock change makes a 23 or 25 h day."""
     if moment <= due:
         return 0
     days = max((moment - due).days, 1)

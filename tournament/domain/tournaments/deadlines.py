@@ -63,9 +63,8 @@ def deadline_of(extension: Extension, window_end: datetime | None = None) -> Dea
 def active_extensions() -> QuerySet[Extension]:
     """Return the deadline extensions that have not been processed yet and still apply.
 
-    Before a tournament starts, an extension applies only if it ends after the tournament's own
-    deadline. Moving that deadline past an extension does not delete the extension, so the extension
-    applies again if the deadline is moved back.
+    Before the start, an extension applies only if it ends after the tournament's deadline. It is
+    kept if the deadline moves past it, so it applies again if the deadline moves back.
     """
     is_later = (
         Q(tournament__started_at__isnull=False)
@@ -82,7 +81,7 @@ def open_extensions() -> QuerySet[Extension]:
 
 
 def penalty_note(run: Tournament, penalty_after: datetime | None) -> str:
-    """Return the sentences that follow the end of a team's extra time, with a leading space."""
+    """Return text on when the late penalty starts and its rate, with a leading space, or ""."""
     if penalty_after is None:
         return ""
     late, price = format_moment(penalty_after, run.course.zone), rate_sentence(run)

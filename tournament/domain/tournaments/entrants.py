@@ -170,12 +170,12 @@ def entrant_before_deadline(team: int, backend: str) -> Entrant:
 
 
 def must_qualify(tournament: Tournament) -> bool:
-    """Return True while no team can be sure of a place. The answer reveals no result."""
+    """Return True for a knockout of only the best teams, until it starts. Reveals no result."""
     return tournament.has_qualification and not tournament.started_at
 
 
 def entrant_with(tournament: Tournament, chosen: Agent, otherwise: Entrant) -> Entrant:
-    """Return the team with the `chosen` submission, or as `otherwise` if that cannot play."""
+    """Return an entrant that plays `chosen`, or `otherwise` if that submission cannot play."""
     if _eligible(Tournament(backend=tournament.backend)).filter(pk=chosen.pk).exists():
         return Entrant(otherwise.team, AgentVersion.of(chosen), must_qualify=otherwise.must_qualify)
     return replace(otherwise, other=chosen, reason=_reason_of_state(chosen))
@@ -188,7 +188,7 @@ def may_take_part(tournament: Tournament, team: Team) -> bool:
 def _by_deadline(
     tournament: Tournament, teams: QuerySet[Team], extensions: QuerySet[Extension]
 ) -> Iterator[tuple[Tournament, QuerySet[Team]]]:
-    """Yield (tournament, teams) per deadline. An extension gets a copy of the tournament.
+    """Group the teams by deadline, and yield (a tournament copy with that deadline, teams).
 
     A submission that was chosen for the late window enters only when the window ends.
     """
@@ -336,12 +336,11 @@ _UNDECIDED = Q(state=AgentState.CHECKING, check_row__isnull=False)
 def _other_versions(
     tournament: Tournament, teams: QuerySet[Team], playing: Mapping[int, AgentVersion]
 ) -> Iterable[AgentWithPriority]:
-    """Return the submissions that teams might expect to play instead of the selected ones.
+    """Return the submissions that teams might expect to play instead of those in `playing`.
 
-    `playing` maps each team's ID to the submission selected to play. The candidates are the team's
-    newest submission, the one that the team chose, and any with a pending check. Full rows are
-    loaded only for candidates that are newer or have a higher priority than the selected
-    submission. Usually there are none.
+    `playing` is keyed by team ID. The candidates are a team's newest submission, its chosen one,
+    and any with a pending check. Only those that are newer or have a higher priority than the
+    playing one are loaded in full. Usually there are none.
     """
     same_team = Agent.objects.filter(team=OuterRef("team")).order_by("-version")
     newest = Q(version=Subquery(same_team.values("version")[:1])) & ~Q(state=AgentState.CHECKING)

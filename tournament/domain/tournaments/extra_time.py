@@ -43,10 +43,10 @@ def accommodated(
 
 
 def is_in_force(choice: LateChoice, own: Extension, active_version: int) -> bool:
-    """Return True if a choice for extra time plays instead of the team's active submission.
+    """Return True if the submission chosen for extra time plays instead of the active one.
 
-    It has no effect once the common deadline has moved past it, or once the extra time no longer
-    covers the chosen code.
+    The choice must be made after the common deadline, and its code uploaded by the end of the extra
+    time. An active version above `last_declined` overrides it.
     """
     opens, until, agent = cutoff(own.tournament), own.own_until, choice.agent
     if not (opens and until and agent):

@@ -1,9 +1,8 @@
-"""The rule for which runs a column of the gradebook grades, as a function and as a filter.
+"""The rule for which runs a grading covers, as a function and as a filter.
 
-No other module compares a run's date with a column's graded days. The rule does not depend on a
-run's state, so it also answers for runs that are yet to be created.
-
-Columns belong to a higher layer, so `Season` finds them through Django's registry.
+No other module compares a run's date with a grading's days. The rule does not depend on a run's
+state, so it also works for runs that are yet to be created. `Grading` belongs to a higher layer, so
+`Season` finds it through Django's registry.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ from tournament.domain.tournaments.models import Tournament
 
 
 class RunKey(NamedTuple):
-    """A tournament's ID, which a future run lacks, and its series' ID and date, if it repeats."""
+    """Identifies a run. A future run has no `tournament` ID, and a one-off no `series` or `day`."""
 
     tournament: int | None = None
     series: int | None = None
@@ -31,7 +30,7 @@ class RunKey(NamedTuple):
 
 
 class Scope(NamedTuple):
-    """The ID of the tournament or series that a column belongs to, and its graded days."""
+    """The runs that a grading covers: one tournament, or a series within a range of days."""
 
     tournament: int | None = None
     series: int | None = None
@@ -40,7 +39,7 @@ class Scope(NamedTuple):
 
     @property
     def day_after(self) -> date | None:
-        """The first graded day of a column that follows this one, unless this one has no end."""
+        """The day after the last graded day, or None if the range has no end."""
         last = self.last_day or date.max
         return None if last == date.max else last + timedelta(days=1)
 
@@ -53,7 +52,7 @@ def grades(scope: Scope, run: RunKey) -> bool:
 
 
 def graded_by(scope: Scope) -> Q:
-    """Return the filter for `grades`, on tournaments."""
+    """Return a filter for the tournaments that `scope` covers."""
     if scope.series is None:
         return Q(pk=scope.tournament or 0)
     days = scope.first_day or date.min, scope.last_day or date.max
@@ -61,14 +60,14 @@ def graded_by(scope: Scope) -> Q:
 
 
 class Season(NamedTuple):
-    """A series' ID, and the scopes of its columns and of those of its single runs."""
+    """A series' ID, with the scopes of the gradings of the series and of its single runs."""
 
     series: int
     scopes: Sequence[Scope]
 
     @staticmethod
     def columns(series: int) -> Q:
-        """Return the filter for the columns whose scopes a season has."""
+        """Return a filter for the gradings of a series and of its single runs."""
         return Q(series=series) | Q(tournament__series=series)
 
     @classmethod
@@ -79,7 +78,7 @@ class Season(NamedTuple):
     def counts(self, run: RunKey) -> bool:
         """Return True if a run counts for the season's order, and so for a final's seeds.
 
-        These are the graded runs. In a series without a column of its own, all runs count.
+        Only graded runs count, unless the series has no grading of its own.
         """
         is_graded = any(scope.series == self.series for scope in self.scopes)
         return not is_graded or any(grades(scope, run) for scope in self.scopes)

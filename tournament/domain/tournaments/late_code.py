@@ -21,7 +21,7 @@ from tournament.domain.tournaments.states import EntryState, TournamentState
 
 
 class ExtraTime(NamedTuple):
-    """A team's extra time or use of the window, whose end has not been processed.
+    """A team's extra time or use of the late window, whose end the master has yet to process.
 
     `entry_state` is None if the team has no entry.
     """
@@ -35,7 +35,11 @@ class ExtraTime(NamedTuple):
 
 
 class LateCode(NamedTuple):
-    """`window_until` is set while the window is open. `submitting` is a part of `waiting`."""
+    """The ways in which late code can still enter a tournament.
+
+    `window_until` is set while the late window is open. `waiting` is the extra time that the master
+    has yet to process, and `submitting` is the part of it that has not ended.
+    """
 
     window_until: datetime | None = None
     waiting: tuple[ExtraTime, ...] = ()
@@ -55,9 +59,9 @@ class LateCode(NamedTuple):
 
 
 def late_code(run: Tournament, extra: Iterable[ExtraTime], minute: datetime) -> LateCode:
-    """`minute` is the start of the current minute, because a deadline includes its minute.
+    """Return the `LateCode` of `run` at `minute`, the start of the current minute.
 
-    Extra time is of no use to a team that was removed, or that is not in a knockout's bracket.
+    The extra time of a team that was removed, or is not in a knockout's bracket, is ignored.
     """
     if run.state == TournamentState.CANCELLED:
         return LateCode()
@@ -69,14 +73,14 @@ def late_code(run: Tournament, extra: Iterable[ExtraTime], minute: datetime) -> 
 
 
 def late_code_in(runs: Iterable[Tournament]) -> dict[Tournament, LateCode]:
-    """Return the answer for each tournament, with two queries at most. See `prechecked`."""
+    """Return each tournament's `LateCode`, with two queries at most. See `prechecked`."""
     runs, minute = list(runs), earliest_open()
     extra = _extra_time(_with_extensions(runs))
     return {run: late_code(run, extra[run.pk], minute) for run in runs}
 
 
 def prechecked(runs: QuerySet[Tournament]) -> QuerySet[Tournament]:
-    """Add `may_get_late_code`, which saves `late_code_in` its queries for most tournaments.
+    """Annotate `may_get_late_code`, which lets `late_code_in` skip its queries for most runs.
 
     It is true in more cases than `late_code_can_enter`, but Django builds it several times faster.
     """
@@ -85,7 +89,7 @@ def prechecked(runs: QuerySet[Tournament]) -> QuerySet[Tournament]:
 
 
 def window_is_open() -> Q:
-    """Return the filter for `LateCode.window_until`, apart from the tournament's state."""
+    """Return a filter for tournaments whose late window has not ended, even cancelled ones."""
     return Q(late_until__isnull=False, late_until__gte=earliest_open())
 
 

@@ -1,7 +1,6 @@
-"""The price of submitting late, in the words that every page, message and command uses.
+"""The late penalty, in the wording that every page, message and command uses.
 
-The price belongs to the gradebook's columns. Deadlines are announced from lower layers, which find
-those columns through Django's registry.
+Each `Grading` sets its own. That model is in a higher layer, so it is found via Django's registry.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ NO_PENALTY = "No late penalty is set."
 
 
 class LateRate(NamedTuple):
-    """Percentages of the maximum marks. `cap` is None if there is no limit."""
+    """A daily late penalty and its optional `cap`, as percentages of the maximum marks."""
 
     daily: Decimal = Decimal()
     cap: Decimal | None = None
@@ -36,13 +35,13 @@ class LateRate(NamedTuple):
 
 
 class Price(NamedTuple):
-    """A rate in a column whose maximum is `most` marks."""
+    """The late penalty of a grading whose maximum is `most` marks."""
 
     rate: LateRate
     most: Decimal
 
     def amount(self, percent: Decimal) -> str:
-        """Return a percentage in marks, unless the column gives no marks yet."""
+        """Format `percent` as a number of marks, or as a percentage if the maximum is 0."""
         if not self.most:
             return f"{format_number(percent)}%"
         marks = (self.most * percent / 100).quantize(Decimal("0.01"), ROUND_HALF_UP)
@@ -54,7 +53,7 @@ class Price(NamedTuple):
 
 
 def in_columns(amounts: Mapping[str, object]) -> str:
-    """Join amounts by the name of their column, which is left out if there is only one."""
+    """Return text such as "2 marks in “A” and 1 mark in “B”", or just a single amount."""
     if len(amounts) == 1:
         return str(*amounts.values())
     return " and ".join(f"{amount} in “{name}”" for name, amount in amounts.items())
@@ -62,7 +61,7 @@ def in_columns(amounts: Mapping[str, object]) -> str:
 
 @dataclass(frozen=True)
 class Rates:
-    """The late rates of the course with this ID, loaded once. A tournament may be unsaved."""
+    """The late penalties of the course with this ID, loaded once. A run may be unsaved."""
 
     course: int
 
@@ -72,13 +71,13 @@ class Rates:
         return list(columns.filter(course=self.course, manual_maximum=None))
 
     def of(self, run: Tournament) -> dict[str, Price]:
-        """Return the different prices that apply to `run`, by the name of a column."""
+        """Return the distinct late penalties that apply to `run`, by the name of a grading."""
         graded = (one for one in self._columns if one.is_for(run))
         names = {Price(one.terms_of(run.pk).late, one.most): one.name for one in graded}
         return {name: price for price, name in names.items() if price.rate.daily}
 
     def sentence(self, run: Tournament) -> str:
-        """Students always get this sentence, even if they may not read the rest of the marks."""
+        """Describe the late penalty. Students see this even if the marking rules are hidden."""
         prices = self.of(run)
         return f"Each started day late costs {in_columns(prices)}." if prices else NO_PENALTY
 

@@ -82,10 +82,10 @@ def eligible_teams(tournament: Tournament) -> QuerySet[Team]:
 
 
 def offered(tournament: Tournament, team: int | None, own: Extension | None) -> Deadline | None:
-    """Return the deadline that a team would have after submitting in the window.
+    """Return the deadline that a team would have after submitting in the late window.
 
-    `own` is the team's stored extension. The result is None if the window gives the team no more
-    time. Without a team, it has the terms for a team that is yet to be formed.
+    Returns None if the window gives it no more time. `own` is the team's stored extension, and
+    `team` is None for a team that is yet to be formed.
     """
     end = tournament.late_until
     if end is None or (own and not deadlines.deadline_of(own).closes_before(end)):
@@ -98,7 +98,7 @@ def offered(tournament: Tournament, team: int | None, own: Extension | None) -> 
 
 
 def own_deadline(tournament: Tournament, own: Extension | None) -> datetime:
-    """Return the last deadline for code that enters without the window, which must exist."""
+    """Return the team's deadline without the late window. The tournament or `own` must have one."""
     return max(filter(None, (tournament.submissions_close_at, own.own_until if own else None)))
 
 
@@ -183,7 +183,7 @@ def _bars_new_code(choice: LateChoice | None) -> bool:
 
 
 def _entry_of(tournament: Tournament, team: Team) -> Entrant:
-    """Return the team with its entry, which before the start is its punctual submission."""
+    """Return the team with its entered submission, or before the start with its on-time one."""
     if not tournament.started_at:
         return punctual_entrant(tournament, team.pk)
     if entry := tournament.entries.filter(team=team).select_related("agent").first():
@@ -197,7 +197,7 @@ def is_same_code(entrant: Entrant, agent: Agent) -> bool:
 
 
 def kept_entrant(tournament: Tournament, team: int, own: Extension | None) -> Entrant:
-    """Return the team with the submission that it has without the window."""
+    """Return the team with the submission that plays if it does not use the late window."""
     due = own_deadline(tournament, own)
     if own and own.is_personal:
         punctual = _extra_time_options(tournament, own, due).playing
@@ -228,7 +228,7 @@ def _window_options(tournament: Tournament, team: int, own: Extension | None) ->
 
 
 def options_of(tournament: Tournament, team: int, own: Extension | None) -> Options:
-    """`own` is the team's stored extension. Without one, the tournament must have a window."""
+    """Return the team's `Options`. If its extension `own` is None, a late window must exist."""
     if own and not own.window_until and not (own.outcome and tournament.late_until):
         return _extra_time_options(tournament, own, deadlines.deadline_of(own).closes)
     return _window_options(tournament, team, own)
@@ -281,7 +281,7 @@ def _extra_time_offer(tournament: Tournament, own: Extension) -> Offer | None:
 
 
 def open_offers(team: Team, moment: datetime | None = None) -> list[Offer]:
-    """Return the offers at `moment`, which is now or the arrival of the current request."""
+    """Return the team's `Offer`s at `moment`, which is now or the current request's arrival."""
     moment = moment or timezone.now()
     minute = minute_of(moment)
     extended = team.extensions.filter(until__gte=minute, outcome="").values("tournament")
@@ -294,7 +294,7 @@ def open_offers(team: Team, moment: datetime | None = None) -> list[Offer]:
 
 
 def window_note(tournament: Tournament, *, with_price: bool = True) -> str:
-    """Return the sentences that follow a deadline with a late window, with a leading space."""
+    """Return text on the late window's end and penalty, with a leading space, or ""."""
     if tournament.late_until is None:
         return ""
     ends = deadlines.format_moment(tournament.late_until, tournament.course.zone)

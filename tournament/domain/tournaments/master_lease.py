@@ -20,7 +20,7 @@ LEASE = timedelta(seconds=30)
 
 
 class Outage(NamedTuple):
-    """Something that fails for the master. `kind` is a `Kind`, and `machine` is a lab machine."""
+    """A problem that the master reports. `kind` is a `Kind`, and `machine` names a lab machine."""
 
     kind: str
     sentence: str
@@ -28,7 +28,7 @@ class Outage(NamedTuple):
 
 
 class MasterStatus(NamedTuple):
-    """Without a lease, `is_alive_here` tells whether the process still runs on this machine."""
+    """The master's health. `is_alive_here` can be true for a local process whose lease expired."""
 
     has_lease: bool
     is_alive_here: bool
@@ -68,7 +68,7 @@ def renew(owner: str, outages: Sequence[Outage] = ()) -> bool:
 
 
 def status() -> MasterStatus:
-    """A master whose heartbeat the database does not accept cannot report that, so it is tested."""
+    """Return the master's status. If its lease has expired, test the database as the cause."""
     seat = MasterSeat.objects.filter(pk=MasterSeat.THE_SEAT).first()
     if seat is None or not seat.owner:
         return MasterStatus(has_lease=False, is_alive_here=False, outages=[])
@@ -79,7 +79,7 @@ def status() -> MasterStatus:
 
 
 def _why_unwritable() -> str:
-    """The write changes only the time at which the lease was taken, which nothing depends on."""
+    """Try a harmless write, and return why the database rejects it, or ""."""
     try:
         stalled_writes.try_write(
             lambda: update_unless_busy(MasterSeat.objects.all(), taken_at=timezone.now())

@@ -9,10 +9,9 @@ from tournament.domain.tournaments.states import JobState, JobWinner
 
 
 def result_summary(job: Job) -> dict[str, Any] | None:
-    """Return a summary of the job's result, for comparison after the job has been re-run.
+    """Return the summary of a result that requeuing saves in `Job.former` for later comparison.
 
-    Requeuing a job saves this summary in the field `Job.former`. If the job is not done, return the
-    current value of that field.
+    If the job is not done, return the current value of that field.
     """
     if job.state != JobState.DONE:
         return job.former

@@ -63,10 +63,7 @@ def _result(winner: str, own: str) -> str:
 
 
 def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
-    """Recalculate a job's result from its matches and any instructor's rulings on them.
-
-    The attributes listed in `RESULT_FIELDS` are set on `job`, but the job is not saved.
-    """
+    """Set a job's `RESULT_FIELDS` from its matches and any rulings on them, without saving."""
     counted = [one for one in matches if one.ruling != Ruling.ANNULLED]
     outcome = job_outcome([_as_ruled(one) for one in counted])
     job.outcome = {0: JobWinner.FIRST, 1: JobWinner.SECOND, None: JobWinner.DRAW}[outcome["winner"]]
@@ -78,10 +75,7 @@ def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
 
 
 def restore_rulings(job: Job, matches: Sequence[Match]) -> None:
-    """Reapply an instructor's earlier rulings after a job has been re-run.
-
-    A ruling is restored only if its match came out exactly as before.
-    """
+    """After a re-run, reapply the earlier rulings on matches that came out exactly as before."""
     before = (job.former or {}).get("rulings", {})
     for match in matches:
         if match.evidence_digest in before:

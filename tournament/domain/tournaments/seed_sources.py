@@ -10,5 +10,5 @@ def season_key(series: int) -> str:
 
 
 def season_in(key: str) -> int | None:
-    """Return the ID of the series that a value names, if it names one."""
+    """Return the ID of the series that a `seeded_from` value names, or None."""
     return int(key.removeprefix(_SEASON)) if key.startswith(_SEASON) else None

@@ -52,8 +52,7 @@ STOP_AND_RESUME_ACTIONS = (
 def visible_tournaments(*, drafts: bool, course: AnyCourse) -> QuerySet[Tournament]:
     """Return a course's tournaments, newest first, annotated with `team_count`.
 
-    Tournaments that have not started are included only if `drafts` is true, which is meant for
-    instructors.
+    Those that have not started are included only with `drafts`, which is for instructors.
     """
     entries = Entry.objects.filter(tournament=OuterRef("pk")).order_by().values("tournament")
     number = Subquery(entries.annotate(number=Count("pk")).values("number"))
@@ -71,10 +70,7 @@ def entry_counts(tournaments: Sequence[Tournament]) -> dict[int, int]:
 
 
 def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> QuerySet[Job]:
-    """Return the tournament's visible jobs without their specs, for display in a list.
-
-    Pass `state` or a team's slug as `team` to filter the jobs.
-    """
+    """Return the visible jobs without their specs, optionally filtered by state or team slug."""
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec").order_by("pk")
     jobs = jobs.select_related("first__team", "second__team")
     if state:
@@ -141,11 +137,7 @@ def tournament_todos(tournament: Tournament, found: Progress) -> list[TodoItem]:
 
 
 def _start_todos(tournament: Tournament) -> list[TodoItem]:
-    """Return a to-do item for each submission check whose server error blocks the tournament's
-    start.
-
-    Runs at most three queries.
-    """
+    """Return a to-do item for each broken check that blocks the start. At most three queries."""
     if tournament.state != TournamentState.STARTING:
         return []
     return [
@@ -169,10 +161,7 @@ def _undecided(tournament: Tournament, jobs: int) -> list[TodoItem]:
 
 
 def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
-    """Return (tournament, reason) pairs for tournaments that the site paused or could not start.
-
-    Runs one query.
-    """
+    """Return (tournament, reason) for those that the site paused or could not start. One query."""
     found = tournaments.filter(state__in=(TournamentState.PAUSED, TournamentState.DRAFT))
     events = AuditEvent.objects.filter(
         tournament=OuterRef("pk"), action__in=STOP_AND_RESUME_ACTIONS
@@ -248,8 +237,8 @@ def pinned_images(
 ) -> defaultdict[str, list[str]]:
     """Map each runtime image's digest to the names of the tournaments pinned to it.
 
-    If `in_progress` is true, include only tournaments in progress, which cannot continue without
-    their image. The tournaments of the courses in `unnamed` pin their images without a name.
+    With `in_progress`, only tournaments in progress count, as they cannot continue without their
+    image. Tournaments of the courses in `unnamed` count, but their names are left out.
     """
     found: defaultdict[str, list[str]] = defaultdict(list)
     rows = Tournament.objects.exclude(image="").order_by("-started_at")

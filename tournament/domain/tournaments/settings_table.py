@@ -106,9 +106,9 @@ class ApiKey:
 
 @dataclass(frozen=True)
 class Flag:
-    """A setting as an option of `run`. `choices` narrows those of the setting.
+    """A setting as an option of the `run` command. `choices` narrows those of the setting.
 
-    `shortest` is an abbreviation that a release accepted, and that a later option would take away.
+    `shortest` is an abbreviation that must keep working, although a newer option also matches it.
     """
 
     option: str

@@ -65,7 +65,7 @@ class TeamDeadline:
 
     @cached_property
     def rate_sentence(self) -> str:
-        """The price of being late, or "" if the team has no time in which it is late."""
+        """The late penalty as a sentence, or "" if the team cannot submit late."""
         return rate_sentence(self.tournament) if self.penalty_after else ""
 
     @property
@@ -193,7 +193,7 @@ def missed_by(team_deadlines: list[TeamDeadline], agent: Agent) -> list[TeamDead
 
 
 def first_played_by(team_deadlines: list[TeamDeadline], agent: Agent) -> TeamDeadline | None:
-    """Return the first deadline in whose tournament a submission plays if it passes its check."""
+    """Return the deadline of the first tournament in which `agent` plays if it passes its check."""
     return next((one for one in team_deadlines if _will_play(one.entrant, agent)), None)
 
 

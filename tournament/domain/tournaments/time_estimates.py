@@ -38,11 +38,7 @@ class Estimate:
 
 
 def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
-    """Return the duration of a match of `length` moves if every move uses its full time allowance.
-
-    The allowance is the `warning` time in `limits`. An agent that takes longer over a move earns a
-    warning.
-    """
+    """Return the duration of a match in which each of `length` moves takes the `warning` limit."""
     return timedelta(seconds=length * TimeLimits.parse(limits).warning)
 
 

@@ -42,7 +42,7 @@ class Visibility(NamedTuple):
 
     @property
     def is_restricted(self) -> bool:
-        """True until the release, even if the freeze is still ahead or came after the finish."""
+        """True until results are released, even if the freeze time hides nothing at the moment."""
         return self.shown_until is not None
 
     @property

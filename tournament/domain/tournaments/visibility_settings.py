@@ -39,12 +39,12 @@ def visibility_fields(given: Mapping[str, Any], earlier: Mapping[str, Any]) -> d
 
 
 def results_setting(shown_until: datetime | None) -> Status:
-    """Return what staff chose. `Visibility.status` is the effect of that choice so far."""
+    """Return "public", "hidden" or "frozen", as staff chose. `Visibility.status` is the effect."""
     return "public" if shown_until is None else "hidden" if shown_until == HIDDEN else "frozen"
 
 
 def current_fields(source: HasVisibility) -> dict[str, datetime | None]:
-    """Return `shown_until` and `public_at`, which no longer apply once the release is due."""
+    """Return `shown_until` and `public_at`, which are both None once `public_at` has passed."""
     if source.public_at and source.public_at <= timezone.now():
         return {"shown_until": None, "public_at": None}
     return {"shown_until": source.shown_until, "public_at": source.public_at}

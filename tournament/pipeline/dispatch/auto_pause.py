@@ -38,7 +38,7 @@ def pause_and_requeue(*, claim: Claim, reason: str) -> None:
 
 
 def holds_up_others(*, claim: Claim) -> bool:
-    """Return False if all running tournaments, including the job's, need the same runtime."""
+    """Return True unless the job's tournament is running and all running ones use its runtime."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
     tournament = running.filter(pk=claim.tournament_id).first()
     if tournament is None:
@@ -48,7 +48,7 @@ def holds_up_others(*, claim: Claim) -> bool:
 
 
 def playable_again() -> list[Tournament]:
-    """Return the automatically paused tournaments whose waiting jobs have all that they need."""
+    """Return the automatically paused tournaments that this server can now play again."""
     paused = Tournament.objects.filter(state=TournamentState.PAUSED)
     return [one for one in paused if _has_waited(one) and _is_playable(one)]
 
@@ -62,7 +62,7 @@ def resume(tournament: Tournament) -> None:
 
 
 def _has_waited(tournament: Tournament) -> bool:
-    """The pause must be the site's own, and not so new that resuming could become a busy loop."""
+    """Return True if the site paused the tournament over `MIN_PAUSE` ago, to avoid a busy loop."""
     stops = tournament.events.filter(action__in=STOP_AND_RESUME_ACTIONS).order_by("-pk")
     last = stops.values_list("action", "at").first()
     return last is not None and last[0] == Action.AUTO_PAUSED and abs(age(last[1])) > MIN_PAUSE

@@ -78,20 +78,16 @@ def release_all(*, owner: str) -> int:
 
 
 def release(*, job: int, owner: str, reason: str = "") -> None:
-    """Requeue one job that the master process `owner` is running, without recording a failure.
-
-    `reason` is a message that is shown on the job's page.
-    """
+    """Requeue one job of `owner` without recording a failure. The job's page shows `reason`."""
     owned = Job.objects.filter(pk=job, owner=owner)
     move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS, reason=reason)
 
 
 def recover(*, owner: str) -> int:
-    """Requeue running jobs whose lease has expired or belongs to a master other than `owner`.
+    """Requeue and count the running jobs whose lease has expired or is not `owner`'s.
 
-    Return the number of jobs. Only the active master (the holder of the master lease) may call
-    this, because any other owner must then be a master that has gone. If that master still delivers
-    a result, the result is rejected because the owner no longer matches.
+    Only the holder of the master lease may call this, because any other owner must then have gone.
+    A late result from that owner is rejected, because the job's owner no longer matches.
     """
     lost = Job.objects.filter(~Q(owner=owner) | Q(lease_until__lte=timezone.now()))
     return move_all(lost, [JobState.RUNNING], JobState.WAITING, **UNOWNED_FIELDS)

@@ -78,9 +78,8 @@ class LoopTask(Protocol):
 class InFlightJob:
     """A job that the master process has claimed and not yet finished.
 
-    First, the PyMW task in `task` plays the job's matches. Then the result is validated, and
-    `check` holds the future for that validation. `rejected` has the earlier tasks whose result from
-    a lab machine was wrong.
+    `task` is the PyMW task that plays it, and `check` is the future that validates the result.
+    `rejected` has the earlier tasks whose result from a lab machine was wrong.
     """
 
     claim: Claim
@@ -196,7 +195,6 @@ class Dispatcher:
         self._wake.set()
 
     def step(self) -> None:
-        """Run one iteration of the loop."""
         for duty in self._duties:
             self._run_duty(duty)
 
@@ -218,11 +216,7 @@ class Dispatcher:
         return len(self._jobs)
 
     def abandon(self) -> None:
-        """Requeue all jobs that this dispatcher is playing or validating.
-
-        Their PyMW tasks are left alone. The code that created the PyMW master decides what happens
-        to them.
-        """
+        """Requeue all jobs in flight. Their PyMW tasks are left to the owner of the PyMW master."""
         self._starter.join()
         self._jobs.clear()
         try:
@@ -244,8 +238,7 @@ class Dispatcher:
     def _advance_all(self) -> None:
         """Collect finished validations, then start validating newly played jobs.
 
-        At most `MAX_VALIDATIONS` jobs are validated at a time, so that a burst of finished jobs
-        cannot flood the shared validation processes. The remaining jobs wait for a later call.
+        At most `MAX_VALIDATIONS` run at a time, so a burst cannot flood the shared processes.
         """
         for job in list(self._jobs.values()):
             if job.check is not None:
@@ -272,7 +265,7 @@ class Dispatcher:
             job.check.add_done_callback(lambda _: self.wake())
 
     def _handle_failure(self, job: InFlightJob, error: BaseException, reason: str) -> None:
-        """Handle an error on the server. A lab machine's error has sent the job elsewhere."""
+        """Handle a job's error on the server. After a lab error, the job just moves elsewhere."""
         cause = blame.site_cause(error)
         if cause is None:
             log.warning("Job %s failed. %s", job.spec["job"], reason)
@@ -283,7 +276,7 @@ class Dispatcher:
             self._back_off(job, cause)
 
     def _handle_missing_backend(self, job: InFlightJob, cause: Cause) -> None:
-        """Pause the job's tournament if backing off would hold up one with another backend."""
+        """Back off, or pause the job's tournament if others with another runtime are running."""
         if auto_pause.holds_up_others(claim=job.claim):
             auto_pause.pause_and_requeue(claim=job.claim, reason=cause.sentence)
             del self._jobs[job.claim.job_id]

@@ -23,7 +23,7 @@ class MasterStopped(Exception):
 
 
 class Heartbeat:
-    """`remote_trouble` returns why jobs do not reach other machines, or ""."""
+    """Renews the leases. `remote_trouble` returns why jobs do not reach other machines, or ""."""
 
     def __init__(self, owner: str, remote_trouble: Callable[[], str]) -> None:
         self._owner, self._remote_trouble = owner, remote_trouble
@@ -45,7 +45,7 @@ class Heartbeat:
             )
 
     def _lasting_outages(self) -> list[Outage]:
-        """Leave out what began after the last heartbeat, such as a single deadlock."""
+        """Return the outages to publish, without new ones, which may be a single deadlock."""
         found = [Outage(*cause) for cause in outages.current()]
         trouble = self._remote_trouble()
         if trouble and not any(one.kind in _EXPLAIN_WORKERS for one in found):

@@ -56,10 +56,7 @@ def _data_files(spec: dict[str, Any]) -> list[tuple[str, str]]:
 
 
 def job_timeout(spec: dict[str, Any], matches: int = MATCHES_PER_JOB) -> float:
-    """Return the number of seconds after which a job must be stuck.
-
-    The timeout is the total time that the job's agents may use, plus a margin.
-    """
+    """Return the seconds after which a job must be stuck: its agents' total time plus a margin."""
     limits = spec["limits"]
     agents: float = STARTS_PER_MATCH * (limits["startup"] + limits["total"] + limits["final"])
     return matches * agents * WALL_PER_SECOND.get(spec["backend"], 1.0) + TIMEOUT_MARGIN

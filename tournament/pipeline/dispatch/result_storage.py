@@ -213,10 +213,7 @@ def _write_match(
 
 
 def _fuel(record: dict[str, Any] | None) -> dict[str, Any] | None:
-    """Extract the red and blue teams' fuel usage (instruction counts) from a match's fuel record.
-
-    Only these figures are stored in the database. The fuel used by each move stays in the replay.
-    """
+    """Return each team's total fuel in a match. The fuel per move stays in the replay."""
     return None if record is None else {side: record[side] for side in ("red", "blue")}
 
 

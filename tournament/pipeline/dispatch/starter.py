@@ -30,10 +30,7 @@ class Starter:
         )
 
     def poll(self) -> None:
-        """Launch a background thread to start tournaments and create their jobs, if any need it.
-
-        Do nothing if the previous thread is still running. This method does not block.
-        """
+        """Start a thread for any due starts and pairings, unless one is running. Does not block."""
         if self._thread is not None and self._thread.is_alive():
             return
         self._thread = None

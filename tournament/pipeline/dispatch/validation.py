@@ -54,11 +54,9 @@ class Validator:
         self._threads = ThreadPoolExecutor(processes, thread_name_prefix="validator")
 
     def start(self) -> None:
-        """Start one validation process immediately instead of on first use.
+        """Start one validation process now, so that it inherits the original working directory.
 
-        A new process inherits the master process's working directory. PyMW changes that directory
-        when it runs tasks inside the master process. Starting early gives the validation process
-        the original directory.
+        PyMW changes that directory when it runs tasks inside the master process.
         """
         self._processes[-1].start()
 
@@ -75,10 +73,7 @@ class Validator:
         return self._threads.submit(self._run, check, arguments)
 
     def close(self) -> None:
-        """Kill all validation subprocesses.
-
-        The futures of unfinished validations raise CancelledError or BrokenProcessPool.
-        """
+        """Kill all processes. Unfinished futures raise CancelledError or BrokenProcessPool."""
         self._closed = True
         self._threads.shutdown(wait=False, cancel_futures=True)
         for process in self._processes:

@@ -111,9 +111,9 @@ def save_draft(
     teams: Iterable[Team] = (),
     **fields: Any,
 ) -> Tournament:
-    """Update a draft and its extra time, within a transaction that goes on to `announce` the move.
+    """Update a draft and its extra time. The caller must `announce` moved deadlines afterwards.
 
-    Raise NotADraft if the tournament has started or was cancelled.
+    Call this in a transaction. Raise NotADraft if the tournament has started or was cancelled.
     """
     teams = list(teams)
     draft = Tournament.objects.select_for_update().get(pk=tournament.pk)

@@ -30,7 +30,7 @@ class PossibleChange:
 
     @property
     def afterwards(self) -> str:
-        """An average score has no useful bounds."""
+        """The range of points as text, or "unknown" if teams are ranked by average score."""
         if self.line.scoring.is_by_score:
             return "unknown"
         return " to ".join(map(self.line.scoring.text, sorted({self.lowest, self.highest})))

@@ -69,14 +69,13 @@ def extend(
 ) -> Outcome:
     """Extend a team's submission deadline by `hours`, or to `until`, or else to the current time.
 
-    Hours follow the tournament's deadline if it moves, whereas `until` stays.
+    `hours` follow the tournament's deadline if it moves, whereas `until` stays. With
+    `counts_for_all`, the team's new results also count for its opponents, as a baseline's always
+    do. `replaces` is the `version_of` value that the caller saw, to detect concurrent edits.
 
-    With `counts_for_all`, the team's new results also count for its opponents. A baseline's results
-    always do. `replaces` is the `version_of` the team's extra time that the caller has seen.
-
-    If the new deadline has already passed and the tournament has started, try to enter the team's
-    submission immediately. Extra time in a knockout whose results are public is the staff's
-    approval to change its bracket. Raise Refusal if the extension is not allowed.
+    If the new deadline has passed and the tournament has started, try to enter the team's
+    submission at once. In a knockout with public results, an extension also permits changing the
+    bracket. Raise Refusal if the extension is not allowed.
     """
     now = timezone.now()
     with transaction.atomic():
@@ -117,10 +116,10 @@ def extend(
 
 
 def _review_choice(extension: Extension, until: datetime, *, is_immediate: bool) -> None:
-    """Limit the team's earlier choice for its extra time, before that time changes to `until`.
+    """Update the team's choice of submission (`LateChoice`) before its extra time changes.
 
-    Staff who enter a team at once overrule it. Time that follows ended time is for new code, so the
-    choice then keeps out only the code that the team had declined.
+    If staff enter the team at once, the choice is deleted. If expired extra time is renewed, the
+    choice keeps out only the code that existed when it expired, so new uploads can enter.
     """
     team, ended = extension.team, extension.own_until if extension.pk else None
     choice = extension.tournament.late_choices.filter(team=team, is_for_extra_time=True)
@@ -142,7 +141,7 @@ def _effect(extension: Extension, now: datetime) -> str:
 
 
 def version_of(until: datetime | None) -> str:
-    """Identify a team's one-off extra time by its end, which is None if there is none."""
+    """Return a token for a one-off extension that ends at `until`, to detect concurrent edits."""
     return until.astimezone(UTC).isoformat() if until else "none"
 
 
@@ -190,7 +189,7 @@ def revoke(*, extension: Extension, actor: Actor) -> None:
 
 @transaction.atomic
 def set_penalty(*, extension: Extension, applies: bool, actor: Actor) -> None:
-    """Apply or waive the late penalty of a one-off extension or the window, even after its end."""
+    """Apply or waive the penalty of a one-off extension or late window, even after its end."""
     tournament = _lock(extension.tournament)
     row = tournament.extensions.filter(pk=extension.pk)
     in_window = row.exclude(window_until=None)
@@ -236,7 +235,7 @@ def _may_enter() -> Q:
 def settle(extension: Extension, *, ends: bool = True) -> Outcome | None:
     """Enter the team's submission after its extension. Return None if that must wait.
 
-    Without `ends`, the team keeps its remaining time, but not the approval to change a bracket.
+    With `ends=False`, the team keeps its remaining time, but may not change a public bracket again.
     """
     seen = _inputs(extension, extension.tournament)
     entrant = late_window.entrant_of(extension.tournament, extension.team_id, extension)
@@ -297,7 +296,7 @@ def _inputs(extension: Extension, tournament: Tournament) -> tuple[object, ...]:
 
 
 def _enter(tournament: Tournament, extension: Extension, agent: Agent, image: str) -> str:
-    """Code from the late window never counts for the opponents, whatever else the row includes."""
+    """Enter `agent` on the extension's terms. Late-window code never counts for the opponents."""
     if extension.window_until is None:
         terms = {"on_time": extension.is_on_time, "counts_for_all": extension.counts_for_all}
         return late_entry.enter(tournament, agent, image, **terms)

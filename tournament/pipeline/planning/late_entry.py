@@ -127,7 +127,7 @@ def restorable(entries: Iterable[int]) -> QuerySet[ReplacedSubmission]:
 
 
 def restore(*, entry: Entry, version: int, actor: controls.Actor) -> None:
-    """Let a replaced submission and its results count for the team again, with its own lateness.
+    """Let a replaced submission, with its results and late penalty, count for the team again.
 
     The submission that it displaces can be restored in turn. Raises Refusal.
     """
@@ -155,7 +155,7 @@ def restore(*, entry: Entry, version: int, actor: controls.Actor) -> None:
 
 
 def _decline_existing_code(tournament: Tournament, entry: Entry) -> None:
-    """Keep a restored entry through open or later extra time, until the team submits again."""
+    """Stop the team's existing submissions from replacing a restored entry during extra time."""
     newest = entry.team.agents.latest("version").version
     fields = {"agent": entry.agent, "chosen_at": timezone.now(), "last_declined": newest}
     tournament.late_choices.update_or_create(
@@ -164,7 +164,7 @@ def _decline_existing_code(tournament: Tournament, entry: Entry) -> None:
 
 
 def _swap(tournament: Tournament, entry: Entry, earlier: ReplacedSubmission) -> str:
-    """Only a pairing that the earlier submission never had is played, such as a new baseline's."""
+    """Restore `earlier` and return a message. Only pairings that it never had are played."""
     displaced = entry.agent.version
     _set_aside(entry, _submission_of(entry))
     entry.jobs_as_first.filter(first_replaced=earlier).update(first_replaced=None)

@@ -201,10 +201,7 @@ class Pairer:
         return PairingStep(changed=best, is_last=not best)
 
     def _next_swiss_step(self) -> PairingStep:
-        """Pair the next Swiss round.
-
-        If teams have missed an earlier round, return their make-up pairings first.
-        """
+        """Pair the next Swiss round, after any make-up pairings of teams that missed a round."""
         teams = {entry.pk for entry in self.teams}
         jobs = [job for job in self.jobs if job.second in teams]
         jobs += [_ExistingJob(n, one.pk, swiss.BYE) for one in self.teams for n, _ in one.byes]
@@ -266,7 +263,7 @@ class Pairer:
                 behind[:] = [one for one in behind if one not in done]
 
     def _points(self, before: int, active: dict[int, Entry]) -> dict[int, Exact]:
-        """Return each entrant's points before round `before` by ID, best entrant first.
+        """Return the points before round `before` by entry ID, best first.
 
         Ties are broken by rating and then at random.
         """

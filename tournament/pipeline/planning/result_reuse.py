@@ -56,10 +56,7 @@ def key_with_digest(key: str, spec: Mapping[str, Any]) -> str:
 
 
 def finished_jobs(tournament: Tournament) -> dict[str, int]:
-    """Return the newest finished job for each spec digest in the course's incremental tournaments.
-
-    The values are primary keys.
-    """
+    """Map each spec digest in the course's incremental tournaments to its newest done job's ID."""
     done = Job.objects.filter(
         state=JobState.DONE, tournament__incremental=True, tournament__course=tournament.course_id
     )
@@ -67,9 +64,9 @@ def finished_jobs(tournament: Tournament) -> dict[str, int]:
 
 
 def copy_outcomes(jobs: Sequence[Job], earlier: Mapping[str, int]) -> Reused:
-    """Mark each unsaved job as done if `earlier`, the result of `finished_jobs`, has its spec.
+    """Copy the results of earlier jobs to the unsaved `jobs` that have the same spec.
 
-    Save the jobs and call `copy_matches` in one transaction.
+    `earlier` comes from `finished_jobs`. Save the jobs and call `copy_matches` in one transaction.
     """
     reused = {
         earlier[digest]: job for job in jobs if (digest := job.key[-DIGEST_LENGTH:]) in earlier

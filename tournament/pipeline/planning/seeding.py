@@ -107,7 +107,7 @@ def seed_teams(tournament: Tournament, teams: Sequence[Team]) -> Seeding:
 
 
 class _Source(NamedTuple):
-    """`ranks` is by team ID, and lower is better."""
+    """The ranking from which seeds are taken. `ranks` is by team ID, and lower is better."""
 
     ranks: Mapping[int, Exact] = {}
     problem: str = ""
@@ -131,7 +131,7 @@ def _source_of(knockout: Tournament) -> _Source:
 
 
 def _season(knockout: Tournament, pk: int) -> _Source:
-    """A run that is hidden or being played is missing from the season, so the knockout waits."""
+    """Return the season ranking of the series `pk`. A hidden or unfinished run is a `problem`."""
     if not (series := knockout.course.series.filter(pk=pk).first()):
         return _Source(problem=_GONE)
     season, states = Season.load(pk), (TournamentState.STARTING, *STARTED_STATES)
@@ -165,7 +165,7 @@ def _unready(source: Tournament) -> str:
 
 
 def _removals(knockout: Tournament, teams: Sequence[Team]) -> list[Entry]:
-    """Return the teams' disqualifications, and their withdrawals from the source or a series."""
+    """Return the teams' disqualified entries, and withdrawals from a series or the seed source."""
     matters = Q(state=EntryState.DISQUALIFIED) | Q(is_out_of_series=True)
     entries = Entry.objects.filter(
         matters | Q(tournament__slug=knockout.seeded_from),
@@ -177,11 +177,11 @@ def _removals(knockout: Tournament, teams: Sequence[Team]) -> list[Entry]:
 
 
 def _bars(removal: Entry, knockout: Tournament) -> bool:
-    """Return True if a removal from the source of the seeds keeps a team out of the knockout.
+    """Return True if a team's removal from a tournament that decides the seeds keeps it out.
 
-    The leaderboard's sources are all rated tournaments. A team that was removed from one run of a
-    series plays on, unless that very run gives the seeds. Without a limit, only a disqualification
-    keeps a team out, and staff can overrule it by selecting the team.
+    Seeds from the leaderboard depend on all rated tournaments. Removal from a single run of a
+    series matters only if the seeds come from that run. If the knockout is not limited to the `top`
+    teams, only a disqualification counts, and staff can overrule it by selecting the team.
     """
     run, key = removal.tournament, knockout.seeded_from
     if run.series_id and not removal.is_out_of_series:

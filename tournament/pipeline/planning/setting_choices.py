@@ -148,9 +148,9 @@ def stored_settings(tournament: Tournament) -> dict[str, Any]:
 
 
 def as_settings(fields: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings in `GAME`, from the stored fields of a game or a tournament.
+    """Convert a game's or tournament's stored fields to the settings in `GAME`.
 
-    A tournament has the dialect of its first maze, if any. Other dialects' mazes stay layouts.
+    The maze dialect defaults to the first maze's. Mazes of other dialects are listed as layouts.
     """
     mazes = {name: Maze.named(name) for name in fields["layouts"] if is_maze(name)}
     dialect = fields.get("maze_dialect") or next((one.dialect for one in mazes.values()), None)
@@ -166,7 +166,7 @@ def as_settings(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def with_mazes(layouts: Collection[str], seeds: Iterable[int], dialect: str) -> list[str]:
-    """Return the names to store. A job's choice of layouts depends on their order."""
+    """Return the names of the layouts, then the mazes. The order affects which ones jobs get."""
     plain = [name for name in layouts if not is_maze(name)]
     return list(dict.fromkeys([*plain, *(Maze(one, dialect).name for one in seeds), *layouts]))
 

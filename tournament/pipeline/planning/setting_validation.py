@@ -222,7 +222,7 @@ class _Proposal:
             yield "draw_points", "A draw cannot give more points than a win."
 
     def check_baselines(self) -> Errors:
-        """A draft for everyone that starts manually needs no baseline yet: one can be added."""
+        """Require a baseline if the format needs one, unless staff can add it before the start."""
         if self.values["system"] != System.BASELINES:
             return
         chosen = self.values["teams"]
@@ -258,7 +258,7 @@ class _Proposal:
             yield "late_hours", "A late window needs a deadline. Enter one, or leave this blank."
 
     def check_size(self) -> Errors:
-        """Nobody reviews a tournament before an automatic start, so its size is checked now."""
+        """Check the number of teams now if the start is automatic, as nobody will review it."""
         if self.values["starts_itself"]:
             problem = size_error(self._schedule(), *self._count_teams())
             if problem not in ("", NO_BASELINE, *AWAITING_TEAMS):

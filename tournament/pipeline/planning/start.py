@@ -86,11 +86,7 @@ def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True)
 
 
 class _OutdatedPlan(Exception):
-    """The plan for starting a tournament is out of date and must be built again.
-
-    This happens when an on-time submission is stored, or a team is removed from the series, after
-    the plan has chosen the entrants.
-    """
+    """An on-time submission arrived or a team left the series after the plan chose the entrants."""
 
 
 def _start(
@@ -139,10 +135,7 @@ def drafts_due_to_start() -> QuerySet[Tournament]:
 
 @transaction.atomic
 def request_auto_start(tournament: Tournament) -> None:
-    """Mark a draft as starting if its automatic start is due.
-
-    `start_ready_tournaments` completes the start later.
-    """
+    """Mark a draft as starting if it is due. `start_ready_tournaments` completes the start."""
     for draft in drafts_due_to_start().select_for_update().filter(pk=tournament.pk):
         move(
             draft, TournamentState.STARTING, start_asked_at=timezone.now(), library=_library(draft)
@@ -151,10 +144,7 @@ def request_auto_start(tournament: Tournament) -> None:
 
 
 def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
-    """Turn a tournament that is waiting to start back into a draft.
-
-    Pass `why` if the site itself abandoned the start. The reason is recorded in the activity log.
-    """
+    """Revert a waiting start to a draft. Pass `why`, for the log, if the site gave up the start."""
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if row.state != TournamentState.STARTING:
@@ -239,7 +229,7 @@ def has_pending_start() -> bool:
 
 
 def _library(tournament: Tournament) -> str:
-    """Return the course's library. Like the other settings, it stays fixed while a start waits."""
+    """Return the course's library, or the tournament's own once it is waiting to start."""
     is_fixed = tournament.state == TournamentState.STARTING
     return tournament.library if is_fixed else game_of(tournament.course_id).library
 
@@ -305,11 +295,9 @@ def _commit_start(
 
 
 def _close_superseded_extensions(tournament: Tournament) -> None:
-    """Close the deadline extensions that end before the tournament's general deadline.
+    """Close the extensions that end before the tournament's common deadline.
 
-    When an extension is processed, the team's submission as of the extension's end is entered. If
-    these extensions stayed open, they could replace a newer submission that met the general
-    deadline.
+    Processing one would enter the team's submission as of its end, replacing a newer, on-time one.
     """
     earlier = tournament.extensions.filter(until__lt=deadlines.common_deadline(tournament))
     earlier.update(outcome=SUPERSEDED)

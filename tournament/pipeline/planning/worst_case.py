@@ -24,10 +24,9 @@ class WorstCase:
 
     @classmethod
     def of(cls, *, jobs: int, length: int, limits: Mapping[str, float]) -> WorstCase:
-        """Compute the CPU time of `jobs` jobs in which every agent uses all of its allowed time.
+        """Compute the worst case for `jobs` jobs, given an agent's time `limits` in seconds.
 
-        Every match is assumed to last the full `length` moves, shared equally among its four
-        agents. `limits` holds an agent's time limits in seconds.
+        Every match is assumed to last all `length` moves, shared equally among its four agents.
         """
         moves = min(limits["total"], length / AGENTS * limits["move"])
         seconds = jobs * MATCHES_PER_JOB * AGENTS * (limits["startup"] + moves)

@@ -16,11 +16,10 @@ from tournament.results.ratings import queue
 
 
 def choose(*, agent: Agent, user: User, late: Sequence[str] = (), keep: Sequence[str] = ()) -> None:
-    """Make `agent` the team's active submission.
+    """Make `agent` the team's active submission. Raise Refusal if it has not passed its check.
 
-    Choosing the newest ready submission restores the default of always using the newest.
-    After a tournament's deadline, this has the effect of an upload, and so have `late` and `keep`.
-    Raise Refusal if `agent` has not passed its check.
+    Choosing the newest ready submission restores the default of always using the newest. After a
+    deadline, activation counts as an upload. For `late` and `keep`, see `uploads.upload`.
     """
     if agent.state != AgentState.READY:
         raise Refusal(

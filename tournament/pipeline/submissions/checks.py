@@ -132,7 +132,7 @@ class CheckInputs:
         return settings.SANDBOX == "wasm" and imports(self.archive, "numpy", self.game.library)
 
     def numpy_step(self) -> str:
-        """Request numpy if necessary, and return the step of its build to wait for, or ""."""
+        """Request numpy if the code uses it. Return the current build step, or "" not to wait."""
         return request_numpy() if self.uses_numpy else ""
 
     def notes(self, warnings: list[str]) -> dict[str, Any]:
@@ -173,11 +173,9 @@ def _run_engine_check(
     layouts: Sequence[Layout],
     game: Game,
 ) -> Report:
-    """Run the game engine's check of a submission and return the report.
+    """Run the engine's check on a free lab machine, or else locally, and return the report.
 
-    The check runs on a remote worker machine (see `lab_workers`) if one is free, and otherwise
-    locally. A machine with an older release refuses the argument for a game, so that it never
-    checks with other rules.
+    A machine with an older release rejects the `game` argument, so it never uses other rules.
     """
     image = image_for_team(archive, game.library) if settings.SANDBOX == "wasm" else None
     if image is not None and not offers_native():
@@ -248,8 +246,7 @@ def _save_progress(check: Check, report: dict[str, Any]) -> None:
 def storable_report(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
     """Return the check's report for storage, without the replay and with database-safe text.
 
-    `notes` contains the report fields that were known before the check ran. Warnings from `notes`
-    are listed first.
+    `notes` has the fields that were known before the check ran. Its warnings are listed first.
     """
     cleaned = plain_document({key: report[key] for key in report if key != "replay"})
     return {**notes, **cleaned, "warnings": [*notes["warnings"], *cleaned.get("warnings", [])]}

@@ -34,10 +34,10 @@ from tournament.results.notices.services import Notification, notify_teams
 
 
 def choose(*, agent: Agent, slug: str, user: User) -> None:
-    """Let `agent` play in the tournament with this slug when the team's time ends.
+    """Choose `agent` as the team's late entry in the tournament with this slug.
 
-    Later uploads do not change the choice. The exception is the active submission in extra time:
-    choosing it restores the default. Raises Refusal unless the team can change its entry now.
+    It enters when the team's time ends, whatever is uploaded later. In extra time, choosing the
+    active submission instead clears the choice. Raises Refusal if the entry cannot change now.
     """
     with submitting(agent.team) as arrival:
         lock_team(agent.team_id)
@@ -71,7 +71,10 @@ def _active_version(offer: Offer) -> int:
 
 
 def _restore_default(offer: Offer, active: Agent, arrival: datetime) -> bool:
-    """Return False if nothing changes. A failed check must not let declined code in."""
+    """Let the active submission enter again. Return False if nothing changes.
+
+    An unchecked one is stored as a choice, so that declined code stays out if its check fails.
+    """
     if offer.choice is None:
         return False
     if active.state != AgentState.READY:
@@ -81,7 +84,7 @@ def _restore_default(offer: Offer, active: Agent, arrival: datetime) -> bool:
 
 
 def _store(offer: Offer, agent: Agent, arrival: datetime, last_declined: int | None = None) -> bool:
-    """Return False if the team has already made this choice."""
+    """Store `agent` as the team's choice. Return False if it already was."""
     if offer.choice and (offer.choice.agent, offer.choice.last_declined) == (agent, last_declined):
         return False
     fields = {"agent": agent, "chosen_at": arrival, "last_declined": last_declined}
@@ -93,9 +96,9 @@ def _store(offer: Offer, agent: Agent, arrival: datetime, last_declined: int | N
 
 
 def keep_playing(team: Team, slugs: Sequence[str], user: User | None, arrival: datetime) -> None:
-    """Keep the submissions that would play now. Call this in `submitting`, before a change.
+    """Stop new code from replacing the submissions that would now play in these tournaments.
 
-    A tournament that takes no more code from the team has nothing to protect, so it is skipped.
+    Call this in `submitting`, before the change. Tournaments closed to new code are skipped.
     """
     if not slugs:
         return
@@ -121,7 +124,7 @@ def _keep(offer: Offer, version: int, user: User | None, arrival: datetime) -> N
 
 
 def admit_activation(team: Team, arrival: datetime) -> None:
-    """Remove the choices that give way to new code, because an activation counts as such."""
+    """Delete the choices that last only until new code arrives, as an activation counts as new."""
     if LateChoice.objects.filter(team=team).exclude(last_declined=None).exists():
         for offer in late_window.open_offers(team, arrival):
             if offer.is_extra_time and offer.takes_uploads:
@@ -129,7 +132,7 @@ def admit_activation(team: Team, arrival: datetime) -> None:
 
 
 def withdraw(*, team: Team, slug: str, user: User) -> None:
-    """Let the team keep the entry that it had. Raises Refusal once its time has ended."""
+    """Keep the team's earlier entry instead of late code. Raises Refusal once its time is up."""
     with submitting(team) as arrival:
         lock_team(team.pk)
         _withdraw(_offer(team, slug, arrival), user, arrival)

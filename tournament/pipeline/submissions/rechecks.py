@@ -46,7 +46,7 @@ def discard(course: AnyCourse) -> None:
 
 
 def queue(course: AnyCourse) -> int:
-    """Queue the re-checks after `discard`, and return their number. Hold the course's lock."""
+    """Queue and count the course's re-checks. Call this after `discard`, with the course locked."""
     later = Agent.objects.filter(team=OuterRef("team"), version__gt=OuterRef("version"))
     teams = Team.objects.filter(PLAYS, course=course)
     newest = Agent.objects.filter(~Exists(later), team__in=teams)
@@ -90,7 +90,7 @@ def _running() -> list[Recheck]:
 
 
 def _is_check_waiting(at_least: timedelta) -> bool:
-    """Return True if a check needs a worker. One that waits for numpy has been started before."""
+    """Return True if a check has waited `at_least` for a worker. Waits for numpy do not count."""
     waiting = Check.objects.filter(
         state=WorkState.QUEUED, started_at=None, created_at__lte=timezone.now() - at_least
     )

@@ -17,7 +17,7 @@ from tournament.domain.games.selectors import check_layouts, game_of
 
 
 def course_trial(team: Team, expected_level: int = 0) -> Document:
-    """Return the trial that a submission of the team would play now."""
+    """Return the plan of the trial matches that a submission of the team would play now."""
     game = game_of(team.course_id)
     ladder = course_ladder(team)
     return new_trial(check_layouts(game), ladder, game.document(), expected_level=expected_level)
@@ -36,7 +36,7 @@ def changes_since(trial: Trial) -> list[Change]:
 
 
 def level_changes(team: Team) -> dict[int, list[Change]]:
-    """Return what changed before each level of the team, by the submission's primary key."""
+    """Return, by submission ID, how the trial's conditions changed since the previous level."""
     fields = (f"report__{key}" for key in CONDITIONS)
     rows = _measured(team).order_by("agent__version").values_list("agent", *fields)
     found = [(pk, dict(zip(CONDITIONS, values, strict=True))) for pk, *values in rows]
@@ -46,9 +46,9 @@ def level_changes(team: Team) -> dict[int, list[Change]]:
 def course_ladder(team: Team) -> list[dict[str, Any]]:
     """Return the course's baselines, weakest first, or [] if the built-in ladder applies.
 
-    A course that has turned off practice keeps its baselines for tournaments. Baselines themselves
-    play the built-in ladder, which orders them until all of them have a rating. Ties follow the
-    order of strength that staff have set.
+    It applies to baselines themselves, and if practice is off, which reserves the baselines for
+    tournaments. They are sorted by rating once all have one, and until then by their own level.
+    Ties follow the order of strength that staff have set.
     """
     if team.is_baseline or not team.course.practice_matches:
         return []

@@ -26,16 +26,16 @@ def queue(*, agent: Agent) -> None:
 
 
 def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
-    """Return the `waiting` trials that may play. Those that nobody waits for come after jobs.
+    """Return the `waiting` trials that may play now.
 
-    These are the trials of replaced submissions, and of the demo's sample submissions.
+    Those of replaced submissions and of the demo's samples wait while tournaments have jobs.
     """
     is_sample = Q(agent__uploaded_by__is_demo=True, agent__version=1)
     return waiting.exclude((is_sample | _is_replaced()) & Exists(_tournaments_with_jobs()))
 
 
 def playable(claimed: Collection[int]) -> dict[int, bool]:
-    """Return the trials that this process may play, and whether each submission is replaced."""
+    """Map the ID of each trial that this process may play to whether its submission is replaced."""
     unfinished = Trial.objects.filter(state__in=(work.WorkState.QUEUED, work.WorkState.RUNNING))
     rows = startable_trials(unfinished).only("state", "owner", "lease_until")
     return {
@@ -46,7 +46,7 @@ def playable(claimed: Collection[int]) -> dict[int, bool]:
 
 
 def has_tournament_jobs() -> bool:
-    """Return False while all running tournaments only wait, for example for a team's extra time."""
+    """Return True if a running tournament has work to do, and is not just waiting for a team."""
     return _tournaments_with_jobs().exists()
 
 

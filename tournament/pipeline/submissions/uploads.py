@@ -86,10 +86,8 @@ def upload(
     ArchiveError if the content is invalid. The messages explain what to change.
 
     `based_on` is the newest version that the user knows of, or 0 for none. If it is given, raise
-    NewerSubmission instead of replacing a later version from a teammate.
-
-    `late` has the slugs of the tournaments past their deadline for which the user chose this code,
-    and `keep` has those in which it must replace nothing.
+    NewerSubmission instead of replacing a later version from a teammate. `late` and `keep` have
+    slugs of tournaments past their deadline: those that this code should and should not enter.
     """
     check_quota(team)
     archive = _read_archive(data, filename, main)

@@ -19,7 +19,7 @@ from tournament.domain.tournaments.states import TournamentState
 
 
 def reschedule(draft: Tournament) -> None:
-    """Count the window from the draft's present deadline. The caller must hold the draft's lock."""
+    """Recalculate the late window's end from the draft's deadline. Hold the draft's lock."""
     if not (draft.late_hours or draft.late_until):
         return
     end = late_window.end_after(draft.submissions_close_at, draft.late_hours, draft.course.zone)
@@ -29,7 +29,10 @@ def reschedule(draft: Tournament) -> None:
 
 
 def update(tournament: Tournament, team: int) -> None:
-    """Call this under the tournament's lock after a team's submission or change of extra time."""
+    """Record whether the team uses the late window, after it submits or its extra time changes.
+
+    The caller must hold the tournament's lock.
+    """
     update_teams(tournament, [team])
 
 
@@ -64,7 +67,10 @@ def _update_rows(tournament: Tournament, of_team: dict[str, Sequence[int]]) -> N
 
 
 def _has_choice(tournament: Tournament, row: Extension, submitted: datetime | None) -> bool:
-    """For a team without an entry, first record its latest submission as a choice."""
+    """Return True if the team has a choice for the late window.
+
+    One is created if a team without an entry has submitted in the window.
+    """
     choice = late_window.choice_of(tournament, row.team_id, row)
     if (choice and choice.agent) or not submitted:
         return choice is not None

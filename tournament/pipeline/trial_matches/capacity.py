@@ -23,7 +23,7 @@ LOAD_SECONDS = 5.0
 
 
 class Slots(NamedTuple):
-    """`in_memory` limits the running and the paused matches together."""
+    """Limits on trial matches. `in_memory` covers the running and the paused ones together."""
 
     on_server: int
     may_use_lab: bool
@@ -51,7 +51,7 @@ class Capacity:
         self._loads: deque[tuple[float, int]] = deque()
 
     def slots(self, playing: int) -> Slots:
-        """`playing` is the number of trial matches that use a core of the server at this moment."""
+        """Return the current limits, given the number of trial matches `playing` on the server."""
         has_jobs = has_tournament_jobs()
         cores, is_shared = self._workers, has_jobs or self._has_practice()
         if is_shared:
@@ -64,7 +64,10 @@ class Capacity:
         return Slots(max(0, min(cores, self._workers - checks, in_memory)), not has_jobs, in_memory)
 
     def _in_memory(self, jobs: int) -> int:
-        """A server that is too small for its `MATCH_WORKERS` still plays one trial match."""
+        """Return how many trial matches fit in memory beside `jobs` and background work.
+
+        A server that is too small for its `MATCH_WORKERS` still plays one.
+        """
         free = max(memory.live_matches(), self._workers + 1) - jobs
         if free - settings.WORKER_PROCESSES >= self._workers + MAX_PAUSED:
             return free

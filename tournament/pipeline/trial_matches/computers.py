@@ -28,10 +28,9 @@ _NICE = 1
 
 @dataclass(eq=False)
 class Attempt:
-    """A submitted match. It is on the server if it has a `pause_file`.
+    """A submitted match. It runs on the server if it has a `pause_file`, or else in the lab.
 
-    `seconds` is the time for which it has had a core. It stands in for the CPU time, which only
-    the result gives.
+    `seconds` is how long it has had a core, an estimate of its CPU time until the result arrives.
     """
 
     match: MatchTask
@@ -83,7 +82,7 @@ def lab_master() -> Master:
 
 
 class Computers:
-    """Starts its PyMW masters when they are needed. `wake` may be called from any thread."""
+    """Submits matches to the server or the lab. `wake` is called from any thread when one ends."""
 
     def __init__(self, workers: int, wake: Callable[[], None]) -> None:
         self._workers, self._wake = workers, wake

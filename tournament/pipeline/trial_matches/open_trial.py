@@ -32,7 +32,7 @@ _ACTIVITY = "playing trial matches"
 
 
 class OpenTrial:
-    """`attempts` has the submitted matches by their seeds.
+    """A trial in progress. `attempts` has its submitted matches by seed.
 
     The methods that write raise `work.LeaseLost` if the row was deleted or taken over.
     """

@@ -22,9 +22,9 @@ class Tier(IntEnum):
 
 @dataclass(frozen=True)
 class Usage:
-    """The CPU `seconds` that a trial has used for `played` matches, with the running ones' parts.
+    """The CPU `seconds` that a trial has used for `played` matches, including partly played ones.
 
-    `left` is the most that can follow, and `queued_at` is a timestamp.
+    `left` is the maximum number of further matches, and `queued_at` is a timestamp.
     """
 
     seconds: float
@@ -37,8 +37,8 @@ class Usage:
     def turn(self, *, is_next: bool) -> tuple[Tier, float]:
         """Return the sort key of a waiting match. `is_next` is true for the trial's earliest one.
 
-        Quick trials finish in the order in which they would with a core each, because with equal
-        shares all would finish late. Slow ones get equal shares of the CPU time that is left.
+        Quick trials run in order of expected finish, because sharing the CPU would delay them all.
+        Slow trials share the remaining CPU time equally.
         """
         each = (self.seconds + _USUAL_WEIGHT * _USUAL_SECONDS) / (self.played + _USUAL_WEIGHT)
         if self.is_replaced:

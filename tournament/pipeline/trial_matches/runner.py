@@ -45,7 +45,7 @@ class _Turn(NamedTuple):
 
 
 class TrialRunner:
-    """`wake` is called from any thread when a match ends. For `has_practice`, see `Capacity`."""
+    """Schedules trial matches. For `wake`, see `Computers`. For `has_practice`, see `Capacity`."""
 
     activity = "scheduling trial matches"
 
@@ -82,7 +82,7 @@ class TrialRunner:
         return may_start or bool(self._attempts())
 
     def close(self) -> None:
-        """Stop all matches. A row that cannot be given back is free once this process has ended."""
+        """Stop all matches and release their rows, which process exit also frees if this fails."""
         self._for_each_trial(OpenTrial.withdraw_all)
         self._computers.close()
         with suppress(DatabaseError):
@@ -93,7 +93,7 @@ class TrialRunner:
         return [one for trial in self._trials.values() for one in trial.attempts.values()]
 
     def _read_queue(self) -> None:
-        """Only this process writes to an unfinished trial, so each report is read once."""
+        """Load new trials and drop ended ones. No other process writes, so each is read once."""
         found = trials.playable({pk for pk, trial in self._trials.items() if trial.is_claimed})
         for pk, trial in list(self._trials.items()):
             if pk not in found or trial.row.is_over:  # Staff can queue a failed trial again.
@@ -174,7 +174,7 @@ class TrialRunner:
 
     @contextmanager
     def _guarded(self, trial: OpenTrial) -> Iterator[None]:
-        """Keep one trial's error from stopping the others. Matches outlast a database outage."""
+        """Confine an error to its trial. A database outage is raised, and stops no match."""
         try:
             yield
         except (OperationalError, InterfaceError):

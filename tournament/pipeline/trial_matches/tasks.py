@@ -31,7 +31,7 @@ _RESULT_KEYS = ("state", "end", "moves", "score", "seconds", "fault", "warnings"
 
 
 class WrongResult(Exception):
-    """A lab machine has not played the match that it was sent."""
+    """A lab machine's result is not for the match that it was sent."""
 
 
 def backend_of(trial: Trial) -> str:
@@ -89,7 +89,7 @@ class MatchTask:
         return document
 
     def _submit(self, pymw: PymwMaster, function: str, *more: object) -> PymwTask:
-        """Raises `store.Missing`."""
+        """Submit the match with its teams' code and the library. Raises `store.Missing`."""
         files = [(str(store.path(sha256)), sha256) for sha256 in dict.fromkeys(self.teams)]
         if library := self.game.get("library"):
             files.append((str(store.path(library)), f"{library}.zip"))

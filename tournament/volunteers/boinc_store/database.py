@@ -56,11 +56,9 @@ _MAX_FLOAT = 1e300  # databases cannot store infinity
 
 
 class _DatabaseUnavailable(StoreUnavailable, OperationalError):
-    """A database error that is both the BOINC store's `StoreUnavailable` and Django's
-    `OperationalError`.
+    """An error that is both the store's `StoreUnavailable` and Django's `OperationalError`.
 
-    Its `args` are copied from the original error. `tournament.core.database.transactions` reads the
-    error code in `args` to detect whether a lock conflict ended the transaction.
+    It has the original's `args`, in which `core.database.transactions` looks for a lock conflict.
     """
 
 
@@ -107,8 +105,7 @@ class SiteDatabase(Database):
     def atomically(self, work: Callable[[], T]) -> T:
         """Run `work` in a transaction, and retry it after a deadlock or lock timeout.
 
-        A nested call joins the outer transaction and is not retried. If `work` raises in a nested
-        call, only that call's changes are rolled back.
+        A nested call is not retried, and an exception rolls back only its own changes.
         """
         with translate_errors():
             return transactions.atomically(work)
@@ -127,11 +124,7 @@ class SiteDatabase(Database):
         return f" {connection.ops.for_update_sql(skip_locked=skip)}"
 
     def place(self, number: int) -> None:
-        """Return None, because the site does not store an input file's index (`number`) within its
-        workunit.
-
-        The site orders a workunit's input files by their IDs instead.
-        """
+        """Return None, because the site orders a workunit's files by ID and stores no index."""
 
     def converter_for(self, kind: type, name: str) -> Convert:
         """Return a function that coerces any value into one that the column can store.

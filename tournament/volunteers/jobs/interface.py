@@ -52,7 +52,7 @@ def volunteer_interface(name: str, *, workers: int, checker: Validator) -> Boinc
 
 
 def _terms(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Return each task's `Terms` in order, or None if only this server may or can play it."""
+    """Return each task's `Terms` in order, or None for a task that must stay on this server."""
     playable = project.playable_apps()
     return [terms if terms and terms.app_name in playable else None for terms in terms_of(tasks)]
 
@@ -94,10 +94,7 @@ def _delete(file: rows.InputFile | Path) -> None:
 
 
 def computed_by(task_key: str) -> list[int]:
-    """Return the IDs of the hosts that agree on a task's canonical (accepted) result.
-
-    The list is empty if the master computed the task itself, without any host.
-    """
+    """Return the IDs of the hosts that agree on a task's result, or [] if the master ran it."""
     workunit = Workunit.objects.filter(key=task_key).exclude(canonical=0).order_by("-pk").first()
     if workunit is None:
         return []

@@ -42,10 +42,7 @@ class MatchJudge:
 
 
 def wait_for_finding(check: Future[Finding]) -> Finding:
-    """Wait for the validation of a host's output, and return its verdict as a `Finding`.
-
-    A timeout or crash also produces a `Finding` instead of an exception.
-    """
+    """Wait for an output's validation. A timeout or crash also returns a `Finding`."""
     try:
         return check.result()
     except TimeoutError:

@@ -32,10 +32,7 @@ DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
 
 
 def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Return the scheduling options and resource limits (`Terms`) for each task, in the same order.
-
-    An item is None if only this server may compute the task.
-    """
+    """Return each task's `Terms` in order, or None for one that only this server may compute."""
     jobs = _jobs([task.call.args[0]["job"] for task in tasks])
     members, duplicates = _members(jobs.values()), _duplicates(jobs.values())
     excluded = {key: _conflicted_users(job, members, duplicates) for key, job in jobs.items()}
@@ -48,10 +45,7 @@ def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
 
 
 def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
-    """Return the group of hosts that may compute the tournament's jobs at the time `now`.
-
-    Return None if the jobs must not be sent to any volunteer's host.
-    """
+    """Return the group of hosts that may compute the tournament's jobs at `now`, or None."""
     if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
         return None
     if (tournament.computed_by == ComputedBy.PROJECT) is not uses_external_project():
@@ -125,7 +119,7 @@ def _jobs(keys: Sequence[str]) -> dict[str, Job]:
 
 
 def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
-    """Return a dict from team ID to the user IDs of its members, for all teams in these jobs."""
+    """Return the members' user IDs by team ID, for all teams in these jobs."""
     teams = {team for job in jobs for team in (job.first.team_id, job.second.team_id)}
     members: dict[int, set[int]] = {}
     rows = Membership.objects.filter(team__in=teams).values_list("team", "user")
@@ -145,7 +139,7 @@ def _duplicates(jobs: Collection[Job]) -> dict[tuple[int, int], set[int]]:
 
 
 def _mean_job_seconds(tournaments: Collection[Tournament]) -> dict[int, float]:
-    """Return a dict from tournament ID to the mean duration of its jobs so far, in core-seconds."""
+    """Return the mean duration of the jobs so far, in core-seconds, by tournament ID."""
     done = Job.objects.filter(tournament__in=tournaments, state=JobState.DONE)
     means = done.order_by().values("tournament").annotate(mean=Avg("seconds"))
     return {row["tournament"]: row["mean"] for row in means if row["mean"]}

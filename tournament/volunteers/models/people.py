@@ -16,11 +16,8 @@ NONCE = 32
 class Volunteer(models.Model):
     """The profile of a user who donates computing time, created on first use.
 
-    - `courses` contains the courses that have admitted the user as a volunteer. Instructors need no
-      admission to their own courses.
-    - `admitted` is true if at least one course has admitted the user.
-    - `nonce` is a random string from which `account_keys` derives the user's BOINC password. A
-      BOINC client can attach to the project with that password and the user's email address.
+    `courses` have admitted the user, and `admitted` is true if there are any. Instructors need no
+    admission to their own courses. `account_keys` derives the user's BOINC password from `nonce`.
     """
 
     user = models.OneToOneField(
@@ -54,8 +51,7 @@ class Volunteer(models.Model):
 class Device(models.Model):
     """A revocable BOINC account key, with which a user's computers attach to the project.
 
-    The account key is not stored. The `account_keys` module derives it from this row's ID, the
-    random `nonce` field and the site's secret.
+    The key is not stored. `account_keys` derives it from the ID, `nonce` and the site's secret.
     """
 
     user = models.ForeignKey(
@@ -80,10 +76,5 @@ class Device(models.Model):
 
     @property
     def label(self) -> str:
-        """The device's name for display.
-
-        The device for computers that attach by email address has the constant `BY_EMAIL` as its
-        name. Existing rows contain that text, so it cannot change, and this property corrects its
-        spelling instead.
-        """
+        """The name for display, which corrects the outdated spelling of the stored `BY_EMAIL`."""
         return "Attached by email" if self.is_by_email else self.name

@@ -16,9 +16,8 @@ from tournament.volunteers.states import Outcome, ServerState
 def lock_hosts(**filters: Any) -> None:
     """Lock the matching hosts, so that they receive no work until the transaction ends.
 
-    Call this first in the transaction. If the BOINC scheduler is assigning work to one of the
-    hosts, this call waits for it to finish, so later queries see that work. New requests from the
-    hosts wait for the lock, so the hosts see the transaction's changes only after the commit.
+    Call this first in the transaction. It waits for any assignment in progress, so later queries
+    see that work. The hosts' new requests wait for the commit.
     """
     lock_rows(Host.objects.filter(**filters))
 

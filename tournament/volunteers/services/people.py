@@ -47,8 +47,7 @@ def admit(*, user: User, actor: User, course: AnyCourse) -> None:
 def revoke_admission(*, user: User, actor: User, course: AnyCourse) -> None:
     """Revoke the user's admission to compute for the course.
 
-    The user's hosts receive no more of the course's work, their further results for it do not
-    count, and their work in progress is reassigned.
+    Their hosts' work for it is reassigned, they get no more, and further results do not count.
     """
 
     def change() -> None:

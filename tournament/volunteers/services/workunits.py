@@ -78,8 +78,8 @@ def cancel_orphaned_workunits() -> int:
 def cancel_batches(batches: Collection[str]) -> None:
     """Cancel the workunits of tournaments that are being deleted, given the tournaments' slugs.
 
-    An output cannot be validated without its job, which would count as the host's error. Outputs of
-    a cancelled workunit are not validated. Workunits whose files are gone accept no outputs anyway.
+    Otherwise their outputs would fail validation for lack of a job, and the hosts would be blamed.
+    Workunits whose files are gone are skipped, because they accept no outputs.
     """
     found = Workunit.objects.filter(batch__in=batches, file_delete_state=FileDeleteState.INIT)
     found.filter(error_mask=0).update(error_mask=ErrorMask.CANCELLED, transition_time=time.time())

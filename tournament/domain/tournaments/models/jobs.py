@@ -146,11 +146,7 @@ class Job(models.Model):
 
     @property
     def task_key(self) -> str:
-        """The key of this job's PyMW task.
-
-        The key changes whenever the job is requeued with a new `generation`, so that results
-        computed earlier do not count.
-        """
+        """The PyMW task's key. It changes with `generation`, so older results do not count."""
         return f"{self.key}#{self.generation}"
 
     @property

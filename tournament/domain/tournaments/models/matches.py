@@ -88,7 +88,7 @@ class Match(models.Model):
         return label.format(red=self.red.team, blue=self.blue.team)
 
     def by_side(self, first: T, second: T) -> dict[str, T]:
-        """Key a value of the job's first team and one of its second by colour, red first."""
+        """Return the values for the job's `first` and `second` team, keyed by colour, red first."""
         red, blue = (first, second) if self.red_is_first else (second, first)
         return {"red": red, "blue": blue}
 

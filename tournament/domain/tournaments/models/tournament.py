@@ -326,7 +326,7 @@ class Entry(models.Model):
         self.byes.append([number, timezone.now().isoformat()])
 
     def byes_in(self, tournament: Tournament) -> list[int]:
-        """Return the rounds in which this entry had a bye, except those after the cutoff."""
+        """Return the rounds in which this entry had a bye, except those that are still hidden."""
         return [number for number, at in self.byes if tournament.shows(datetime.fromisoformat(at))]
 
 
