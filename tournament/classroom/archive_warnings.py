@@ -28,13 +28,13 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             " cannot be entered while the course is archived."
         )
         warnings.append(TodoItem(message, f"{extension.tournament.get_absolute_url()}extensions/"))
-    columns = list(course.gradings.select_related("tournament", "series"))
-    for grading in columns:
+    gradings = list(course.gradings.select_related("tournament", "series"))
+    for grading in gradings:
         source = f" for {grading.source_name}" if grading.source_name else ""
         grades, url = f"The “{grading}” grades{source}", grading.get_absolute_url()
         if not grading.published_at:
             warnings.append(TodoItem(f"{grades} have not been released.", url))
         elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
-    unsent = sent_grades.todo_items(course, columns, is_final=True)
+    unsent = sent_grades.todo_items(course, gradings, is_final=True)
     return warnings + unsent + disputes.todo_items(course)

@@ -20,18 +20,18 @@ from tournament.domain.tournaments.visibility import withholding
 
 
 class Due(NamedTuple):
-    """The hidden `runs` of one tournament or series, or else a `column` with unreleased grades.
+    """The hidden `runs` of one tournament or series, or else a `grading` with unreleased grades.
 
     Either `can_wait` while its results can still change.
     """
 
     runs: list[Tournament]
-    column: Grading | None = None
+    grading: Grading | None = None
     can_wait: bool = False
 
     def obstacle(self) -> str:
         """Return the reason why *Release* would refuse the column. This needs queries."""
-        return publication_blocker(self.column) if self.column and not self.can_wait else ""
+        return publication_blocker(self.grading) if self.grading and not self.can_wait else ""
 
 
 def unsettled(course: Course) -> dict[Tournament, LateCode]:
@@ -47,21 +47,21 @@ def unsettled(course: Course) -> dict[Tournament, LateCode]:
     }
 
 
-class ColumnStates:
+class GradingStates:
     """Columns of one course. Its finished tournaments are loaded only if an answer needs them."""
 
-    def __init__(self, columns: QuerySet[Grading]) -> None:
+    def __init__(self, gradings: QuerySet[Grading]) -> None:
         has_entries = Exists(Override.objects.filter(grading=OuterRef("pk")))
-        self.columns: list[Grading] = list(columns.annotate(has_entries=has_entries))
+        self.gradings: list[Grading] = list(gradings.annotate(has_entries=has_entries))
 
-    def has_grades(self, column: Grading) -> bool:
+    def has_grades(self, grading: Grading) -> bool:
         """Return False while a first release would have nothing to store."""
-        has_entries: bool = vars(column)["has_entries"]
-        if column.is_manual:
+        has_entries: bool = vars(grading)["has_entries"]
+        if grading.is_manual:
             return has_entries
-        needs_no_students = not column.series_id or column.absent_get_zero or has_entries
-        return bool(column.published_at) or any(
-            (has_students or needs_no_students) and grades(column.scope, run)
+        needs_no_students = not grading.series_id or grading.absent_get_zero or has_entries
+        return bool(grading.published_at) or any(
+            (has_students or needs_no_students) and grades(grading.scope, run)
             for run, has_students in self._finished.items()
         )
 
@@ -69,24 +69,24 @@ class ColumnStates:
     def _finished(self) -> dict[RunKey, bool]:
         """Whether any student took part in each finished tournament."""
         runs = Tournament.objects.filter(
-            course=self.columns[0].course_id, state=TournamentState.FINISHED
+            course=self.gradings[0].course_id, state=TournamentState.FINISHED
         )
         has_students = Exists(Participant.objects.filter(entry__tournament=OuterRef("pk")))
         rows = runs.order_by().values_list("pk", "series", "night", has_students)
         return {RunKey(pk, series, day): found for pk, series, day, found in rows}
 
 
-def due(tournaments: Mapping[Tournament, LateCode], states: ColumnStates) -> list[Due]:
+def due(tournaments: Mapping[Tournament, LateCode], states: GradingStates) -> list[Due]:
     """`tournaments` are the `unsettled` ones."""
     hidden: dict[object, dict[Tournament, LateCode]] = {}
     for run in filter(_awaits_release, tournaments):
         hidden.setdefault(run.series or run, {})[run] = tournaments[run]
     found = [Due(one.runs, can_wait=one.is_early) for one in map(Offer.of, hidden.values())]
-    for column in states.columns:
-        runs = [one for one in tournaments if one.started_at and column.is_for(one)]
-        is_new = not (column.published_at or runs) and states.has_grades(column)
-        if is_new or (column.has_unpublished_changes and not any(map(_awaits_release, runs))):
-            found.append(Due([], column, can_wait=bool(runs)))
+    for grading in states.gradings:
+        runs = [one for one in tournaments if one.started_at and grading.is_for(one)]
+        is_new = not (grading.published_at or runs) and states.has_grades(grading)
+        if is_new or (grading.has_unpublished_changes and not any(map(_awaits_release, runs))):
+            found.append(Due([], grading, can_wait=bool(runs)))
     return found
 
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 from django.utils import timezone
 
 from tests.tournament.factories import make_tournament
-from tournament.classroom.due_releases import ColumnStates, Due, due, unsettled
+from tournament.classroom.due_releases import Due, GradingStates, due, unsettled
 from tournament.domain.tournaments.models import HIDDEN
 
 
@@ -14,4 +14,4 @@ def test_results_with_a_release_time_do_not_wait_for_the_instructor(course):
     timed = make_tournament("Timed", public_at=timezone.now() + timedelta(days=1), **hidden)
     untimed = make_tournament("Untimed", **hidden)
     assert list(unsettled(course)) == [timed, untimed]
-    assert due(unsettled(course), ColumnStates(course.gradings.all())) == [Due([untimed])]
+    assert due(unsettled(course), GradingStates(course.gradings.all())) == [Due([untimed])]

@@ -31,14 +31,14 @@ LIBRARY = "library.zip"
 _SITE_ONLY = ("backend",)
 
 
-def write_course_file(course: Course, column: Grading | None = None) -> str:
+def write_course_file(course: Course, grading: Grading | None = None) -> str:
     """Raises Refusal if a file cannot describe the marks, or would be too large to read."""
-    game, tournament = game_of(course), _tournament_of(column) if column else None
+    game, tournament = game_of(course), _tournament_of(grading) if grading else None
     fields = GameFields.of(game).replaced(vars(tournament) if tournament else {})
     names = file_names(course)
-    source = column and (column.tournament or column.series)
+    source = grading and (grading.tournament or grading.series)
     playing = plans.plan_of(source).baselines if source else [t.pk for t in names if not t.retired]
-    needed = {*playing, *(column.scheme.named_baselines if column else ())}
+    needed = {*playing, *(grading.scheme.named_baselines if grading else ())}
     document = tomlkit.document()
     document.add(tomlkit.comment("Import this file on a site, or use it with `run --config`."))
     settings = {**(vars(tournament) if tournament else {}), **_game_settings(game, fields)}
@@ -48,8 +48,8 @@ def write_course_file(course: Course, column: Grading | None = None) -> str:
     if tournament.library if tournament and tournament.started_at else game.library:
         document["library"] = LIBRARY
         document["library"].comment("Download it from the site, and put it beside this file.")
-    if column:
-        document["marks"] = _marks(column, {team.pk: name for team, name in names.items()})
+    if grading:
+        document["marks"] = _marks(grading, {team.pk: name for team, name in names.items()})
     if own := _own_layouts(course, fields.layouts):
         document["own-layouts"] = own
     text = tomlkit.dumps(document)
@@ -66,10 +66,10 @@ def _game_settings(game: CourseGame, fields: GameFields) -> dict[str, Any]:
     return settings if settings["layouts"] else settings | {"layouts": fields.layouts, "mazes": []}
 
 
-def _tournament_of(column: Grading) -> Tournament | None:
-    if column.series:
-        return Tournament(name=column.series.name, **column.series.pattern)
-    return column.tournament
+def _tournament_of(grading: Grading) -> Tournament | None:
+    if grading.series:
+        return Tournament(name=grading.series.name, **grading.series.pattern)
+    return grading.tournament
 
 
 def _options(settings: Mapping[str, Any]) -> dict[str, Any]:
@@ -85,20 +85,20 @@ def _options(settings: Mapping[str, Any]) -> dict[str, Any]:
     return found
 
 
-def _marks(column: Grading, names: Mapping[int, str]) -> Any:
-    if column.needs_ratings or (column.nights > 1 and column.compares_with_baselines):
+def _marks(grading: Grading, names: Mapping[int, str]) -> Any:
+    if grading.needs_ratings or (grading.nights > 1 and grading.compares_with_baselines):
         raise Refusal(
-            f"A file cannot describe “{column}”, because its marks use a required confidence or the"
-            " pairings of earlier runs."
+            f"A file cannot describe “{grading}”, because its marks use a required confidence or"
+            " the pairings of earlier runs."
         )
     table = tomlkit.table()
     for name in ("maximum", *COLUMN_RULES):
-        value = getattr(column, name)
+        value = getattr(grading, name)
         if value != Grading._meta.get_field(name).get_default():  # type: ignore[union-attr]
             table[hyphenated(name)] = write_number(value) if isinstance(value, Decimal) else value
     table["parts"] = [
         {hyphenated(key): _inline(value) for key, value in part.items()}
-        for part in write_parts(column.scheme.parts, names.get)
+        for part in write_parts(grading.scheme.parts, names.get)
     ]
     return table
 

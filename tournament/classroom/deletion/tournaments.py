@@ -86,8 +86,8 @@ def delete_repeating(*, repeating: Series, actor: User) -> None:
     if run := repeating.nights.first():
         raise Refusal(f"Delete the run “{run}” first.")
     empty_columns(repeating).delete()
-    if column := repeating.gradings.first():
-        raise Refusal(f"The gradebook's column “{column}” has grades. Delete the column first.")
+    if grading := repeating.gradings.first():
+        raise Refusal(f"The gradebook's column “{grading}” has grades. Delete the column first.")
     message = f"Deleted the tournament “{repeating}”."
     CourseEvent.objects.create(course=course, actor=actor, sentence=message)
     course.series.filter(pk=repeating.pk).delete()

@@ -91,7 +91,7 @@ def warning(course: int, grades: Mapping[int, Grade | Mark]) -> str:
     return _sentence(_with_marks(course, grades), grades)
 
 
-def new_warning(course: int, grades: Mapping[int, Grade | Mark], column: Grading | None) -> str:
+def new_warning(course: int, grades: Mapping[int, Grade | Mark], grading: Grading | None) -> str:
     """Return `warning` without the cases that staff have released. None stands for the total.
 
     A release does not end the warning about an override of a calculated grade, because staff may
@@ -99,20 +99,20 @@ def new_warning(course: int, grades: Mapping[int, Grade | Mark], column: Grading
     """
     if not (found := _with_marks(course, grades)):
         return ""
-    stored = Grade.objects.filter(person__in=found, **{"grading": column} if column else {})
+    stored = Grade.objects.filter(person__in=found, **{"grading": grading} if grading else {})
     released = defaultdict(list)
     for grade in stored.select_related("grading").defer("reason", "basis"):
         released[grade.person_id].append(grade)
 
     def is_new(one: Disqualification, new: Grade | Mark, own: list[Grade]) -> bool:
-        if column and not one.concerns(column):
+        if grading and not one.concerns(grading):
             return False
         if isinstance(new, Mark) and new.overrides and [str(new)] != list(map(str, own)):
             return True
         concerned = [grade for grade in own if one.concerns(grade.grading)]
         if accepted := list(filter(one.was_accepted_in, concerned)):
             return any(_has_marks(grade) for grade in concerned if grade not in accepted)
-        return bool(concerned) or one.concerns(column)
+        return bool(concerned) or one.concerns(grading)
 
     cases = {
         pk: [one for one in own if is_new(one, grades[pk], released[pk])]

@@ -165,11 +165,11 @@ def hidden_runs_note(grading: Grading) -> str:
 
 
 def grade_warnings(
-    course: int, grades: Sequence[Grade] | Mapping[int, Mark], column: Grading | None = None
+    course: int, grades: Sequence[Grade] | Mapping[int, Mark], grading: Grading | None = None
 ) -> list[str]:
     """Return the warnings for staff who release, export or send a column's grades, or the total."""
     by_person = grades if isinstance(grades, Mapping) else {one.person_id: one for one in grades}
-    found = [disqualifications.new_warning(course, by_person, column)]
+    found = [disqualifications.new_warning(course, by_person, grading)]
     provisional = [pk for pk, one in by_person.items() if one.is_provisional]
     if provisional and Enrolment.objects.filter(pk__in=provisional, has_left=False).exists():
         found.append(PROVISIONAL_WARNING)

@@ -30,18 +30,18 @@ def notify_if_incomplete(ending: Transfer) -> None:
 
 def todo_items(
     course: Course,
-    columns: list[Grading],
+    gradings: list[Grading],
     sent: dict[int | None, Progress] | None = None,
     *,
     is_final: bool = False,
 ) -> list[TodoItem]:
-    """Return what the platform lacks of the released `columns`, even if they were never sent.
+    """Return what the platform lacks of the released `gradings`, even if they were never sent.
 
     Pass the course's `progress` as `sent` if you have it. Only the final check before archiving has
     the grades that need no action, such as an excusal.
     """
-    columns = [one for one in columns if one.published_at]
-    if not (columns and (sections := connections.of_course(course))):
+    gradings = [one for one in gradings if one.published_at]
+    if not (gradings and (sections := connections.of_course(course))):
         return []
     sent, link = progress(course) if sent is None else sent, f"Send to {sections[0].platform}"
     items = [
@@ -57,7 +57,7 @@ def todo_items(
     ]
     is_covered = course.grades_sent == GradesSent.TOTAL and None in sent
     if not is_covered and any(one.grade_scopes for one in sections):
-        unsent = [one for one in columns if one.pk not in sent]
+        unsent = [one for one in gradings if one.pk not in sent]
         if names := listed([f"“{one}”" for one in unsent]):
             text = f"The {names} grades have not been sent to {sections[0].platform}."
             key = [] if is_sent_in_total(course, unsent[0], sent) else [unsent[0].pk]

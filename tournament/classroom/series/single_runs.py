@@ -51,9 +51,9 @@ def skip(*, series: Series, day: date, actor: Actor) -> list[str]:
 
     def edit(row: Series) -> ScheduleChange:
         if draft := _take_draft(row, day, "skipped"):
-            if column := draft.gradings.first():
+            if grading := draft.gradings.first():
                 raise Refusal(
-                    f"This run has a column of its own in the gradebook, “{column}”. Delete that"
+                    f"This run has a column of its own in the gradebook, “{grading}”. Delete that"
                     " column first, or move the run."
                 )
             _keep_extra_time(row, day, draft)

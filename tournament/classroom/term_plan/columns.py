@@ -42,15 +42,15 @@ class ColumnCopy:
     def unsaved(self, course: Course, baselines: Mapping[int, int]) -> Grading:
         """Return the new course's column, without its tournament."""
         if self.original.is_manual:
-            column = Grading(course=course)
+            grading = Grading(course=course)
         else:
-            column, _ = grading_services.copy_of(self.original, course, baselines)
+            grading, _ = grading_services.copy_of(self.original, course, baselines)
         kept = ("name", "weight", "manual_maximum", "is_shown_to_students")
         for name, value in (
             {one: getattr(self.original, one) for one in kept} | self.changes
         ).items():
-            setattr(column, name, value)
-        return column
+            setattr(grading, name, value)
+        return grading
 
 
 def copy_column(original: Grading, baselines: Collection[int]) -> ColumnCopy:

@@ -108,16 +108,16 @@ def preview_plan(
         for one in sources
     }
     columns, dropped = [], []
-    for column in former.gradings.select_related("course", "series", "tournament__series"):
-        source = _source_of(column)
+    for grading in former.gradings.select_related("course", "series", "tournament__series"):
+        source = _source_of(grading)
         if source is None:
-            columns.append(copy_column(column, baselines))
+            columns.append(copy_column(grading, baselines))
         elif (copy := copies.get(source)) is None:
-            dropped.append(column)
+            dropped.append(grading)
         elif isinstance(source, Series):
-            copy.columns.append(copy_league_column(column, baselines, shift, copy.runs))
+            copy.columns.append(copy_league_column(grading, baselines, shift, copy.runs))
         else:
-            copy.columns.append(copy_column(column, baselines))
+            copy.columns.append(copy_column(grading, baselines))
     left_out = [one for one in found if one not in copies]
     return TermPlan(former, began, shift, baselines, [*copies.values()], left_out, columns, dropped)
 
@@ -130,6 +130,6 @@ def _sources(course: Course) -> list[Source]:
     ]
 
 
-def _source_of(column: Grading) -> Source | None:
-    tournament = column.tournament
-    return column.series or (tournament and tournament.series) or tournament
+def _source_of(grading: Grading) -> Source | None:
+    tournament = grading.tournament
+    return grading.series or (tournament and tournament.series) or tournament

@@ -39,8 +39,8 @@ class Agenda:
         self._request, self._course = request, course_of(request)
         unsettled = due_releases.unsettled(self._course)
         self.unsettled = list(unsettled)
-        self._states = due_releases.ColumnStates(self._course.gradings.all())
-        self.columns = self._states.columns
+        self._states = due_releases.GradingStates(self._course.gradings.all())
+        self.gradings = self._states.gradings
         is_archived = self._course.archived_at
         self._due = [] if is_archived else due_releases.due(unsettled, self._states)
 
@@ -51,7 +51,7 @@ class Agenda:
             *report.course_stalls(course, queues, self.unsettled),
             *self.decisions(),
             *self.releases,
-            *sent_grades.todo_items(course, self.columns),
+            *sent_grades.todo_items(course, self.gradings),
             *staff.todo_items(course),
             *(undelivered_mail.todo_items(course) if has_unsent_mail else ()),
         ]
@@ -69,8 +69,8 @@ class Agenda:
 
     def is_release_due(self, source: Source) -> bool:
         return any(
-            gradings_of(source, [one.column]) and not one.obstacle()
-            if one.column
+            gradings_of(source, [one.grading]) and not one.obstacle()
+            if one.grading
             else source in (*one.runs, one.runs[0].series)
             for one in self._due
             if not one.can_wait
@@ -81,7 +81,7 @@ class Agenda:
         """The manual columns that are still empty when all tournaments are over."""
         return [
             TodoItem("", reverse("grades:column", args=[one.pk]), link=f"Import {one} grades")
-            for one in self.columns
+            for one in self.gradings
             if self._is_over and one.is_manual and not self._states.has_grades(one)
         ]
 
@@ -99,7 +99,7 @@ class Agenda:
             if not (draft.starts_itself or (deadline and is_open(deadline))):
                 return TodoItem("", draft.get_absolute_url(), link=f"Start {draft}")
         if self.is_export_due:
-            has_total = any(one.weight for one in self.columns)
+            has_total = any(one.weight for one in self.gradings)
             url = reverse("grades:fill_total" if has_total else "grades:gradebook")
             return TodoItem("", url, link="Export grades")
         if self._is_over:
@@ -116,18 +116,20 @@ class Agenda:
 
     @property
     def _is_over(self) -> bool:
-        has_released = any(one.published_at for one in self.columns)
+        has_released = any(one.published_at for one in self.gradings)
         return has_released and not (self.unsettled or self._course.archived_at)
 
 
 def _release_item(due: Due, obstacle: str) -> TodoItem:
-    if column := due.column:
-        url = reverse("grades:publish", args=[column.pk])
-        text = f"{column}: {'some' if column.published_at else 'the'} grades have not been released"
+    if grading := due.grading:
+        url = reverse("grades:publish", args=[grading.pk])
+        text = (
+            f"{grading}: {'some' if grading.published_at else 'the'} grades have not been released"
+        )
         if obstacle:
-            edit = reverse("grades:edit", args=[column.pk])
-            return TodoItem(f"{text}. {obstacle}", edit, link=f"Edit the marks of {column}")
-        return TodoItem(text, url, link=f"Release {column}", can_wait=due.can_wait)
+            edit = reverse("grades:edit", args=[grading.pk])
+            return TodoItem(f"{text}. {obstacle}", edit, link=f"Edit the marks of {grading}")
+        return TodoItem(text, url, link=f"Release {grading}", can_wait=due.can_wait)
     run = due.runs[0]
     source = run.series or run
     text = f"{run if len(due.runs) == 1 else counted(len(due.runs), 'run')}: the results are hidden"

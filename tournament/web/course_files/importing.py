@@ -173,11 +173,11 @@ def _read_marks(file: CourseFile, course: Course, done: Imported) -> None:
     if marks := file.marks:
         known = _known_baselines(course)
         scheme = marks.for_baselines({name: team.pk for name, team in known.items()})
-        column = Grading(**Grading.fields_for(scheme.parts), maximum=scheme.maximum, **marks.rules)
-        done.rules = describe_parts(column)
-        done.warnings += column.terms.doubts
+        grading = Grading(**Grading.fields_for(scheme.parts), maximum=scheme.maximum, **marks.rules)
+        done.rules = describe_parts(grading)
+        done.warnings += grading.terms.doubts
         numbers = {"maximum": scheme.maximum, **marks.rules}.items()
-        done.marks = {"parts": column.parts} | {
+        done.marks = {"parts": grading.parts} | {
             name: value if isinstance(value, int) else str(value)
             for name, value in numbers
             if value

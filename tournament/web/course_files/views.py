@@ -27,11 +27,11 @@ from .importing import import_file
 def download(request: HttpRequest) -> HttpResponse:
     """With `?column=ID`, the file has that column's tournament and marks too."""
     course, key = course_of(request), request.GET.get("column", "")
-    columns = course.gradings.filter(manual_maximum=None)
+    gradings = course.gradings.filter(manual_maximum=None)
     is_number = key.isascii() and key.isdigit() and len(key) < 10
-    column = get_object_or_404(columns, pk=int(key) if is_number else 0) if key else None
+    grading = get_object_or_404(gradings, pk=int(key) if is_number else 0) if key else None
     try:
-        text = write_course_file(course, column)
+        text = write_course_file(course, grading)
     except Refusal as refusal:
         return _refuse(request, refusal)
     response = HttpResponse(text, content_type="application/toml; charset=utf-8")

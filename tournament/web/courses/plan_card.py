@@ -63,8 +63,10 @@ class PlanCard:
     @property
     def columns(self) -> list[tuple[str, str]]:
         """The name of each column of the new gradebook, with its share of the total."""
-        columns = sorted((one.original for one in self.plan.copied_columns), key=lambda one: one.pk)
-        shares = ((one, share_of(one, columns)) for one in columns)
+        gradings = sorted(
+            (one.original for one in self.plan.copied_columns), key=lambda one: one.pk
+        )
+        shares = ((one, share_of(one, gradings)) for one in gradings)
         return [
             (one.name, "Not in the total" if share is None else f"{format_number(share)}%")
             for one, share in shares

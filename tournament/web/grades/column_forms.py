@@ -51,16 +51,16 @@ class ColumnForm(forms.Form):
         self,
         data: QueryDict | None,
         files: MultiValueDict[str, UploadedFile[Any]] | None,
-        column: Grading | None,
+        grading: Grading | None,
     ) -> None:
         initial: dict[str, Any] = {"maximum": 100}
-        if column:
-            initial = {"name": column.name, "maximum": column.most}
-            initial["seen"] = services.version_of(column)
+        if grading:
+            initial = {"name": grading.name, "maximum": grading.most}
+            initial["seen"] = services.version_of(grading)
         super().__init__(data, files, initial=initial)
         self.sheet: sheet.MarksFile | None = None
         self.answers: dict[str, str] = {}
-        if column:
+        if grading:
             self.fields["maximum"].help_text = "Marks already given are not scaled."
 
     def clean(self) -> None:

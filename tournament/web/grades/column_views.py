@@ -35,45 +35,45 @@ def add(request: SignedInRequest) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def edit(request: SignedInRequest, pk: int) -> HttpResponse:
-    column = get_object_or_404(Grading, pk=pk)
-    return _column_page(request, column) if column.is_manual else redirect("grades:edit", pk)
+    grading = get_object_or_404(Grading, pk=pk)
+    return _column_page(request, grading) if grading.is_manual else redirect("grades:edit", pk)
 
 
-def _column_page(request: SignedInRequest, column: Grading | None) -> HttpResponse:
-    form = ColumnForm(request.POST or None, request.FILES or None, column)
-    context: dict[str, Any] = {"form": form, "column": column}
+def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpResponse:
+    form = ColumnForm(request.POST or None, request.FILES or None, grading)
+    context: dict[str, Any] = {"form": form, "column": grading}
     status = 422 if form.is_bound else 200
     if form.is_valid():
         try:
-            saved, imported = atomically(lambda: _save(request, form, column))
+            saved, imported = atomically(lambda: _save(request, form, grading))
         except services.Unresolved as unresolved:
             plan, data = unresolved.plan, form.cleaned_data
             context |= {"plan": plan, "preview": preview_of(plan, data["confirmed"])}
             status = 200 if data["preview"] and not plan.problems else 422
         except Refusal as refusal:
             context["problem"] = str(refusal)
-            if column and isinstance(refusal, EditConflict):
-                form.replace("seen", services.version_of(column))
+            if grading and isinstance(refusal, EditConflict):
+                form.replace("seen", services.version_of(grading))
         else:
-            messages.success(request, _outcome(saved, imported, is_new=column is None))
+            messages.success(request, _outcome(saved, imported, is_new=grading is None))
             return redirect("grades:gradebook")
     return render(request, "grades/column.html", context, status=status)
 
 
 def _save(
-    request: SignedInRequest, form: ColumnForm, column: Grading | None
+    request: SignedInRequest, form: ColumnForm, grading: Grading | None
 ) -> tuple[Grading, Plan | None]:
     """Must run in one transaction, so that an unconfirmed import also undoes the column."""
     data = form.cleaned_data
     fields = {"name": data["name"], "maximum": data["maximum"], "actor": request.user}
-    if column:
-        column = services.update(column=column, seen=data["seen"], **fields)
+    if grading:
+        grading = services.update(grading=grading, seen=data["seen"], **fields)
     else:
-        column = services.create(course=course_of(request), **fields)
+        grading = services.create(course=course_of(request), **fields)
     if form.sheet is None:
-        return column, None
-    return column, services.import_grades(
-        column=column,
+        return grading, None
+    return grading, services.import_grades(
+        grading=grading,
         sheet=form.sheet,
         actor=request.user,
         answers=form.answers,
@@ -82,12 +82,12 @@ def _save(
     )
 
 
-def _outcome(column: Grading, plan: Plan | None, *, is_new: bool) -> str:
-    sentences = [f"{'Added' if is_new else 'Saved'} “{column}”."]
+def _outcome(grading: Grading, plan: Plan | None, *, is_new: bool) -> str:
+    sentences = [f"{'Added' if is_new else 'Saved'} “{grading}”."]
     if plan:
         sentences += [f"Imported {counted(len(plan.changes), 'grade')}.", plan.source, *plan.notes]
         if plan.unknown:
             sentences.append(f"Skipped {counted(len(plan.unknown), 'row')} without a student.")
-    if is_new and not column.weight:
+    if is_new and not grading.weight:
         sentences.append("It is not in the total until you give it a weight.")
     return " ".join(sentences)

@@ -114,7 +114,7 @@ def _next_step(request: HttpRequest, sent: dict[int | None, Progress]) -> dict[s
     if not may(request, Resource.MANAGE):
         return {"step": None, "is_export_due": False, "unsent": ()}
     agenda = Agenda(request)
-    unsent = todo_items(course_of(request), agenda.columns, sent) if platform_of(request) else []
+    unsent = todo_items(course_of(request), agenda.gradings, sent) if platform_of(request) else []
     step = first_step([*agenda.decisions(), *agenda.releases, *unsent, *agenda.missing_grades])
     return {"step": step, "is_export_due": not step and agenda.is_export_due, "unsent": unsent}
 

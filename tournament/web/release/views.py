@@ -42,10 +42,10 @@ def of_grading(request: SignedInRequest, pk: int) -> HttpResponse:
 
 def _first_due(source: release.Source, runs: list[Tournament]) -> Grading | None:
     """Prefer a column that grades one of the `runs`, and then one with something to release."""
-    states = due_releases.ColumnStates(source.gradings.select_related("tournament", "series"))
-    has_choice = len(states.columns) > 1
+    states = due_releases.GradingStates(source.gradings.select_related("tournament", "series"))
+    has_choice = len(states.gradings) > 1
     return min(
-        states.columns,
+        states.gradings,
         key=lambda one: (
             not any(map(one.is_for, runs)),
             has_choice and not states.has_grades(one),

@@ -187,9 +187,9 @@ class TeamRun:
         return replace(row, earned={one.agent.version: self._earned(one) for one in known})
 
     def _earned(self, earlier: ReplacedSubmission) -> str:
-        columns = [column for column, _, _ in self.marks]
-        rank, marks = earned_by(earlier, cast(Tournament, self.run.started), columns)
-        scores = {column.name: score(value, column.most) for column, value in marks.items()}
+        gradings = [grading for grading, _, _ in self.marks]
+        rank, marks = earned_by(earlier, cast(Tournament, self.run.started), gradings)
+        scores = {grading.name: score(value, grading.most) for grading, value in marks.items()}
         earned = f" and {in_columns(scores)}" if scores else ""
         return f"v{earlier.agent.version} earned {ordinal(rank or 0)} place{earned}."
 

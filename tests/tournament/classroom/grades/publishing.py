@@ -64,6 +64,6 @@ def confirm_release(client, url):
 
 def todo_items(course):
     """Return the dashboard's reminders of changes to columns that have been released."""
-    states = due_releases.ColumnStates(course.gradings.all())
+    states = due_releases.GradingStates(course.gradings.all())
     found = due_releases.due(due_releases.unsettled(course), states)
-    return [one for one in found if one.column and one.column.published_at]
+    return [one for one in found if one.grading and one.grading.published_at]

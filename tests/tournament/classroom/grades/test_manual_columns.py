@@ -30,7 +30,7 @@ def staff(client_of, ada, bob, eve):
 def report(staff, course, ada):
     """A column in which bob has 15 of 20."""
     column = services.create(course=course, name="Report", maximum=Decimal(20), actor=ada)
-    services.import_grades(column=column, sheet=sheet.read_text(f"{BOB},15"), actor=ada)
+    services.import_grades(grading=column, sheet=sheet.read_text(f"{BOB},15"), actor=ada)
     return column
 
 
@@ -63,7 +63,7 @@ def test_a_clean_file_becomes_a_column_that_is_released_and_exported(staff, ada,
 
 
 def test_a_new_student_does_not_hold_up_the_export_of_the_total(report, ada, course, make_user):
-    services.import_grades(column=report, sheet=sheet.read_text(f"{EVE} 5"), actor=ada)
+    services.import_grades(grading=report, sheet=sheet.read_text(f"{EVE} 5"), actor=ada)
     make_user("late")
     assert [one.value for one in exports.total_source(course, missing_as_zero=False).grades] == [
         75,

@@ -106,7 +106,7 @@ def test_the_maximum_in_a_platforms_file_is_used(plan, file):
 
 def test_the_gradebooks_own_download_is_read_without_its_notes(plan, course, ada):
     column = services.create(course=course, name="Report", maximum=Decimal(40), actor=ada)
-    services.import_grades(column=column, sheet=sheet.read_text(f"{AL} 34\n{BO} EX"), actor=ada)
+    services.import_grades(grading=column, sheet=sheet.read_text(f"{AL} 34\n{BO} EX"), actor=ada)
     with tables.write_rows("book", lambda: exports.table_rows(course), "csv") as file:
         found = plan(file.read())
     assert marks(found) == {"Al": "17", "Bo": "Excused"}

@@ -71,15 +71,15 @@ def effect_on_marks(
     """
     touched = Tournament.objects.filter(Q(series=run.series_id) if all_runs else Q(pk=run.pk))
     finished = set(touched.filter(state=TournamentState.FINISHED).values_list("pk", flat=True))
-    columns = Grading.objects.filter(course=run.course_id, manual_maximum=None)
-    graded = {one: _graded_runs(one, finished) for one in columns.select_related("tournament")}
+    gradings = Grading.objects.filter(course=run.course_id, manual_maximum=None)
+    graded = {one: _graded_runs(one, finished) for one in gradings.select_related("tournament")}
     before = {one: _marks(one, runs) for one, runs in graded.items() if runs}
     if not before:
         return None
     with transaction.atomic(), cache.bypassed():
         lock_rows(touched)
         act()
-        fresh = columns.filter(pk__in=[one.pk for one in before]).select_related("tournament")
+        fresh = gradings.filter(pk__in=[one.pk for one in before]).select_related("tournament")
         found = [_compare(one, graded[one], before[one], own) for one in fresh]
         live = touched.filter(pk__in=set().union(*graded.values()))
         reopened = [one.name for one in live.order_by("night") if one.is_live]
@@ -88,43 +88,43 @@ def effect_on_marks(
     return Effect(changed, reopened) if changed or reopened else None
 
 
-def _graded_runs(column: Grading, changed: set[int]) -> set[int]:
+def _graded_runs(grading: Grading, changed: set[int]) -> set[int]:
     """Return the IDs of the finished tournaments whose marks depend on the `changed` ones."""
-    sources = source_tournaments(column)
+    sources = source_tournaments(grading)
     used = changed.intersection(run.pk for run in sources)
-    if column.tournament and used:
-        return {column.tournament.pk} if sources[0].state == TournamentState.FINISHED else set()
+    if grading.tournament and used:
+        return {grading.tournament.pk} if sources[0].state == TournamentState.FINISHED else set()
     return used
 
 
-def _marks(column: Grading, runs: Collection[int]) -> _Marks:
-    sources = source_tournaments(column)
-    late = days_late(sources) if column.has_late_penalty else {}
-    groups = [[run] for run in reversed(sources)] if column.series_id else [sources]
+def _marks(grading: Grading, runs: Collection[int]) -> _Marks:
+    sources = source_tournaments(grading)
+    late = days_late(sources) if grading.has_late_penalty else {}
+    groups = [[run] for run in reversed(sources)] if grading.series_id else [sources]
     return {
-        (one.entry.team, group[0].night if column.series_id else None): one.value
+        (one.entry.team, group[0].night if grading.series_id else None): one.value
         for group in groups
         if group[0].pk in runs
-        for one in team_marks(column, group, late)
+        for one in team_marks(grading, group, late)
         if not one.entry.team.is_baseline
     }
 
 
 def _compare(
-    column: Grading, runs: Collection[int], before: _Marks, own: Team | None
+    grading: Grading, runs: Collection[int], before: _Marks, own: Team | None
 ) -> ColumnEffect:
     changes = defaultdict(list)
-    for (team, day), after in _marks(column, runs).items():
+    for (team, day), after in _marks(grading, runs).items():
         if team != own and (was := before.get((team, day), after)) != after:
             changes[team].append(RunChange(day, was, after))
     teams = [(team.name, found) for team, found in changes.items()]
     teams.sort(key=lambda row: (sum(one.after - one.before for one in row[1]), row[0]))
-    kept = _kept(column, {own, *changes}) if changes else []
-    return ColumnEffect(column.name, column.most, teams, kept)
+    kept = _kept(grading, {own, *changes}) if changes else []
+    return ColumnEffect(grading.name, grading.most, teams, kept)
 
 
-def _kept(column: Grading, teams: set[Team | None]) -> list[str]:
-    if not column.grades.filter(is_provisional=False).exists():
+def _kept(grading: Grading, teams: set[Team | None]) -> list[str]:
+    if not grading.grades.filter(is_provisional=False).exists():
         return []
-    rows = unreleased.rows(column, calculate_grades(column))
+    rows = unreleased.rows(grading, calculate_grades(grading))
     return sorted({str(row.team) for row in rows if row.is_kept and row.team and row.team in teams})

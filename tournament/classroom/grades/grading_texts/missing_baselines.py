@@ -94,20 +94,20 @@ def removal_warning(entry: Entry) -> str:
     run = entry.tournament
     was_last = not _playing([run])[run.pk]
     needing = [
-        column
-        for column in Grading.objects.filter(Q(tournament=run) | Q(series=run.series_id or 0))
-        for scheme in [column.terms_of(run.pk).scheme]
+        grading
+        for grading in Grading.objects.filter(Q(tournament=run) | Q(series=run.series_id or 0))
+        for scheme in [grading.terms_of(run.pk).scheme]
         if entry.team_id in scheme.named_baselines
         or (was_last and any(() in _needs(part) for part in scheme.parts))
     ]
     return advice(entry.team, [one for one in needing if run in source_tournaments(one)])
 
 
-def advice(baseline: Team, columns: list[Grading]) -> str:
-    if not columns:
+def advice(baseline: Team, gradings: list[Grading]) -> str:
+    if not gradings:
         return ""
     return (
-        f"The marks of {listed([f'“{one}”' for one in columns])} depend on {baseline}."
+        f"The marks of {listed([f'“{one}”' for one in gradings])} depend on {baseline}."
         " Change those marks, or reinstate the baseline."
     )
 

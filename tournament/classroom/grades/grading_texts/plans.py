@@ -67,9 +67,9 @@ def lost_marks(source: Tournament | Series, edited: Plan) -> list[str]:
     if before == edited:
         return []
     return [
-        f"The marks of “{column}” would no longer work. {message} Change those marks first."
-        for column in _future_columns(source)
-        if (message := _new_problem(column, before, edited))
+        f"The marks of “{grading}” would no longer work. {message} Change those marks first."
+        for grading in _future_columns(source)
+        if (message := _new_problem(grading, before, edited))
     ]
 
 
@@ -77,16 +77,16 @@ def needing(baseline: Team) -> list[Grading]:
     """Return the columns whose marks depend on a baseline that their next tournament lacks."""
     is_ahead = Q(tournament__state=TournamentState.DRAFT) | Q(series__next_at__isnull=False)
     found = []
-    for column in Grading.objects.filter(is_ahead, course=baseline.course_id):
-        if source := column.tournament or column.series:
+    for grading in Grading.objects.filter(is_ahead, course=baseline.course_id):
+        if source := grading.tournament or grading.series:
             now = _future_plan(source)
-            if _new_problem(column, now._replace(baselines={*now.baselines, baseline.pk}), now):
-                found.append(column)
+            if _new_problem(grading, now._replace(baselines={*now.baselines, baseline.pk}), now):
+                found.append(grading)
     return found
 
 
-def _new_problem(column: Grading, before: Plan, after: Plan) -> str:
-    scheme = column.scheme
+def _new_problem(grading: Grading, before: Plan, after: Plan) -> str:
+    scheme = grading.scheme
     names = baseline_names(scheme.named_baselines)
     known = plan_problems(scheme, before, names)
     return next(

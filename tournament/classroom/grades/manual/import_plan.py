@@ -57,7 +57,7 @@ class Award(NamedTuple):
 class Plan:
     """A row with an empty cell does not change the student's grade."""
 
-    column: Grading
+    grading: Grading
     questions: list[Question] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     source: str = ""  # names the column with the marks and their scale
@@ -87,7 +87,7 @@ class Plan:
             (person.pk, str(one.new), one.comment, str(one.old), one.old_comment)
             for person, one in self.awards.items()
         ]
-        column = self.column.name, format_number(self.column.most)
+        column = self.grading.name, format_number(self.grading.most)
         return repr_digest((column, awards, self.unknown))
 
     def needs_review(self, answers: Mapping[str, object]) -> bool:
@@ -146,14 +146,14 @@ def _layout_problems(layout: MarksTable, candidates: list[int]) -> list[str]:
 
 
 def _describe_columns(plan: Plan, layout: MarksTable, columns: Columns, out_of: Decimal) -> None:
-    most = format_number(plan.column.most)
+    most = format_number(plan.grading.most)
     scales = {
         score.out_of or out_of
         for text in layout.cells(columns.marks)
         if (score := parse_score(text))
     }
     unit = f"out of {most}"
-    if scales - {plan.column.most}:
+    if scales - {plan.grading.most}:
         found = listed([*map(format_number, sorted(scales))], 5)
         unit = f"converted from marks out of {found} to marks {unit}"
     plan.source = f"The marks come from {layout.title(columns.marks)}, and are {unit}."
@@ -188,7 +188,7 @@ def _read_rows(
             recipients, unknown = reader.read(cells)
             plan.unknown += [f"Line {line}: {_shorten(who)} {why}." for who, why in unknown]
             if recipients:
-                entry = parse_entry(text, plan.column.most, out_of=out_of, rounds=True)
+                entry = parse_entry(text, plan.grading.most, out_of=out_of, rounds=True)
                 _check_comment(plan, line, comment)
                 for one in recipients:
                     _add(plan, Award(line, one, text, entry or EXCUSE, comment))
@@ -235,7 +235,7 @@ def _note_empty_cells(plan: Plan, layout: MarksTable, column: int) -> None:
 
 def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:
     """A correction without a comment keeps the comment of the grade that it corrects."""
-    grading = plan.column
+    grading = plan.grading
     decisions = decide({}, {}, overrides.of_grading(grading), grading.most)
     current = {pk: one.new for pk, one in decisions.items()}
     rows = grading.overrides.exclude(person=None).values_list("person", "kind", "comment")
@@ -256,7 +256,7 @@ def _note_matches_and_rounding(plan: Plan, out_of: Decimal) -> None:
     if named := [str(person) for person, one in plan.awards.items() if one.recipient.is_by_name]:
         plan.notes.append(f"Matched by name alone: {listed(named, 5)}.")
     rounded = sum(
-        score.number * plan.column.most != one.new.value * (score.out_of or out_of)
+        score.number * plan.grading.most != one.new.value * (score.out_of or out_of)
         for one in plan.awards.values()
         if (score := parse_score(one.text))
     )

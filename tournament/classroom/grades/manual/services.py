@@ -39,9 +39,9 @@ class Unresolved(Refusal):
         self.plan = plan
 
 
-def version_of(column: Grading) -> str:
+def version_of(grading: Grading) -> str:
     """Return a value that a form sends back to show which name and maximum its user saw."""
-    return repr_digest((column.name, format_number(column.most)))
+    return repr_digest((grading.name, format_number(grading.most)))
 
 
 @transaction.atomic
@@ -49,51 +49,53 @@ def create(*, course: Course, name: str, maximum: Decimal, actor: User) -> Gradi
     lock(course)
     _check(Grading(course=course), name, maximum)
     weight = default_weight(course)
-    column = course.gradings.create(name=name, manual_maximum=maximum, weight=weight)
-    calculated.refresh(column)  # otherwise it would wait for a calculation that it does not need
-    sentence = f"Added the column “{column}”, with a maximum of {format_number(maximum)}."
+    grading = course.gradings.create(name=name, manual_maximum=maximum, weight=weight)
+    calculated.refresh(grading)  # otherwise it would wait for a calculation that it does not need
+    sentence = f"Added the column “{grading}”, with a maximum of {format_number(maximum)}."
     course.events.create(actor=actor, sentence=sentence)
-    return column
+    return grading
 
 
 @transaction.atomic
-def update(*, column: Grading, name: str, maximum: Decimal, actor: User, seen: str = "") -> Grading:
+def update(
+    *, grading: Grading, name: str, maximum: Decimal, actor: User, seen: str = ""
+) -> Grading:
     """Change a column's name and maximum, and return it. The marks stay as they were entered.
 
     Raises EditConflict if `seen` is given and is not the `version_of` the stored column.
     """
-    column = _lock(column)
-    old_name, old_maximum = column.name, column.most
-    if seen and seen != version_of(column):
+    grading = _lock(grading)
+    old_name, old_maximum = grading.name, grading.most
+    if seen and seen != version_of(grading):
         raise EditConflict(
-            f"Someone else changed this column to “{column}”, with a maximum of"
+            f"Someone else changed this column to “{grading}”, with a maximum of"
             f" {format_number(old_maximum)}. To replace their change, save again."
         )
     if (name, maximum) == (old_name, old_maximum):
-        return column
-    _check(column, name, maximum)
+        return grading
+    _check(grading, name, maximum)
     if maximum != old_maximum:
-        above = column.overrides.filter(value__gt=maximum, is_extra_credit=False)
+        above = grading.overrides.filter(value__gt=maximum, is_extra_credit=False)
         if names := [str(one.person or one.team) for one in above.select_related("person__user")]:
             raise Refusal(
                 f"The new maximum is below the marks of {listed(names, 5)}. Lower those first."
             )
-        column.overrides.update(maximum=maximum)
-    column.name, column.manual_maximum = name, maximum
-    column.save(update_fields=["name", "manual_maximum"])
-    unreleased.update_status(column)
+        grading.overrides.update(maximum=maximum)
+    grading.name, grading.manual_maximum = name, maximum
+    grading.save(update_fields=["name", "manual_maximum"])
+    unreleased.update_status(grading)
     sentence = (
         f"Changed the column “{old_name}” (maximum {format_number(old_maximum)}) to “{name}”"
         f" (maximum {format_number(maximum)})."
     )
-    column.course.events.create(actor=actor, sentence=sentence)
-    return column
+    grading.course.events.create(actor=actor, sentence=sentence)
+    return grading
 
 
 @transaction.atomic
 def import_grades(
     *,
-    column: Grading,
+    grading: Grading,
     sheet: MarksFile,
     actor: User,
     answers: Mapping[str, str] | None = None,
@@ -105,34 +107,34 @@ def import_grades(
     `confirmed` is the `digest` of the plan that the instructor has seen. Only a plan that needs no
     review is saved without it, and only if the caller has not asked for a preview.
     """
-    column = _lock(column)
-    plan = plan_import(column, sheet, answers)
+    grading = _lock(grading)
+    plan = plan_import(grading, sheet, answers)
     is_exempt = not (previews or plan.needs_review(answers or {}))
     if not (plan.is_complete and (is_exempt or confirmed == plan.digest)):
         raise Unresolved(plan)
     entries = {person: (one.new, one.comment) for person, one in plan.changes.items()}
-    override_services.replace_many(column, entries, actor)
+    override_services.replace_many(grading, entries, actor)
     if entries:
-        sentence = f"Imported {counted(len(entries), 'grade')} into “{column}”."
-        column.course.events.create(actor=actor, sentence=sentence)
+        sentence = f"Imported {counted(len(entries), 'grade')} into “{grading}”."
+        grading.course.events.create(actor=actor, sentence=sentence)
     return plan
 
 
-def _lock(column: Grading) -> Grading:
-    stored = lock_grading(column)
+def _lock(grading: Grading) -> Grading:
+    stored = lock_grading(grading)
     if not stored.is_manual:
         raise Refusal(f"The grades of “{stored}” are calculated from results.")
     return stored
 
 
-def _check(column: Grading, name: str, maximum: Decimal) -> None:
+def _check(grading: Grading, name: str, maximum: Decimal) -> None:
     if not name.strip() or len(name) > MAX_NAME:
         raise Refusal(f"Enter a name of at most {MAX_NAME} characters.")
     if not (0 < maximum <= MAX_MARKS and maximum == rounded(maximum)):
         raise Refusal(f"The maximum must be from 0.01 to {MAX_MARKS}, with at most two decimals.")
-    others = Grading.objects.filter(course=column.course_id).exclude(pk=column.pk)
+    others = Grading.objects.filter(course=grading.course_id).exclude(pk=grading.pk)
     taken = {one.casefold() for one in others.values_list("name", flat=True)}
-    if name != column.name and name.casefold() in taken:
+    if name != grading.name and name.casefold() in taken:
         raise Refusal(
             f"The gradebook already has a column “{name}”. Choose another name, or open that column"
             " to import grades into it."

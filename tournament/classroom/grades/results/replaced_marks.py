@@ -19,16 +19,16 @@ class Earned(NamedTuple):
     marks: dict[Grading, Decimal]
 
 
-def earned_by(earlier: ReplacedSubmission, run: Tournament, columns: Sequence[Grading]) -> Earned:
+def earned_by(earlier: ReplacedSubmission, run: Tournament, gradings: Sequence[Grading]) -> Earned:
     """The marks include the submission's own late penalty. Nothing is changed."""
     preview, entry = run.as_restored(earlier), earlier.entry_id
     extension = run.extensions.filter(team=earlier.agent.team_id).first()
     late = {entry: days_late_with(extension, earlier.agent)} if extension else {}
     lines = standings(preview)
     marks = {
-        column: one.value
-        for column in columns
-        for one in team_marks(column, [preview], late, lines)
+        grading: one.value
+        for grading in gradings
+        for one in team_marks(grading, [preview], late, lines)
         if one.entry.pk == entry
     }
     return Earned(next(line.rank for line in lines if line.entry.pk == entry), marks)

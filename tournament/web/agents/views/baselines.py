@@ -67,9 +67,12 @@ def move(request: HttpRequest, slug: str) -> HttpResponse:
 def retire(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, Q(is_baseline=True) | Q(plays_without_members=True), slug=slug)
     baselines.retire(team=team, retired=bool(request.POST.get("retired")))
-    if team.is_baseline and (columns := plans.needing(team)):
-        messages.warning(request, missing_baselines.advice(team, columns))
+    if team.is_baseline and (gradings := plans.needing(team)):
+        messages.warning(request, missing_baselines.advice(team, gradings))
         unused = team.course.teams.filter(is_baseline=True, retired=False)
-        if len(columns) == 1 and unused.exclude(pk__in=columns[0].scheme.named_baselines).exists():
-            return redirect("grades:edit", columns[0].pk)  # Its replacement has no marks yet.
+        if (
+            len(gradings) == 1
+            and unused.exclude(pk__in=gradings[0].scheme.named_baselines).exists()
+        ):
+            return redirect("grades:edit", gradings[0].pk)  # Its replacement has no marks yet.
     return _to_list() if team.is_baseline else redirect(team)

@@ -164,23 +164,23 @@ def create_manual_column(
     """Add a column such as a written report. Enter its grades as overrides, then publish them."""
     form = ColumnForm(query_dict({"name": body.name, "maximum": body.out_of}), None, None)
     given = cleaned_data(form, {"maximum": "out_of"})
-    column = manual.create(
+    grading = manual.create(
         course=course_of(request), name=given["name"], maximum=given["maximum"], actor=request.user
     )
-    return Status(201, get_grading(request, column.pk))
+    return Status(201, get_grading(request, grading.pk))
 
 
 @router.put("/courses/{slug:course}/weights", auth=BearerToken(Resource.MANAGE), response=Weights)
 def set_weights(request: SignedInRequest, course: str, body: NewWeights) -> dict[str, Any]:
     """Replace the weights of all columns. Weights are relative, so 1, 1 and 1 give three thirds."""
     own = course_of(request)
-    columns = list(own.gradings.all())
-    if unknown := body.weights.keys() - {str(one.pk) for one in columns}:
+    gradings = list(own.gradings.all())
+    if unknown := body.weights.keys() - {str(one.pk) for one in gradings}:
         raise invalid(("weights", f"This course has no grading with the ID {min(unknown)!a}."))
     data = query_dict({f"weight_{key}": value for key, value in body.weights.items()})
-    form = WeightsForm(data, columns)
-    cleaned_data(form, {f"weight_{one.pk}": f"weights.{one.pk}" for one in columns})
-    seen = weights.digest(columns)
+    form = WeightsForm(data, gradings)
+    cleaned_data(form, {f"weight_{one.pk}": f"weights.{one.pk}" for one in gradings})
+    seen = weights.digest(gradings)
     weights.save(course=own, weights=form.weights(), seen=seen, actor=request.user)
     return {"gradings": _describe(list(own.gradings.select_related("tournament", "series")))}
 
