@@ -109,11 +109,7 @@ def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> 
 
 @register(Tags.database)
 def check_images(databases: Sequence[str] | None = None, **kwargs: Any) -> list[CheckMessage]:
-    """Warn if an unfinished tournament needs a runtime image that is missing.
-
-    A runtime image is the WebAssembly build of Python and the game engine in which agents run. A
-    tournament can continue only with the image that it started with.
-    """
+    """Warn if an unfinished tournament cannot continue because its runtime image is missing."""
     if not databases:
         return []
     try:
@@ -186,11 +182,7 @@ def check_isolation(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_backends(**kwargs: Any) -> list[CheckMessage]:
-    """Warn if a required backend (a way of running agents, such as `wasm`) is unavailable.
-
-    The backend that tests uploaded submissions is always required. The `native` backend is required
-    if the operator has set `NATIVE_TRUSTED`.
-    """
+    """Warn if the backend for checks, or `native` with `NATIVE_TRUSTED` set, is unavailable."""
     required = {settings.SANDBOX: "tournament.W002"}
     if settings.NATIVE_TRUSTED:
         required.setdefault("native", "tournament.W005")
@@ -210,7 +202,7 @@ def check_backends(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security, deploy=True)
 def report_backends(**kwargs: Any) -> list[CheckMessage]:
-    """List the status of every backend for running agents in the output of `check --deploy`."""
+    """List every backend's status in the output of `check --deploy`."""
     return [Info(line, id="tournament.I001") for line in backend_lines()]
 
 
@@ -258,10 +250,7 @@ def check_debug(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_lab(**kwargs: Any) -> list[CheckMessage]:
-    """Report an error if matches run on remote lab machines but the Celery broker is file-based.
-
-    Other machines cannot reach a file-based broker.
-    """
+    """Report an error if the broker is file-based, which the site's lab machines cannot reach."""
     if settings.PYMW_INTERFACE != LAB_INTERFACE or not settings.CELERY_BROKER_URL.startswith(
         "filesystem:"
     ):

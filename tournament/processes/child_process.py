@@ -60,17 +60,11 @@ class Child:
             return None
 
     def terminate(self) -> None:
-        """Send SIGTERM to the process only, not to its whole process group.
-
-        This lets the process stop its own children in order.
-        """
+        """Send SIGTERM to the process, not its group, so that it stops its children in order."""
         self._process.terminate()
 
     def reap(self) -> tuple[list[str], int]:
-        """Kill all processes left in the child's process group, and wait for the child to exit.
-
-        Return the child's unread output lines and its exit code.
-        """
+        """Kill the child's process group, wait, and return its unread lines and exit code."""
         subprocesses.signal_group(self._process, signal.SIGKILL)
         code = self._process.wait()
         lines, _ = self.lines()

@@ -124,7 +124,7 @@ def run_master(
 
 
 def _acquire_lease(workers: int, stop: threading.Event, *, may_wait: bool) -> str | None:
-    """Return the owner token, or None if `stop` is set while the database is away."""
+    """Return the master lease's owner token, or None if stopped during a database outage."""
     while True:
         try:
             owner = master_lease.acquire(interface=settings.PYMW_INTERFACE, workers=workers)

@@ -95,10 +95,9 @@ def create_tables(loader: MigrationLoader) -> None:
 
 
 def _back_up_sqlite(first_migration: str) -> Path:
-    """Back up the SQLite database file in the same folder, and return the path of the backup.
+    """Copy the SQLite file within its folder, unless the copy exists, and return the copy's path.
 
-    The backup is named after `first_migration`, the first migration that is about to be applied. An
-    existing backup with that name is not overwritten.
+    The copy is named after `first_migration`, the first one that is about to be applied.
     """
     original = Path(connection.settings_dict["NAME"])
     copy = original.with_name(f"{original.stem}-before-{first_migration}{original.suffix}")

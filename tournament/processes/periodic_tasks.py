@@ -52,8 +52,8 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
 class PeriodicTasks:
     """Runs the due actions every `INTERVAL` seconds. The master's main loop calls `step`.
 
-    Every grading is checked, not only due ones, which takes longer as the term goes on. That
-    is spread over several steps, so that it delays neither the heartbeat nor the other actions.
+    Every grading is checked, not only due ones, which takes longer as the term goes on. That is
+    spread over several steps, so that it delays neither the heartbeat nor the other actions.
     """
 
     activity = "running scheduled actions"
@@ -97,7 +97,7 @@ def _check_grades() -> Iterator[None]:
 def _run_for_each(
     activity: str, find_due: Callable[[], Iterable[Any]], action: Callable[[Any], object]
 ) -> Iterator[None]:
-    """Yield after each row. The first error is reported only after every row has had its turn."""
+    """Apply `action` to each due row, yielding after each. Report the first error at the end."""
     with outages.attempt(activity):
         errors = []
         for row in find_due():

@@ -55,7 +55,7 @@ def unwatch(pool: Any) -> None:
 
 
 def _omit_traceback(record: logging.LogRecord) -> bool:
-    """The traceback for a killed process shows only the pool's code, twice."""
+    """Log filter that drops the traceback for a killed process, as it shows only pool code."""
     if isinstance(record.args, tuple) and any(
         isinstance(one, WorkerLostError) for one in record.args
     ):

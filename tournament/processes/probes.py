@@ -1,4 +1,4 @@
-"""The master's regular tests of the disks and the broker, which find a cause before work does."""
+"""The master's regular tests of the disks and the broker, which find outages before work fails."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _PROBES: dict[str, Callable[[], Cause | None]] = {
 
 
 class Probes:
-    """A `LoopTask`. Each probe has a thread, because a disk or a broker can hang."""
+    """A `LoopTask` that runs each test in its own thread, because a disk or a broker can hang."""
 
     activity = "testing the disks and the broker"
 

@@ -38,11 +38,7 @@ def prepare_image(write: WriteLine) -> None:
 
 
 def prepare_numpy_image(write: WriteLine) -> None:
-    """Build and compile the runtime image with numpy, and wait until it is ready.
-
-    Each progress line is passed to `write`. If the build fails, raises `CommandError` with the
-    reason.
-    """
+    """Like `prepare_image`, for the image with numpy, whichever backend the site uses."""
     _build([*BUILD_COMMAND, "--numpy"], write)
 
 
@@ -76,10 +72,10 @@ class NumpyBuilder:
         forget()
 
     def start_if_requested(self) -> None:
-        """Start building the sandbox image with numpy, if a build is requested and none is running.
+        """Start the build if it is requested and not running.
 
-        Call this from a long-lived thread. If the calling thread exits, the kernel terminates the
-        build process.
+        Call this from a long-lived thread, because the kernel ends the build when that thread
+        exits.
         """
         if self._building is not None and self._building.poll() is None:
             return

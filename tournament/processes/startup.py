@@ -117,11 +117,7 @@ def register_work() -> None:
 
 
 def connect_signals() -> None:
-    """Connect the site's signal handlers.
-
-    This app has no models, so Django never sends the migration signals for it. The handlers
-    therefore listen for the signals of other apps.
-    """
+    """Connect the signal handlers. Migration signals are other apps', as this one has no models."""
     pre_migrate.connect(json_columns.convert_to_text, sender=apps.get_app_config("courses"))
     connection_created.connect(guard.admit)
     connection_created.connect(folding.add_sqlite_function)
@@ -131,11 +127,7 @@ def connect_signals() -> None:
 
 
 def _restore_first_course(*, plan: Any = None, **_: Any) -> None:
-    """Recreate the site's default course after `manage.py flush` has emptied the database.
-
-    Both `migrate` and `flush` send the `post_migrate` signal that calls this handler. Only
-    `migrate` passes a `plan`, so the handler acts when `plan` is None.
-    """
+    """Recreate the default course after `manage.py flush`, which unlike `migrate` has no `plan`."""
     if plan is None:
         Course.objects.get_or_create(pk=FIRST, defaults={"name": "Pacman", "slug": "first"})
 

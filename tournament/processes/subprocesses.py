@@ -64,10 +64,9 @@ def stop_with_parent() -> None:
 
 
 def kill_forks_on_exit() -> None:
-    """Ensure that every child that this process forks later is killed when this process dies.
+    """Have every later fork of this process killed when it dies, even just after the fork.
 
-    This also applies if the process dies immediately after the fork. Grandchildren are not
-    affected.
+    Grandchildren are not affected.
     """
     owner = os.getpid()
     tie = _die_with_parent(owner, signal.SIGKILL)

@@ -74,7 +74,7 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
             super().enqueue_req(conn)
 
     def _await_first_request(self, conn: Any) -> None:
-        """Wait without a thread, because browsers open connections that they may never use."""
+        """Wait for a request without a thread, as browsers open connections that stay unused."""
         if not self.cfg.is_ssl:
             conn.sock = BufferedSocket(conn.sock)
         conn.timeout = time.monotonic() + FIRST_REQUEST_TIMEOUT
@@ -118,7 +118,7 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
 
 
 def _asks_for_static_file(conn: Any) -> bool:
-    """Return True only if the whole request has arrived, so that reading it cannot block."""
+    """Return True if a complete request for a static file has arrived, so reading cannot block."""
     if not isinstance(conn.sock, BufferedSocket) or (
         conn.parser and conn.parser.unreader.buf.getvalue()
     ):

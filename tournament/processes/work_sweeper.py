@@ -43,11 +43,7 @@ def _sweep_until(stop: Event, numpy: NumpyBuilder) -> None:
 
 
 def _sweep(everything: bool) -> bool:
-    """Resend abandoned and waiting background tasks to the task queue.
-
-    Only a limited number of waiting tasks are sent, unless `everything` is True. Return False on
-    failure, such as an unreachable database.
-    """
+    """Record a heartbeat and call `work_queue.sweep`. Return False if the sweep fails."""
     with outages.attempt("sending the background worker's heartbeat"):
         record_sweep()
     sent = None

@@ -21,7 +21,7 @@ STREAM = "-"
 
 @contextmanager
 def reported_errors(place: object) -> Iterator[None]:
-    """Report errors with exit status 2. `place` is where the command writes.
+    """Turn the block's errors into messages with exit status 2. `place` is the output path.
 
     This includes bugs, because Python's own status of 1 would mean that a backup was saved.
     """

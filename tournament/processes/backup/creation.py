@@ -106,7 +106,7 @@ def write_verified(
 
 
 def keep_earlier(path: Path, report: Report) -> Path:
-    """Give a second name to a backup that an incomplete one will replace, and return that name."""
+    """Keep the backup at `path` as `NAME.earlier`, because an incomplete one will replace it."""
     earlier = path.with_name(f"{path.name}.earlier")
     if not earlier.exists():
         try:

@@ -70,7 +70,7 @@ def is_damage(error: DatabaseError) -> bool:
 
 @contextmanager
 def migrations_for(manifest: Manifest) -> Iterator[None]:
-    """Load the apps that the backup has tables of. Raises BackupError if it is too new.
+    """Load the apps that the backup's migrations need. Raises BackupError if it is too new.
 
     The single sign-on apps are normally loaded only while a provider is configured.
     """
@@ -154,9 +154,9 @@ def _belongs_to_site(table: str) -> bool:
 
 
 def _later_tables() -> list[str]:
-    """Return the tables of the apps that this version lacks, but that have migrated the database.
+    """Return the tables of apps from a later version, which this version lacks.
 
-    Any other table with an unknown prefix is the operator's.
+    Those apps are known from the applied migrations. Any other unknown table is the operator's.
     """
     recorded = MigrationRecorder(connection).applied_migrations()
     labels = {app for app, _ in recorded}
@@ -172,7 +172,7 @@ def _has_rows(table: str) -> bool:
 
 
 def _drop_tables(names: list[str]) -> None:
-    """The record of migrations goes last, so that a repeated restore still finds every table."""
+    """Drop the tables. The migrations table goes last, as a repeated restore needs it."""
     with connection.constraint_checks_disabled():
         for name in sorted(names, key=lambda name: name == _MIGRATIONS):
             tables.run(f"DROP TABLE {tables.quoted(name)}")

@@ -34,7 +34,7 @@ class Unpacker:
         self._pending: list[tuple[Path, str]] = []
 
     def add(self, member: Member, target: Path) -> None:
-        """Write a member under a temporary name. It gets the name `target` with its batch."""
+        """Write a member under a temporary name. `flush` renames it to `target`."""
         is_image = member.name.startswith("images/")
         _make_folder(target.parent, 0o755 if is_image else 0o700)
         temporary = _temporary(target)

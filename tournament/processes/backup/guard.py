@@ -156,7 +156,7 @@ def site_stopped(write: Callable[[str], object]) -> Iterator[None]:
 
 @contextmanager
 def nightly_backup() -> Iterator[None]:
-    """Raise BackupError if another nightly backup is running."""
+    """Hold the nightly backup's lock. Raises BackupError if another backup holds it."""
     with _opened(_NIGHTLY_LOCK) as descriptor:
         if not _try_lock(descriptor, fcntl.LOCK_EX):
             raise BackupError("Another nightly backup is running.")
@@ -202,7 +202,7 @@ def _try_join() -> bool:
 
 
 def _check_database() -> None:
-    """Raise IncompleteRestore now. If the database is down, `admit` checks it later."""
+    """Connect, so that `admit` raises IncompleteRestore now. Ignore a database that is down."""
     if not _is_admitted:
         connection = connections["default"]
         with suppress(DatabaseError), closing(connection):
@@ -210,7 +210,7 @@ def _check_database() -> None:
 
 
 def _stop_when(*, is_restoring: bool) -> threading.Event:
-    """Send SIGTERM to this process when a restore begins or ends, unless the event is set first."""
+    """Send this process SIGTERM when a restore begins or ends. Set the returned event to cancel."""
     done, lock = threading.Event(), Path(settings.VAR, _RESTORE_LOCK)
 
     def watch() -> None:

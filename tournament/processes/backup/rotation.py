@@ -61,7 +61,7 @@ def is_complete(path: Path) -> bool:
 
 
 def mark_incomplete(path: Path, problems: Sequence[str]) -> None:
-    """List the missing files beside the backup. The backup format has no place for them."""
+    """List the missing files in a note beside the backup, as its format has no place for them."""
     write_atomically(_note(path), "".join(f"{problem}\n" for problem in problems).encode())
 
 
@@ -70,9 +70,9 @@ def mark_complete(path: Path) -> None:
 
 
 def delete_old(own: Sequence[Path], new: Path, keep: int) -> None:
-    """Keep `keep` backups up to `new`, and also the last complete one.
+    """Delete all but the newest `keep` backups up to `new`, sparing the last complete one.
 
-    Backups with a later date than `new` stay, and do not count. One of the two dates is wrong.
+    Backups dated after `new` stay and do not count, because either date may be wrong.
     """
     backups = [new, *(path for path in own if path.name < new.name)]
     last_complete = next(filter(is_complete, backups), None)

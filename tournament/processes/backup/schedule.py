@@ -33,7 +33,7 @@ def is_due(status: Status, now: datetime) -> bool:
 
 
 def _last_scheduled_time(now: datetime) -> float:
-    """Return a Unix time, because comparisons of local times ignore daylight saving time.
+    """Return the latest `TIME_OF_DAY` as a Unix time, which compares correctly at a clock change.
 
     If the clocks repeat `TIME_OF_DAY`, the first one counts. If they skip it, the jump counts.
     """

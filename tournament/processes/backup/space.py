@@ -1,4 +1,4 @@
-"""The disk space that a nightly backup needs, and the checks that leave the site its reserve."""
+"""The disk space that a nightly backup needs, and the checks that keep some free for the site."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def require(folder: Path, size: int) -> None:
 
 
 def require_reserve(folder: Path) -> None:
-    """Raise BackupError if a running backup has reached the reserve despite the estimate."""
+    """Raise BackupError if free space has fallen below `MIN_FREE_BYTES` during a backup."""
     if shutil.disk_usage(folder).free < space_needed(0):
         raise BackupError(
             f"The backup was stopped, because the disk of {folder} had less than "

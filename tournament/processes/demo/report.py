@@ -36,11 +36,7 @@ def format_check_results(agents: Iterable[Agent]) -> str:
 
 
 def verification_lines(tournament: Tournament) -> list[str]:
-    """Return the lines of text that explain how to verify the tournament's results.
-
-    If the matches ran outside the WebAssembly sandbox, a single line warns that results may vary
-    between runs.
-    """
+    """Return lines on how to verify the results, or a warning if they were not sandboxed."""
     if tournament.backend != Backend.WASM:
         return [
             f"The matches used the {tournament.backend} backend, so results may vary between runs."
@@ -59,11 +55,7 @@ def verification_lines(tournament: Tournament) -> list[str]:
 
 
 def fingerprint(tournament: Tournament) -> str:
-    """Return one SHA-256 hex digest that identifies the results of all the tournament's matches.
-
-    It covers, in job order, the digests of each match's replay and of its evidence (the data needed
-    to reproduce the match).
-    """
+    """Return one SHA-256 over the replay and evidence digests of all matches, in job order."""
     matches = Match.objects.filter(job__tournament=tournament).order_by("job__pk", "number")
     rows = matches.values_list("job__key", "number", "digest", "evidence_digest")
     text = "".join(f"{key} {number} {digest} {proof}\n" for key, number, digest, proof in rows)

@@ -71,8 +71,7 @@ def _oidc(app: Mapping[str, Any]) -> Iterator[CheckMessage]:
 def _credentials(app: Mapping[str, Any], discovery: Mapping[str, Any]) -> Iterator[CheckMessage]:
     """Check that the OpenID provider accepts the site's client ID and secret.
 
-    The check tries to redeem a made-up authorisation code, so the request is expected to fail. The
-    provider's error shows whether it rejected the credentials or only the code.
+    This redeems a made-up code. The error shows whether the credentials were rejected as well.
     """
     from tournament.classroom.sso import token_endpoint
 
@@ -159,10 +158,7 @@ def _certificate(advanced: Mapping[str, Any]) -> Iterator[CheckMessage]:
 
 
 def _missing_addresses(provider: str, hint: str) -> Iterator[CheckMessage]:
-    """Warn about recent users for whom the provider sent no verified email address.
-
-    Course rosters match users by email address.
-    """
+    """Warn about recent users without a verified email address, by which rosters match them."""
     since = timezone.now() - timedelta(days=30)
     users = User.objects.filter(identities__provider=provider, last_login__gte=since).distinct()
     try:

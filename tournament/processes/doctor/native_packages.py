@@ -1,4 +1,4 @@
-"""The `doctor` command's trial of the packages in `NATIVE_PACKAGES`."""
+"""The `doctor` command's import test of the packages in `NATIVE_PACKAGES`."""
 
 from __future__ import annotations
 

@@ -144,9 +144,8 @@ def _check_scheme(seen: dict[str, Any]) -> Iterator[CheckMessage]:
 def _check_client_ip(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
     """Warn if the site cannot determine a visitor's real IP address.
 
-    `doctor` has sent a test request to the site from the source port `port`. `seen` is the site's
-    report of how that request arrived. If the report has a different port, the request came through
-    a proxy.
+    `seen` is the site's report on a test request that `doctor` sent from the source port `port`. If
+    it shows another port, the request came through a proxy.
     """
     if settings.SECURE_PROXY_SSL_HEADER:
         wrong = seen["address"] == FORGED_IP or not seen["forwarded"]

@@ -13,7 +13,7 @@ INTERVAL = 1800.0  # seconds between the end of one run and the start of the nex
 
 
 class PeriodicPruning(PeriodicCommand):
-    """Pruning keeps its normal priority, because it takes database locks that the site needs."""
+    """Runs `prune` at normal CPU priority, because it takes database locks that the site needs."""
 
     activity = "starting to prune"
     arguments = ("prune", "--periodic")

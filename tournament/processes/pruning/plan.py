@@ -60,7 +60,7 @@ class Plan:
 def make_plan(
     now: datetime, grace: timedelta, *, expiring: Mapping[str, int], with_orphans: bool
 ) -> Plan:
-    """Sort the files that no row needs. `now` must be a time before this call.
+    """Find the files that no row needs, and which are due. `now` must be a time before this call.
 
     A dry run passes `expiring`, the number of references to each file that retention would clear.
     """

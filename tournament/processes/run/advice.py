@@ -1,7 +1,6 @@
-"""Advice about the rules, the layouts and the library, given before the matches.
+"""Advice about the rules, the layouts and the library, which the `run` command prints early.
 
-Each subject gets one note at most. Forfeits that the rules explain are a subject of their own.
-This module needs no database.
+Each subject gets one note at most, as do forfeits caused by the rules. No database is needed.
 """
 
 from __future__ import annotations
@@ -74,10 +73,10 @@ _RULE_CAUSES = (_Cause.HIDDEN, _Cause.NO_READINGS)
 
 
 def rules_notes(download: Download, options: Options, reports: Sequence[Report] = ()) -> list[str]:
-    """Return the note about the rules, from copies of the engine or else from the checks' crashes.
+    """Return a note if the teams seem to be written for other rules than those in use.
 
-    Crashes say nothing about the rules if a changed engine confirms those in use. An unchanged
-    one proves little, because students also download it from elsewhere.
+    The evidence is copies of the engine, or else crashes in the checks. Crashes are ignored if a
+    modified engine confirms the rules. An unmodified one may come from elsewhere, so proves little.
     """
     own = download.own_engine or supplied_engine(options)
     finding, rules, rest = rules_notice(download.engines, options.rules, own) or ("", None, "")
@@ -120,14 +119,14 @@ def _failures(report: Report, first: str = "") -> list[tuple[str, _Cause]]:
 
 
 def _cause(hint: str | None, needs_sight: bool | None) -> _Cause:
-    """A hint about None is only a guess, so a hidden opponent needs the check's evidence."""
+    """Classify a forfeit by its hint. Only `needs_sight` can confirm a hidden opponent as cause."""
     if hint in NONE_HINTS:
         return {True: _Cause.HIDDEN, False: _Cause.OTHER, None: _Cause.UNCERTAIN}[needs_sight]
     return _Cause.NO_READINGS if hint == HintCode.NO_DISTANCE_READINGS else _Cause.OTHER
 
 
 def _closest(rules: Rules, change: Mapping[str, str]) -> str:
-    """Name the changed rules, by a preset if the rules in use are the standard ones."""
+    """Return the name of the rules to suggest: `rules` with `change`, as a preset if possible."""
     if rules.options == CLASSIC.options:
         return "full-sight"
     changed = rules.changed(change)
@@ -180,7 +179,7 @@ def library_notes(reports: Sequence[Report]) -> list[str]:
 
 
 def supplied_engine(options: Options) -> EngineCopy | None:
-    """Return the engine in or beside the instructor's baselines, layouts or library."""
+    """Return a copy of the engine found in or beside the baselines, layouts or library, or None."""
     texts = (*options.baselines, *options.settings.get("layouts", ()), options.library or "")
     for path in (Path(os.path.expanduser(text)) for text in texts if text):
         with suppress(OSError, ArchiveError):
@@ -191,7 +190,7 @@ def supplied_engine(options: Options) -> EngineCopy | None:
 
 
 def _files_near(path: Path) -> Iterator[Sequence[Member]]:
-    """Yield the files of a zip, and of the folders in which an engine keeps such a path."""
+    """Yield file lists that may hold an engine: those of the zip at `path` and nearby folders."""
     limits = Limits()
     if path.suffix.lower() == ".zip" and path.stat().st_size <= limits.upload_bytes:
         yield normalise_paths(members(path.read_bytes(), limits))

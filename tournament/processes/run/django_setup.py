@@ -1,4 +1,4 @@
-"""Setting up Django for a run, with a private database and none of a site's settings."""
+"""Setting up Django for the `run` command, with a private database and no site's settings."""
 
 from __future__ import annotations
 

@@ -139,7 +139,7 @@ def tried_layouts() -> list[str]:
 
 
 def try_library(library: Library, startup: float) -> list[str]:
-    """Return notes about the library's imports. Raises RunError if all of them fail."""
+    """Import the library's modules in the sandbox and return notes. Raises RunError if all fail."""
     if settings.SANDBOX != "wasm":
         return []
     try:
@@ -169,7 +169,7 @@ def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
 
 
 def _rejection(agent: Agent, hints: dict[str, str]) -> str:
-    """`hints` has the first team that got each hint, so that none is printed twice."""
+    """Return why the check failed. `hints` maps each hint to its first team, to avoid repeats."""
     fault = agent.check_row.report["fault"]
     shown = {**fault, "message": readable_message(fault["message"]), "own_move": None}
     summary = describe_fault(shown).rstrip(".")

@@ -1,4 +1,4 @@
-"""The library of a run, and the lines that describe its game. This module needs no database."""
+"""The `run` command's library, and the lines that describe its game. No database is needed."""
 
 from __future__ import annotations
 
@@ -21,10 +21,7 @@ _MAX_MODULES = 3
 
 
 def read_library(options: Options) -> tuple[Library | None, Options]:
-    """Return the library, and the options with the notes about it.
-
-    Raises RunError if `--library` names something that cannot be a library.
-    """
+    """Return the `--library`, and the options with notes about it added. Raises RunError."""
     if options.library is None:
         return None, options
     for path in (*options.submissions, options.out, options.private_folder):
@@ -41,7 +38,7 @@ def read_library(options: Options) -> tuple[Library | None, Options]:
 
 
 def game_lines(options: Options, settings: Mapping[str, Any], library: Library | None) -> list[str]:
-    """Name the game. `settings` are the keyword arguments for `create_tournament`."""
+    """Return lines that describe the game. `settings` are the arguments for `create_tournament`."""
     rules, length, layouts = settings["rules"], settings["length"], settings["layouts"]
     parts = [f"{rules} rules", counted(length, "move"), counted(len(layouts), "layout")]
     if library:

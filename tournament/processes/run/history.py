@@ -1,4 +1,4 @@
-"""Choosing the tournament of a run: the most recent one if nothing has changed, or else a new one.
+"""Choosing the `run` command's tournament: the latest if nothing has changed, or else a new one.
 
 Earlier tournaments stay in the database, so that a new one can reuse their results.
 """
@@ -65,11 +65,10 @@ def tournament_for(
 
 
 def _seeding(top: int | None, agents: Sequence[Agent]) -> dict[str, Any]:
-    """Return a knockout's `seeded_from` and `top`. The source is the last run in another format.
+    """Return a knockout's `seeded_from`, the last tournament in another format, and its `top`.
 
-    An earlier knockout is no source, or else running the same command twice would change the seeds.
-    Only ranked teams qualify under a limit. If too few teams have a rank, a limit with room for
-    every team is therefore dropped.
+    Seeding from a knockout would change the seeds whenever the command is repeated. Only ranked
+    teams qualify for `top`. With fewer than two, a `top` that admits every team is dropped.
     """
     finished = Tournament.objects.filter(state=TournamentState.FINISHED)
     source = finished.exclude(system=System.KNOCKOUT).order_by("pk").last()

@@ -1,4 +1,4 @@
-"""The marks in a run's TOML file: the checks before any match, and the table after the last."""
+"""Writing the table of marks that the `run` command's TOML file defines."""
 
 from __future__ import annotations
 

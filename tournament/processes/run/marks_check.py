@@ -1,4 +1,4 @@
-"""Checking that a run can supply the marks in its TOML file. This module needs no database."""
+"""Checking that the `run` command can compute the marks in its TOML file, without a database."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tournament.processes.run.options import Options
 
 
 def check_marks(options: Options, teams: Mapping[str, bool]) -> Plan:
-    """Raise RunError unless the marks suit `teams`, which has True for each baseline's name."""
+    """Raise RunError unless the marks can be computed. `teams` maps names to "is a baseline"."""
     system = options.settings.get("system", System.ROUND_ROBIN)
     names = dict(enumerate(name for name, is_baseline in teams.items() if is_baseline))
     ranked_by = options.settings.get("ranked_by", RankedBy.PAIRINGS)
@@ -32,7 +32,7 @@ def check_marks(options: Options, teams: Mapping[str, bool]) -> Plan:
 
 
 def marks_lines(options: Options, plan: Plan, absent: int) -> list[str]:
-    """Say what the marks will be. `absent` is the number of submissions that do not play."""
+    """Return lines that describe the marks. `absent` counts the submissions that do not play."""
     if (marks := options.marks) is None:
         return []
     notes = scheme_doubts(marks.scheme)

@@ -82,7 +82,7 @@ class Options:
 
     @property
     def rules(self) -> Rules:
-        """Raises RunError for an unknown preset or option."""
+        """The rules that `--rules` names. Raises RunError for an unknown preset or option."""
         try:
             return Rules.named(self.settings.get("rules", SETTINGS["rules"].default))
         except UnknownRules as error:
@@ -236,9 +236,9 @@ def parse_options(arguments: Sequence[str], program: str) -> Options:
 
 
 def _combined(file: CourseFile, saved: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
-    """Join the lists of both sources. Paths of submissions replace the saved ones instead.
+    """Merge the TOML file's `saved` options with those `given` on the command line.
 
-    Otherwise, this week's download would play together with last week's.
+    Lists are joined, except submissions, or this week's download would play with last week's.
     """
     own = file.own_layouts
     more = [name for one in given.get("layouts", ()) for name in spelt_as_own(one, own, _is_layout)]
@@ -254,7 +254,7 @@ def _combined(file: CourseFile, saved: dict[str, Any], given: dict[str, Any]) ->
 
 
 def _is_layout(text: str) -> bool:
-    """Return True if the text means layouts even without a course file."""
+    """Return True if `text` names a built-in layout or an existing path."""
     return text.lower() in layout_names() or os.path.exists(text)
 
 

@@ -1,4 +1,4 @@
-"""The private folder of a run, with its database, its lock and the files for each team."""
+"""The `run` command's private folder, with its database, its lock and the files for each team."""
 
 from __future__ import annotations
 

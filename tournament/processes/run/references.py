@@ -1,4 +1,4 @@
-"""Reading `--references`. They are not stored, and this module needs no database."""
+"""Reading `--references`, other people's solutions for the similarity check, without a database."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ NONE_GIVEN = GivenReferences(NO_REFERENCES, [])
 
 
 def read_references(options: Options) -> GivenReferences:
-    """Raises RunError."""
+    """Read the solutions into memory, without storing them. Raises RunError."""
     sources: dict[int, tuple[str, Solutions]] = {}
     notes, own = [], [*options.submissions, options.out, options.private_folder]
     for number, path in enumerate(dict.fromkeys(one.resolve() for one in options.references)):
@@ -40,5 +40,5 @@ def read_references(options: Options) -> GivenReferences:
 
 
 def _title(path: Path) -> str:
-    """A name such as myTeam.py identifies no solution without its folder."""
+    """Return a solution's title, which includes the folder for a generic name such as myTeam.py."""
     return f"{path.parent.name}/{path.name}" if is_main_name(path.name) else path.name

@@ -1,4 +1,4 @@
-"""Comparing the code of a run's teams, before they play."""
+"""Comparing the teams' code for the `run` command, before they play."""
 
 from __future__ import annotations
 

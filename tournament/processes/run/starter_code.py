@@ -11,7 +11,10 @@ NO_STARTER_CODE = StarterFiles(frozenset(), [], [])
 
 
 def read_starter_code(options: Options) -> StarterFiles:
-    """Raises RunError, also for a path that would make the check ignore what it is to compare."""
+    """Read the files that the similarity check ignores. Raises RunError.
+
+    A path that contains submissions or references is an error, as they would be ignored too.
+    """
     found = []
     for path in options.starter_code:
         for compared in (*options.submissions, *options.references):

@@ -1,4 +1,4 @@
-"""The steps of a full run, from reading the submissions to writing the report."""
+"""The steps of the `run` command, from reading the submissions to writing the report."""
 
 from __future__ import annotations
 

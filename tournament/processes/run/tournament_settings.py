@@ -63,7 +63,7 @@ def tournament_settings(options: Options) -> dict[str, Any]:
 
 
 def set_game(settings: Mapping[str, Any], library: Library | None) -> None:
-    """Make the run's game that of its private course, so that checks and matches both play it."""
+    """Store the game in the command's private course, so that checks and matches both use it."""
     change_game(FIRST, None, library=library, **{name: settings[name] for name in LABELS})
 
 

@@ -47,11 +47,7 @@ class Command(BaseCommand):
         )
 
     def execute(self, *args: Any, **options: Any) -> str | None:
-        """Run the command, skipping Django's system checks with `--play`.
-
-        With `--play`, this machine only plays matches for a remote site and has no site of its own
-        to check.
-        """
+        """Skip Django's system checks with `--play`, because a lab machine has no site to check."""
         options["skip_checks"] = options["skip_checks"] or options["play"]
         return super().execute(*args, **options)
 
