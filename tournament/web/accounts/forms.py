@@ -209,8 +209,7 @@ class ThrottledPasswordResetForm(PasswordResetForm):
 def _require_mail_server() -> None:
     """Raise `ValidationError` if the mail server is unreachable.
 
-    This check runs before any user is looked up, so the response does not reveal who has an
-    account.
+    Call this before looking up the user, so that the response does not reveal who has an account.
     """
     try:
         with mail_connection():
@@ -249,10 +248,7 @@ class EmailForm(forms.Form):
 
 
 class DeleteForm(forms.Form):
-    """A form that confirms the deletion of an account by asking for the password.
-
-    Users who sign in through their university and have no password type their username instead.
-    """
+    """Confirms an account's deletion with the password, or with the username if there is none."""
 
     proof = forms.CharField(label="Current password", widget=forms.PasswordInput, strip=False)
 

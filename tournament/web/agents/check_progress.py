@@ -64,9 +64,7 @@ def queue_position(check: Check) -> QueuePosition | None:
 def seconds_until_start(running: Iterable[float], ahead: int, durations: Sequence[float]) -> float:
     """Estimate the seconds until a check starts that has `ahead` checks before it in the queue.
 
-    `running` contains the elapsed seconds of the checks in progress. Each worker takes the next
-    check when it finishes its current check. `durations` contains the seconds that recent checks
-    took.
+    `running` has the elapsed seconds of the checks in progress, and `durations` of recent ones.
     """
     free = [_remaining_seconds(age, durations) for age in running] or [0.0]
     heapify(free)
@@ -78,8 +76,7 @@ def seconds_until_start(running: Iterable[float], ahead: int, durations: Sequenc
 def _remaining_seconds(age: float, durations: Sequence[float]) -> float:
     """Estimate the remaining seconds of a check that has been running for `age` seconds.
 
-    The estimate uses the median of the `durations` that exceed `age`. If there are none, the check
-    is assumed to be half finished.
+    This uses the median of the `durations` above `age`, or else assumes that it is half finished.
     """
     longer = [seconds for seconds in durations if seconds > age]
     return median(longer) - age if longer else age

@@ -52,7 +52,10 @@ class ClosedDeadline:
 
 @dataclass(frozen=True)
 class DeadlinesCard:
-    """`late` concerns the `newest` submission. So do the `penalties`, or else a chosen one."""
+    """A team's deadlines. `late` is set if the `newest` submission missed one.
+
+    `penalties` are the late penalties of the newest submission, or else of a chosen one.
+    """
 
     deadlines: Sequence[TeamDeadline]
     newest: Agent | None
@@ -68,10 +71,10 @@ class DeadlinesCard:
 
     @property
     def upcoming(self) -> list[tuple[TeamDeadline, str, bool]]:
-        """The open deadlines, each with a note on the submission that will play.
+        """(deadline, note on the submission that will play, flag) for each open deadline.
 
-        The flag is set if the upload form or an earlier row has the price of being late. A deadline
-        is left out if one of the `penalties` already describes it.
+        The flag is set if the upload form or an earlier row already shows the late penalty.
+        Deadlines that `penalties` describe are left out.
         """
         described = {one.tournament for _, own in self.penalties for one in own}
         rows, prices = [], set()

@@ -81,7 +81,7 @@ def from_forfeits(summary: forfeits.ForfeitSummary | None, entry: Entry | None) 
 
 
 def _in_recheck(agent: Agent, found: list[Failure]) -> list[Failure]:
-    """Put the error that a change of the course's game has caused before the `found` ones."""
+    """Return `found`, preceded by any error that a change of the course's game has caused."""
     recheck = getattr(agent, "recheck", None) if agent.state == AgentState.READY else None
     if not (recheck and recheck.fault):
         return found
@@ -95,7 +95,7 @@ def _in_recheck(agent: Agent, found: list[Failure]) -> list[Failure]:
 
 
 def _in_matches(agent: Agent) -> list[Failure]:
-    """Use the last tournament in which the submission forfeited, or else its trial matches."""
+    """Return the errors of the last tournament with a forfeit, or else of the trial matches."""
     faults = Fault.objects.filter(COUNTED_FAULTS, public_jobs("match__job__"), entry=OuterRef("pk"))
     for played in history(entries_of(agent.team).filter(Exists(faults), agent=agent)[:1]):
         return from_forfeits(forfeits.in_tournament(played), played.entry)

@@ -160,7 +160,6 @@ class UploadForm(forms.Form):
 
     @property
     def max_bytes(self) -> int:
-        """The maximum size of an uploaded file, in bytes."""
         return int(settings.UPLOAD_MAX_BYTES)
 
     @property
@@ -173,18 +172,12 @@ class UploadForm(forms.Form):
 
     @property
     def skippable_suffixes(self) -> str:
-        """The space-separated suffixes of files that the browser's JavaScript may leave out of an
-        upload.
-
-        Such a file is still uploaded if the team's code refers to it.
-        """
+        """Space-separated suffixes of files that the upload script omits unless code uses them."""
         return " ".join(sorted({*ATTACHMENT_SUFFIXES, ".exe", ".dll"}))
 
     @property
     def junk_folders(self) -> str:
-        """The space-separated names of folders that the browser's JavaScript skips when a user
-        uploads a folder or zip file.
-        """
+        """Space-separated names of the folders that the upload script omits."""
         return " ".join(sorted(JUNK_FOLDERS))
 
     def clean_file(self) -> Any:
@@ -218,11 +211,7 @@ class UploadForm(forms.Form):
             }
 
     def reject(self, message: str, choices: Sequence[str] = ()) -> None:
-        """Add `message` as an error on the file field.
-
-        Pass file names in `choices` if several files in the upload could be the team's main Python
-        file. The form then asks the user to pick one.
-        """
+        """Add an error to the file field. `choices` are possible main files to pick from."""
         self.add_error("file", ValidationError(message))
         if choices:
             self.choices = list(choices)
@@ -230,7 +219,6 @@ class UploadForm(forms.Form):
             self.fields["main"].widget.choices = options
 
     def first_error(self) -> str:
-        """Return the form's first error message, for responses that can show only one message."""
         return str(self.conflict or next(iter(self.errors.values()))[0])
 
 

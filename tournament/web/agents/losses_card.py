@@ -39,7 +39,7 @@ class FigureRow(NamedTuple):
 
 @dataclass(frozen=True)
 class MainPattern:
-    """The pattern that cost the most over all losses, and an example with its tip, if any."""
+    """The mistake that cost the most over all losses, and an example with its tip, if any."""
 
     label: str
     frequency: str

@@ -58,7 +58,7 @@ class ReportCard:
 
     @property
     def shows_replacement(self) -> bool:
-        """False if there are errors, because their cards name the replacement."""
+        """True if another submission replaces this one, unless an error's card already says so."""
         return self.replaced_by is not None and not self.failures
 
     @property
@@ -68,7 +68,7 @@ class ReportCard:
 
     @property
     def trial_matches(self) -> list[TrialRow]:
-        """The matches of a trial from before the ladder, which has no grid."""
+        """The matches to list for a trial from an earlier release, which has no ladder."""
         return self.trial.played if self.trial and not self.trial.ladder else []
 
     @property

@@ -19,7 +19,7 @@ from tournament.web.common.current_course import course_of
 
 @dataclass(frozen=True)
 class SubmissionDetails:
-    """Only the staff see the uploader's full name."""
+    """The details shown for a submission. Only staff see the uploader's full name."""
 
     agent: Agent
     is_for_staff: bool
@@ -89,7 +89,7 @@ def submission_rows(
     may_choose: bool,
     may_be_late: bool = True,
 ) -> list[SubmissionRow]:
-    """Pass `may_be_late=False` to save the queries if the team has no late time now."""
+    """Return the table's rows. `may_be_late=False` saves queries if the team cannot submit late."""
     is_staff = may(request, Resource.STAFF)
     may_choose = may_choose and not course_of(request).archived_at
     agents = list(agents)

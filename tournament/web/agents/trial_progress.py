@@ -95,7 +95,7 @@ class TrialProgress:
 
     @property
     def even_note(self) -> str:
-        """An explanation of the grid's sign for an even record, or "" if it has none."""
+        """The legend for an opponent that is too close to call, or "" if there is none."""
         even = [step.record for step in self.ladder if step.record.verdict == Verdict.EVEN]
         if not even:
             return ""

@@ -106,11 +106,7 @@ def lookup_account(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def create_account(request: HttpRequest) -> HttpResponse:
-    """Reject a BOINC client's request to create an account.
-
-    Accounts can be created only on the website, because results from an anonymous account would not
-    count.
-    """
+    """Reject a client's request for an account, as an anonymous account's results do not count."""
     return _error(BoincError.ACCT_CREATION_DISABLED, SIGN_UP_ON_WEBSITE)
 
 

@@ -25,10 +25,7 @@ log = logging.getLogger(__name__)
 
 
 class BoincMiddleware:
-    """Middleware that calls the views for BOINC clients directly, skipping all later middleware.
-
-    Other requests pass through unchanged.
-    """
+    """Calls the views for BOINC clients directly, skipping all later middleware."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self._get_response = get_response
@@ -60,11 +57,7 @@ def _error_response(request: HttpRequest, error: Exception) -> HttpResponse:
 
 
 def is_boinc_path(path: str) -> bool:
-    """Return True if the path is an endpoint for BOINC clients.
-
-    This is any path that starts with `/boinc/` or ends in `.php`. Only BOINC's endpoints use that
-    suffix on this site.
-    """
+    """Return True if the path starts with `/boinc/` or ends in `.php`, as only BOINC's do."""
     return path.startswith(PREFIX) or path.endswith(".php")
 
 
@@ -77,8 +70,7 @@ _MAX_DIGITS = 15
 
 
 def declared_length(request: HttpRequest) -> int | None:
-    """Return the request's Content-Length in bytes, or None if it is missing or not a decimal
-    number.
+    """Return the request's Content-Length, or None if it is missing or not a decimal number.
 
     A value with more than 15 digits is returned as 10^15, which exceeds every size limit.
     """

@@ -23,9 +23,8 @@ CHUNK_SIZE = 65_536
 def scheduler(request: HttpRequest) -> HttpResponse:
     """Handle a BOINC scheduler request. A body that is too large gets a 413 response.
 
-    If too many uploads are in progress or the client sends too slowly, the response is a normal
-    scheduler reply that asks the client to retry later. An HTTP error is avoided in these cases,
-    because BOINC clients lengthen their retry delay after every HTTP error.
+    A busy server or a slow client gets a normal reply that asks for a retry, because BOINC clients
+    lengthen their retry delay after every HTTP error.
     """
     if (declared_length(request) or 0) > MAX_REQUEST_BYTES:
         return plain_response(

@@ -30,7 +30,7 @@ from .learning_platform import platform_of
 
 
 def first_step(items: Iterable[TodoItem]) -> TodoItem | None:
-    """An item with advice is for somebody else to fix."""
+    """Return the first item that the instructor can act on. Items with advice are for others."""
     return next((one for one in items if one.url and not (one.advice or one.can_wait)), None)
 
 
@@ -45,7 +45,7 @@ class Agenda:
         self._due = [] if is_archived else due_releases.due(unsettled, self._states)
 
     def todo_items(self, queues: list[Backlog]) -> list[TodoItem]:
-        """`queues` is the result of `backlog.unfinished`."""
+        """Return all to-do items in order. `queues` is the result of `backlog.unfinished`."""
         course, has_unsent_mail = self._course, any(queue.is_email for queue in queues)
         return [
             *report.course_stalls(course, queues, self.unsettled),
@@ -61,7 +61,7 @@ class Agenda:
 
     @cached_property
     def releases(self) -> list[TodoItem]:
-        """Only the first step is checked for obstacles, so that the cost does not grow."""
+        """A to-do item per due release. For speed, those after the first step skip `obstacle`."""
         items: list[TodoItem] = []
         for one in self._due:
             items.append(_release_item(one, "" if first_step(items) else one.obstacle()))
@@ -87,13 +87,13 @@ class Agenda:
 
     @property
     def is_export_due(self) -> bool:
-        """A connected course sends its grades instead."""
+        """True if all grades are complete, and no connected learning platform receives them."""
         is_complete = self._is_over and not (self._due or self.missing_grades)
         return is_complete and platform_of(self._request) is None
 
     @property
     def idle_step(self) -> TodoItem | None:
-        """The dashboard's step while its to-do list has none. See also `is_idle`."""
+        """The next step to suggest if the to-do list has none. See also `is_idle`."""
         for draft in (one for one in self.unsettled if one.state == TournamentState.DRAFT):
             deadline = draft.submissions_close_at
             if not (draft.starts_itself or (deadline and is_open(deadline))):

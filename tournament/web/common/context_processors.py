@@ -47,7 +47,7 @@ class NavItem:
 
 
 def navigation(request: HttpRequest) -> list[NavItem]:
-    """Return the navigation bar's entries. Staff need a team or a host to get its entry."""
+    """Return the navigation bar. Staff see *My team* and *Volunteer* only with a team or a host."""
     user, home = request.user, _home(request)
 
     def item(word: str, path: str, icon: str, *others: str, **more: Any) -> NavItem:
@@ -103,7 +103,7 @@ class Frame:
 
     @property
     def brand(self) -> str:
-        """A lone course has no strip that names it, so its name replaces the site's."""
+        """The name in the header: the site's, or the course's if no other banner shows it."""
         access = current_access(self.request)
         is_named = access.is_visible and access.course.name != INITIAL_NAME
         return access.course.name if is_named and not self.shows_course else "Pacman Tournament"

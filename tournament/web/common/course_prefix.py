@@ -68,7 +68,7 @@ def activate_course(request: HttpRequest) -> None:
 
 
 def _reject_hidden_result(request: HttpRequest, pk: int) -> None:
-    """Keep the course of a hidden job or match out of the answer, including the error page."""
+    """Reject a request for a hidden job or match, keeping its course off the error page."""
     try:
         reject_hidden_result(request, request.path_info.split("/")[1], pk)
     except (Http404, PermissionDenied):

@@ -21,7 +21,7 @@ def closing_words(deadline: TeamDeadline) -> str:
 
 
 def late_time(deadline: TeamDeadline) -> str:
-    """Return the words that follow the date, if the team has time in which it is late."""
+    """Return text such as ", or late until DATE" to follow the deadline, or ""."""
     zone = timezone.get_current_timezone()
     if deadline.is_penalty_ahead and deadline.closes:
         return f", or late until {format_moment(deadline.closes, zone)}"
@@ -31,5 +31,5 @@ def late_time(deadline: TeamDeadline) -> str:
 
 
 def late_price(deadline: TeamDeadline) -> str:
-    """Return the price of being late, or "" if that costs nothing."""
+    """Return the sentence about the late penalty, or "" if there is none."""
     return "" if deadline.rate_sentence == NO_PENALTY else deadline.rate_sentence

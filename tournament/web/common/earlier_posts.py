@@ -50,7 +50,7 @@ def new_course(posted: QueryDict, followed: Iterable[Course]) -> dict[str, Any]:
 
 
 def extra_time(posted: QueryDict, every_deadline: str) -> QueryDict:
-    """Translate the form for an accommodation, whose holder is "p12" or "t3"."""
+    """Translate the old accommodation form, whose holder is a person ("p12") or a team ("t3")."""
     data = posted.copy()
     if (holder := posted.get("accommodation-holder")) is not None:
         data["student" if holder.startswith("p") else "team"] = holder[1:]
@@ -66,7 +66,7 @@ def new_series(posted: QueryDict, repeat: str) -> None:
 
 
 def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[str, Any]:
-    """Return the `values` to save. A form without the weekly release does not remove it."""
+    """Return the `values` to save. An old form without a weekly release keeps the stored one."""
     withholds = posted.get("results") in ("frozen", "hidden")
     if "release" in posted or "publish_weekday" in posted or not withholds:
         return values
@@ -74,23 +74,23 @@ def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[s
 
 
 def grading_settings(posted: Mapping[str, Any], stored: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the stored settings that a post keeps because its form had no `seen` field."""
+    """Return the stored settings that a post from an old form, which lacks `seen`, must keep."""
     newer = () if "seen" in posted else ("source", "is_shown_to_students")
     return {name: stored[name] for name in newer if name not in posted}
 
 
 def has_late_penalty(form: forms.Form) -> bool:
-    """Return True if a form for marks got a late penalty, so that it must show any error in it."""
+    """Return True if the post has late penalty fields, so the form must show their errors."""
     return any(form.add_prefix(name) in form.data for name in ("late_penalty", "late_penalty_cap"))
 
 
 def allows_no_layout(cleaned: Mapping[str, Any]) -> bool:
-    """Return True for a game's form without `shown`, on which no ticked layout meant all."""
+    """Return True for an old game form, which lacks `shown`. There, ticking no layout meant all."""
     return not cleaned.get("shown")
 
 
 def regrading(posted: Any, first_run: str) -> Any:
-    """Translate the box that regraded all runs into the first run, unless a run is chosen."""
+    """Translate the old `regrade` box into `regrade_from=first_run`, unless a run is chosen."""
     data = posted.copy()
     if _is_ticked(posted, "regrade") and not posted.get("regrade_from"):
         data["regrade_from"] = first_run

@@ -11,7 +11,7 @@ Item = TypeVar("Item")
 
 @dataclass(frozen=True)
 class Excerpt(Generic[Item]):
-    """Iteration and `len` cover at most `limit` of the `items`."""
+    """A view of the first `limit` of the `items`, which knows how many it omits."""
 
     items: Sequence[Item]
     limit: int

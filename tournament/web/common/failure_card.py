@@ -77,7 +77,7 @@ class FailureCard:
 
     @property
     def button_class(self) -> str:
-        """Only the error that the team should debug first gets the main button."""
+        """The debug button's CSS classes. Only the error to fix first is highlighted."""
         return "button button-main" if self.needs_fix and not self.is_minor else "button"
 
     @property

@@ -46,7 +46,7 @@ class FastCheckboxSelect(forms.CheckboxSelectMultiple):
 
 
 class FastSelect(forms.Select):
-    """A drop-down list that builds its HTML directly, for the same reason."""
+    """A drop-down list that builds its HTML directly, like `FastCheckboxSelect`."""
 
     def render(
         self, name: str, value: Any, attrs: dict[str, Any] | None = None, renderer: Any = None

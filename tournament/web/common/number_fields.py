@@ -66,10 +66,7 @@ class FloatField(_NumberText, forms.FloatField):
 
 
 class IntegerField(_NumberText):
-    """An integer field that rejects `2,5` instead of reading 25.
-
-    `1,200` and `1.200` both mean 1200.
-    """
+    """An integer field that rejects `2,5` instead of reading 25. `1,200` and `1.200` mean 1200."""
 
     input_mode = "numeric"
 

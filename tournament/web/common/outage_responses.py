@@ -67,7 +67,7 @@ def _consequence(request: HttpRequest, error: BaseException | None) -> str:
 
 
 def _activity(request: HttpRequest, kind: Kind) -> str:
-    """Name the requests whose success would show that this kind of outage is over."""
+    """Return the `outages` reporter name for requests whose success would end this outage."""
     if kind == Kind.DATABASE or request.resolver_match is None:
         return "serving pages" if request.method in READING_METHODS else "storing changes"
     return f"answering {request.method} {request.resolver_match.view_name}"

@@ -1,4 +1,4 @@
-"""The way through a learning platform on the pages that sign someone in or up."""
+"""The links for signing in through a learning platform, on the sign-in and sign-up pages."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ class PlatformLink(NamedTuple):
 
 @dataclass(frozen=True)
 class PlatformSignIn:
-    """`links` is empty unless the page is known to be for a connected course.
+    """Sign-in links to a platform. `links` is empty unless the page is for a connected course.
 
-    `course_pages` still work if an activity has been hidden or deleted, which no tool is told.
+    `course_pages` still work if an activity was hidden or deleted, which this site cannot detect.
     """
 
     name: str

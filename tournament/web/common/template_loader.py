@@ -11,7 +11,7 @@ _PREFORMATTED_OR_INDENTATION = re.compile(r"(<(pre|textarea)\b.*?</\2>)|^[ \t]+"
 
 
 class Loader(filesystem.Loader):
-    """Line breaks stay, so errors name the right line. Text emails are loaded unchanged."""
+    """Removes indentation from HTML templates only. Line breaks stay, to keep line numbers."""
 
     def get_contents(self, origin: Origin) -> str:
         source = super().get_contents(origin)

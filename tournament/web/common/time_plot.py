@@ -69,16 +69,9 @@ class TimeUse:
 
 @dataclass(frozen=True)
 class Line:
-    """A labelled horizontal line in the plot that shows each move's duration as a dot.
+    """A labelled horizontal line: "grid", or the "warning" or "move" time limit (`kind`).
 
-    `kind` is one of:
-
-    - "grid" for a grid line, which is labelled beside the plot.
-    - "warning" for the duration above which a move gets a warning.
-    - "move" for the maximum duration of a move.
-
-    The last two kinds are labelled above the plot, so that their labels never cover the dots or
-    each other.
+    Grid lines are labelled beside the plot, and limits above it, so that labels cover nothing.
     """
 
     y: float
@@ -151,9 +144,8 @@ class Scale:
     def of(cls, use: TimeUse) -> Scale:
         """Return a time axis that covers a team's moves and the time limits per move.
 
-        The axis starts at the power of ten below the fastest move. It starts no higher than a tenth
-        of the duration at which a move gets a warning. Moves that are close to the limits can then
-        still be distinguished from the lines that mark the limits.
+        It starts at the power of ten below the fastest move, but at most at a tenth of the warning
+        limit, so that moves near the limits stand apart from the limits' lines.
         """
         moves = [seconds for *_, seconds in use.moves]
         below = min(*moves, use.limits["warning"] / 10)

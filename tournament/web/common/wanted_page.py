@@ -26,7 +26,7 @@ def remember(request: HttpRequest, target: str) -> None:
 
 
 def update_cookie(request: HttpRequest, response: HttpResponse) -> None:
-    """Signing in or out in another way ends the visit, so the next user inherits nothing."""
+    """Store the wanted page, or delete it after another kind of sign-in, or a sign-out."""
     value = quote(vars(request).get("_wanted_page", ""), safe="")
     session = request.session
     is_new_session = session.session_key != request.COOKIES.get(settings.SESSION_COOKIE_NAME)
@@ -60,7 +60,7 @@ def go_to(request: HttpRequest, page: str, *, fallback: str) -> HttpResponse:
 
 
 def fall_back(request: HttpRequest) -> HttpResponse | None:
-    """Return the answer to a request that was refused, if `go_to` has caused it."""
+    """Redirect to the fallback if the user may not open the page that `go_to` chose."""
     path, fallback = request.session.get(_FALLBACK_KEY, (None, ""))
     if request.method != "GET" or path != request.path:
         return None

@@ -40,7 +40,7 @@ _OPTIONS = {one.name: option for option, one in FILE_SETTINGS.items() if option 
 
 @dataclass
 class Imported:
-    """`settings` and `marks` are the first values of the tournament's form, as plain data."""
+    """The outcome of an import. `settings` and `marks` prefill the tournament's form."""
 
     change: GameChange = field(init=False)
     added: list[str] = field(default_factory=list)
@@ -139,7 +139,7 @@ def _layouts(values: list[str], own: dict[str, str], course: Course) -> list[str
 
 
 def _known_baselines(course: Course) -> dict[str, Team]:
-    """A baseline's own name wins over that of the built-in team whose code it has."""
+    """Return the baselines by name, and also by the name of any built-in team that they copy."""
     names = file_names(course)
     return {name: team for team, name in names.items()} | {team.name: team for team in names}
 

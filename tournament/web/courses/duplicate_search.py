@@ -25,7 +25,7 @@ class Candidate:
 
 @dataclass(frozen=True)
 class DuplicateSearch:
-    """Before the first search, `words` is a suggestion."""
+    """A search and its results. Before the first search, `words` is a suggestion."""
 
     words: str
     was_searched: bool = False

@@ -52,7 +52,7 @@ class NameAndAccessForm(forms.Form):
         self._offer_access(self.initial.get("access"))
 
     def _offer_access(self, *kept: object) -> None:
-        """All four kinds stay valid, because earlier releases' forms post them."""
+        """Limit the access options shown. All four stay valid, as older forms post them."""
         self.fields["access"].widget.choices = Access.offered(*kept, self.data.get("access"))
 
     def clean_name(self) -> str:
@@ -142,7 +142,7 @@ class RulesForm(forms.Form):
 
 
 class NewCourseForm(CourseForm, PlanFields):
-    """After validation, `plan` is the plan to copy, if any."""
+    """Creates a course. After validation, `plan` is an earlier course's plan to copy, or None."""
 
     ADVANCED = ("students_choose_teams", "hides_names", "best")
 

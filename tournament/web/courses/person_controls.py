@@ -9,7 +9,7 @@ from tournament.domain.courses.models import CourseRole, Enrolment
 
 @dataclass(frozen=True)
 class PersonControls:
-    """`is_self` and the `may_…` fields describe the user who views the page."""
+    """The actions on a person's page. `is_self` and the `may_…` fields describe the viewer."""
 
     person: Enrolment
     is_merged: bool

@@ -26,7 +26,7 @@ class DateRow(NamedTuple):
 
 
 class PlanItem(NamedTuple):
-    """One tournament. `summary` is empty if it is left out."""
+    """One tournament in the preview. `summary` is empty if it will not be copied."""
 
     key: str
     name: str
@@ -38,7 +38,7 @@ class PlanItem(NamedTuple):
 
 @dataclass(frozen=True)
 class PlanCard:
-    """`best` is the most published submissions that become additional baselines."""
+    """The preview of a copied plan. Up to `best` published submissions become extra baselines."""
 
     plan: TermPlan
     best: int

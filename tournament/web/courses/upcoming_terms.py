@@ -15,7 +15,7 @@ _MAX_LAYOUTS = 20
 
 
 class UpcomingTerms(NamedTuple):
-    """`game` has the differences from the course's game, because students cannot open a draft."""
+    """A draft's deadline, and how its `game` differs from the course's, for students to read."""
 
     deadline: TeamDeadline
     game: str

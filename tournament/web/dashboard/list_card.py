@@ -40,7 +40,10 @@ class ListCard:
 
     @property
     def offers_roster(self) -> bool:
-        """True for an empty list of all teams. A course with a copied plan has no checklist."""
+        """True if there are no teams, so the card offers the roster import.
+
+        The checklist offers it too, but a course with a copied plan has no checklist.
+        """
         return self.may_manage and self.shown.key == ALL and not (self.search or self.page)
 
     @property

@@ -43,7 +43,7 @@ class TeamStatus(NamedTuple):
 
 @dataclass(frozen=True)
 class CourseProgress:
-    """`teams` is sorted by name within each status, with the teams that need help first."""
+    """The dashboard's data. `teams` is sorted by status, worst first, and then by name."""
 
     upcoming: Tournament | None
     last: Tournament | None
@@ -89,7 +89,7 @@ def _next_and_last(course: Course) -> tuple[Tournament | None, Tournament | None
 
 
 def _team_rows(course: int, is_native: bool) -> QuerySet[Team, Any]:
-    """Return the teams, each with its active submission, if a check is pending, and if it plays."""
+    """Return (ID, name, slug, active submission, is being checked, plays) for each student team."""
     own = Agent.objects.filter(team=OuterRef("pk"))
     ready = own.filter(Q() if is_native else Q(native_only=False), state=AgentState.READY)
     competes = Q(Exists(Membership.objects.filter(team=OuterRef("pk"))))

@@ -45,7 +45,7 @@ _PILLS = {
 
 @dataclass(frozen=True)
 class TeamRow:
-    """`agent` is the submission that would play, or else the team's latest submission.
+    """A team's row. `agent` is the submission that would play, or else the latest one.
 
     `members` is HTML, because a template takes several times as long to link to each of them.
     """

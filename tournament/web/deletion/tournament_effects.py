@@ -9,7 +9,7 @@ from tournament.domain.tournaments.models import Tournament
 
 @dataclass(frozen=True)
 class TournamentEffects:
-    """`has_contents` is true if the page lists other deleted things above `deleted`."""
+    """Text on what is deleted and kept. `has_contents` is true if a list of more precedes it."""
 
     tournament: Tournament
     has_contents: bool

@@ -127,7 +127,7 @@ class ExtraTimeForm(ExtensionForm):
 
     @cached_property
     def offers_counting_for_all(self) -> bool:
-        """True only where open extra time has this choice, so that replacing it can keep it."""
+        """True if `counts_for_all` is shown: only if it is ticked, or an open extension has it."""
         if self["counts_for_all"].value():
             return True
         if self.fixed_team or self.student or not isinstance(self._source, Tournament):
@@ -137,7 +137,7 @@ class ExtraTimeForm(ExtensionForm):
 
     @cached_property
     def bracket_warning(self) -> str:
-        """Giving extra time approves a change of a public bracket, so the form must say so."""
+        """A warning that extra time lets the team change a knockout's public bracket, or ""."""
         return bracket_warning(one for one in self._targets.values() if isinstance(one, Tournament))
 
     def show_current(self, granted: Extension | PlannedExtension | None) -> None:
@@ -228,7 +228,7 @@ def _deadline(target: Target) -> datetime | None:
 
 
 def _target_key(target: Target) -> str:
-    """Return the value of an option. A run keeps its value when its tournament is created."""
+    """Return a tournament's value in the menu. A run's is the same before and after its draft."""
     if isinstance(target, FutureRun):
         return f"{target.series.pk}/{target.day}"
     return f"{target.series_id}/{target.night}" if target.night else str(target.pk)

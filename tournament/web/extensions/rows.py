@@ -123,7 +123,7 @@ def standing_rows(team: Team) -> list[ExtraTimeRow]:
 
 
 def _rows(course: Course, one_off: Q, planned: Q, standing: Q) -> list[ExtraTimeRow]:
-    """Open extra time comes first, earliest first. Ended extra time follows, latest first.
+    """Return open extra time (earliest first), accommodations, then ended time (latest first).
 
     An ended extension that came from an accommodation alone is left out.
     """

@@ -77,7 +77,7 @@ def version_of(game: CourseGame) -> str:
 
 
 class GameForm(forms.Form):
-    """Each option of the rules that is not blank replaces the preset's value."""
+    """The form for a course's game. A rule option that is not blank overrides the preset."""
 
     use_required_attribute = False  # a browser cannot point to an empty field that is folded away
 
@@ -150,7 +150,7 @@ class GameForm(forms.Form):
         return data
 
     def _may_follow(self, ticked: list[str]) -> bool:
-        """Return True if all these layouts can be stored as "all", which includes later ones."""
+        """Return True if the ticked layouts can be stored as "all", which includes future ones."""
         is_offered = set(ticked) <= {*game_layout_names(CourseGame(course_id=self.game.course_id))}
         return is_offered and set(ticked) != set(self.game.layouts)
 

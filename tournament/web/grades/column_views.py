@@ -63,7 +63,7 @@ def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpRespo
 def _save(
     request: SignedInRequest, form: ColumnForm, grading: Grading | None
 ) -> tuple[Grading, Plan | None]:
-    """Must run in one transaction, so that an unconfirmed import also undoes the column."""
+    """Save the column and any import. Use a transaction, so an unconfirmed import undoes both."""
     data = form.cleaned_data
     fields = {"name": data["name"], "maximum": data["maximum"], "actor": request.user}
     if grading:

@@ -85,7 +85,7 @@ class ColumnLinks:
 
 @dataclass(frozen=True)
 class Column:
-    """`refused_field` is the column's weight in a form that could not be saved."""
+    """A gradebook column. `refused_field` is its weight in a form that could not be saved."""
 
     grading: Grading
     book: Gradebook

@@ -51,9 +51,9 @@ class GradingForm(MarksForm):
 
     @property
     def first_regraded_day(self) -> date | None:
-        """The `regrade_from` of a valid form. The first graded run stands for all runs.
+        """The day from which a valid form regrades, or None.
 
-        The same edit may move the first graded day, and so add runs that were not offered.
+        Choosing the first run gives `date.min`, to cover earlier runs that the same edit adds.
         """
         data = self.cleaned_data
         if day := data.get("regrade_from"):

@@ -29,7 +29,7 @@ def _percent(label: str, help_text: str) -> DecimalField:
 
 
 def is_edited_with_window(grading: Grading) -> bool:
-    """The rate is edited beside the late window for as long as that can be changed."""
+    """Return True while the late window can change. The penalty is then edited beside it."""
     if grading.pk and grading.series:
         return grading.series.next_at is not None
     tournament = grading.tournament
@@ -56,7 +56,7 @@ class LateRateFields(forms.Form):
         return penalty_doubts(*(_decimal(values.get(name)) for name in RATE_FIELDS))
 
     def ask_about(self, doubts: list[str], grading: Grading) -> None:
-        """Require `as_typed` for each doubt that the `grading` did not have already."""
+        """Show each new warning in `doubts` as an error, until the user ticks `as_typed`."""
         if self.asks_about_doubts and not self.cleaned_data["as_typed"]:
             for text in doubts:
                 if text not in grading.terms.doubts:
@@ -91,5 +91,5 @@ class LateRateForm(LateRateFields):
 
 
 def _decimal(value: Any) -> Decimal | None:
-    """A switch of presets leaves typed text among the initial values."""
+    """Parse a percentage. An initial value is text if it was typed before switching presets."""
     return parse_number(str(value)) if value else None

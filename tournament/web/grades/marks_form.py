@@ -118,7 +118,7 @@ class MarksForm(PartsForm, LateRateFields):
 
     @property
     def offers_penalty(self) -> bool:
-        """A knockout has no late window."""
+        """True if the late penalty is shown. A knockout has no late window, so needs none."""
         return bool(self.grading.late_penalty) or self.plan.system != System.KNOCKOUT
 
     @property

@@ -53,7 +53,7 @@ class PreviewRow(NamedTuple):
 
 
 class MarksPreview:
-    """Uses the graded tournament's results, or else earlier or made-up ones.
+    """Sample grades from the graded tournament's results, or else earlier or made-up ones.
 
     Marks for a rank depend on the number of teams, so they need results with the expected number.
     """
@@ -163,7 +163,7 @@ class MarksPreview:
         return [one for one in team_marks(grading, sources, late) if one.rank]
 
     def _examples(self) -> Iterator[PreviewRow]:
-        """If only the place matters, each row is exact, and needs no made-up matches."""
+        """Yield rows for made-up teams. If only the rank matters, no win rate is shown."""
         scheme = Scheme(self._scheme.parts)
         by_place = all(one.measure in _BY_PLACE and not one.condition for one in scheme.parts)
         for team in example_teams(self.form.playing, self._places or USUAL_PLACES):

@@ -63,10 +63,10 @@ class _RankField(forms.CharField):
 
 
 class PartFields:
-    """Adds its fields to `form`, and gives them to the template by their short keys.
+    """One part's fields, which are added to `form` and which a template looks up by short keys.
 
-    The marks for the best baseline and the baselines that share marks use the form's own fields,
-    whose names are released.
+    The best baseline's marks and the baselines that share marks use the form's own fields instead,
+    because earlier releases post those names.
     """
 
     def __init__(self, form: forms.BaseForm, number: int, text: PartText, names: Names) -> None:

@@ -29,7 +29,7 @@ _CONDITION_KEYS = ("condition", "condition_rate")
 
 @dataclass
 class PartText:
-    """A brief part shows only its marks, and rises evenly to them."""
+    """A part's inputs as text. A *brief* part shows only its marks, earned in proportion."""
 
     measure: Measure
     values: dict[str, str] = field(default_factory=dict)

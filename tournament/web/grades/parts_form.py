@@ -141,7 +141,7 @@ class PartsForm(forms.Form):
         return self.add_prefix(name) in self.data
 
     def clean_baselines(self) -> list[int]:
-        """A page lists them by strength, which must not count as a change."""
+        """Keep the stored order if the same baselines are ticked, as the page sorts by strength."""
         chosen, stored = self.cleaned_data["baselines"], self.initial["baselines"]
         return list(stored if set(chosen) == set(stored) else chosen)
 
@@ -260,7 +260,7 @@ class PartsForm(forms.Form):
 
     @property
     def _scaled_sum(self) -> Decimal | None:
-        """The sum at which the parts keep their share of a new maximum, unless they have it."""
+        """The parts' total if scaled to a changed maximum, or None if they need no scaling."""
         old, new = self.grading.scheme, self._scheme
         if not (self.grading.pk and self.is_from_editor and old.most and new.reachable):
             return None
@@ -268,7 +268,7 @@ class PartsForm(forms.Form):
         return None if new.most == old.most or new.reachable in (wanted, new.most) else wanted
 
     def _apply_scaling(self) -> None:
-        """Ask whether a new maximum means another scale, or room for more marks."""
+        """If the maximum has changed, ask whether to scale the parts, and apply the answer."""
         scheme, wanted = self._scheme, self._scaled_sum
         if not wanted:
             return
@@ -303,7 +303,7 @@ class PartsForm(forms.Form):
         yield from (name for name, measure in _RELEASED_FIELDS.items() if measure is part.measure)
 
     def _stored_values(self) -> dict[str, Any]:
-        """Marks that have not changed stay in their fields, so their explanations stay too."""
+        """Return the fields to save. Unchanged parts are left out, to keep their explanations."""
         grading, scheme = self.grading, self._scheme
         if not self.is_from_editor and grading.parts is None:
             values = self._released_values

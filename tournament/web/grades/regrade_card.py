@@ -34,13 +34,13 @@ class RegradeCard:
 
     @property
     def units(self) -> tuple[str, str]:
-        """The text after a grade before and after the change, which is empty for equal maximums."""
+        """Suffixes such as " of 20" for the old and new grades, if their maximums differ."""
         before, after = self.effect.most_before, self.effect.most_after
         return ("", "") if before == after else (f" of {plain(before)}", f" of {plain(after)}")
 
     @property
     def rows(self) -> list[Row]:
-        """Marks that stay while their maximum changes need no steps to explain them."""
+        """The rows to show. A row has no explaining steps if only its maximum changes."""
         return [
             row._replace(steps=() if is_plain else tuple(shortened(list(row.steps))))
             for row in self.effect.rows[:MAX_ROWS]

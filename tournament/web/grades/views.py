@@ -45,7 +45,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def _table(overview: Overview, number: str | None) -> dict[str, Any]:
-    """Each row has its students' changes, and its parts unless a single one repeats the grade."""
+    """Return one page of grades. A grade's parts are left out if a single one repeats it."""
     page = Paginator(overview.groups, PER_PAGE).get_page(number)
     changes = {row.person.pk: row for row in overview.rows(list(chain(*page)))}
     grades = []

@@ -162,11 +162,7 @@ class HintUrls(TypedDict):
 
 @cache
 def hint_urls() -> HintUrls:
-    """Return the guide URLs for all hints about agent errors.
-
-    The URLs are keyed by hint code or, for old hints without a code, by a pattern that matches the
-    hint's text.
-    """
+    """Return the guide URLs for hints, by hint code or, for old hints, by a text pattern."""
     return {
         "byCode": {code: site_url(link) for code, link in LINKS_BY_CODE.items()},
         "byOldWording": [(pattern, site_url(link)) for link, pattern in OLD_WORDING.items()],

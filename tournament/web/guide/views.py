@@ -39,11 +39,7 @@ def index(request: HttpRequest) -> HttpResponse:
 
 @cache
 def _table_of_contents() -> SafeString:
-    """Render the list of all guide pages and their chapters.
-
-    The result is cached, because it is the same for every visitor and contains about a hundred
-    URLs.
-    """
+    """Render all pages and chapters. This is cached, as it contains about a hundred URLs."""
     return render_to_string("guide/_contents.html", {"shelves": loader.pages_by_reader()})
 
 

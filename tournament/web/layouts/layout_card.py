@@ -45,7 +45,7 @@ class LayoutCard:
 
     @property
     def may_retire(self) -> bool:
-        """A layout that a tournament uses can be retired, but not deleted."""
+        """True if *Retire* is offered, because a layout in a tournament cannot be deleted."""
         return self.may_manage and bool(self.tournaments) and not self.is_retired
 
     @property

@@ -19,7 +19,7 @@ class MazeCards:
 
     @classmethod
     def of(cls, game: CourseGame, typed: str) -> MazeCards:
-        """`typed` is a seed or a maze's name, or empty for the game's mazes."""
+        """Return the mazes for a `typed` seed or maze name, or the game's mazes if it is empty."""
         if not (typed := typed.strip()):
             cards = [LayoutCard(load_layout(name)) for name in game.layouts if is_maze(name)]
             return cls(cards, "The course's game has these mazes.")

@@ -35,7 +35,6 @@ class Drawing:
 
     @property
     def walls(self) -> str:
-        """The SVG path data of the walls."""
         columns = ["".join(column) for column in zip(*self._rows, strict=True)]
         lines = []
         for y, row in enumerate(self._rows):

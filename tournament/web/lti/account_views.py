@@ -39,7 +39,7 @@ DISCONNECTED = (
 @require_http_methods(["GET", "POST"])
 @launch_step
 def enter(request: HttpRequest) -> HttpResponse:
-    """Open the user's account, or create one. A POST answers that the user has none."""
+    """Sign the launching user in, or create their account. A POST confirms that they have none."""
     launch, platform = waiting_launch(request)
     owner = owner_of(platform, launch.member)
     if launch.member.is_staff and _is_for_connecting(launch, owner or request.user):
@@ -64,7 +64,7 @@ def enter(request: HttpRequest) -> HttpResponse:
 @sign_in_reason("Sign in once to link your account. The link in your course then signs you in.")
 @launch_step
 def link(request: SignedInRequest) -> HttpResponse:
-    """Ask before linking, because the browser may be signed in here as someone else."""
+    """Link the launch to the signed-in account after asking, as it may be someone else's."""
     launch, platform = waiting_launch(request)
     require(request.user, Resource.ACCOUNT)
     visitor = _visitor(launch, platform)
@@ -79,7 +79,7 @@ def link(request: SignedInRequest) -> HttpResponse:
 
 
 def _is_for_connecting(launch: Launch, user: User | AnonymousUser) -> bool:
-    """An archived course's link opens that course, except for a teacher who was not in it."""
+    """Return True if the launch's course is unconnected, or archived without this user in it."""
     if not ((connection := connections.of_launch(launch)) and connection.is_connected):
         return True
     course = connection.course

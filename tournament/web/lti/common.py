@@ -33,7 +33,7 @@ def keep_launch(request: HttpRequest, launch: Launch) -> None:
 
 
 def waiting_launch(request: HttpRequest) -> tuple[Launch, Platform]:
-    """A form names its launch, because one in another tab may have replaced it."""
+    """Return the session's launch. Raises Refusal if it expired or another tab has replaced it."""
     data, until = request.session.get(LAUNCH_KEY, (None, 0))
     platform = (
         Platform.objects.registered().filter(pk=data["platform_id"]).first() if data else None

@@ -76,7 +76,7 @@ def sent(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 
 
 def _selection(request: HttpRequest, pk: int | None, given: QueryDict) -> Selection:
-    """Missing grades count as they did last time, unless the request says otherwise."""
+    """Return the grades to send. By default, a total treats missing grades as it did last time."""
     grading = None if pk is None else get_object_or_404(Grading, pk=pk)
     course = course_of(request)
     if "missing" in given:

@@ -32,7 +32,7 @@ def land(request: HttpRequest, visitor: Visitor, person: Enrolment | None) -> Ht
 
 
 def _in_course(url: str, course: Course) -> str:
-    """Return "" for another course's page. A page that every course has opens in this one."""
+    """Return `url`, moved into `course` if every course has it, or "" if it is another course's."""
     if named := course_id_at(url):
         return url if named == course.pk else ""
     parts = urlsplit(url)

@@ -42,7 +42,7 @@ class ColumnChoice(NamedTuple):
 
 
 def earlier_course_note(column: Column, tag_prefix: str) -> str:
-    """A platform's course that was copied or reused still has the last term's columns."""
+    """Return a note if a column is left from an earlier term, as in a copied platform course."""
     is_old = column.tag.startswith(TAG_PREFIX) and not column.tag.startswith(tag_prefix)
     return " (from an earlier course)" * is_old
 

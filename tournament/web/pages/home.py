@@ -41,9 +41,5 @@ def home(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def favicon(request: HttpRequest) -> HttpResponse:
-    """Redirect a request for the favicon to the site's logo.
-
-    Browsers request the default favicon URL when they show a file, such as a GIF, that has no HTML
-    to name an icon.
-    """
+    """Redirect to the logo. Browsers request this URL when they show a bare file, such as a GIF."""
     return redirect(static("img/mark.svg"))

@@ -15,7 +15,7 @@ from tournament.domain.games.models import CourseGame
 
 
 class Topic(NamedTuple):
-    """`anchor` names the section of the guide's rules that has the details."""
+    """A paragraph about the game. `anchor` names the guide's section that has the details."""
 
     title: str
     anchor: str

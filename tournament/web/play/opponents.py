@@ -42,8 +42,8 @@ def page_context(
 ) -> dict[str, Any]:
     """Return the context for the match settings and the comparison dialog.
 
-    The ladder and its progress are those of the team's level, so `team` must be the visitor's to
-    see. Matches in the browser do not change them.
+    This shows the team's level, which browser matches do not change. The visitor must be allowed to
+    see it.
     """
     built_in, published = _built_in(rules), _published(course)
     steps = {one["opponent"]: one for one in (course_ladder(team) if team else [])}

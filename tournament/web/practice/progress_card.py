@@ -13,7 +13,7 @@ from tournament.core.plurals import counted
 
 @dataclass(frozen=True)
 class ProgressCard:
-    """`queue` is None once the run has ended. `tally` is the result of `tally_text()`."""
+    """A practice run's progress. `queue` is None once it ends. `tally` is from `tally_text()`."""
 
     practice: Practice
     queue: QueueStatus | None

@@ -24,7 +24,7 @@ PlaybackSource = Callable[[Match], str]
 def projector_document(
     tournament: Tournament, source_of: PlaybackSource, knockout: Knockout | None
 ) -> Document:
-    """`knockout` is None for other formats. Teams are referred to by their entry's number."""
+    """Return the slides' data, with teams by entry number. `knockout` is None in other formats."""
     found = tables(tournament)
     lines = {line.entry.team_id: line for part in found.values() for line in part}
     podium = tournament_podium(tournament, found, url_of=lambda team: "")
@@ -52,7 +52,7 @@ def _team(entry: Entry) -> Document:
 
 
 def _standings_row(tournament: Tournament, line: StandingsLine) -> Document:
-    """With groups, points come from different stages, so they would contradict the ranks."""
+    """Return a team's row. Groups get no points, as those of different stages contradict ranks."""
     points = "" if tournament.system == System.GROUPS else line.points_phrase
     return {"rank": line.rank, "team": line.entry.number, "figure": points}
 

@@ -15,7 +15,7 @@ MAX_STEPS = 12  # keeps the page under 150 kB
 
 
 def reasons_of(row: Change) -> list[Step]:
-    """Return nothing if a release changes nothing about the grade."""
+    """Return the reasons for a grade's change, or [] if a release changes nothing about it."""
     old, new = row.old, row.new
     if not old:
         runs = Basis.loads(new.basis).runs.values() if new and new.basis else ()
@@ -34,7 +34,7 @@ def reasons_of(row: Change) -> list[Step]:
 
 
 def shortened(steps: list[Step]) -> list[Step]:
-    """Merge the steps with the smallest effects, so that the list still adds up."""
+    """Return at most `MAX_STEPS` steps, merging the smallest so that the list still adds up."""
     if len(steps) <= MAX_STEPS:
         return steps
     effects = {number: step.effect or ZERO for number, step in enumerate(steps)}

@@ -52,7 +52,7 @@ def review_context(
     *,
     is_column: bool,
 ) -> dict[str, Any]:
-    """`posted` has the selection of a refused release or of another page, which is shown again.
+    """Return the *Release* page's context. `posted` has an earlier selection to show again.
 
     `is_column` is true if the user came for this column, rather than for the tournament.
     """
@@ -87,7 +87,7 @@ def review_context(
 
 
 def _choices(runs: list[Tournament], grading: Grading | None, *, is_column: bool) -> list[Choice]:
-    """Return the default first. Grades alone are offered only if they reveal no hidden results."""
+    """Return what may be released, default first. Grades alone must reveal no hidden results."""
     if grading is None or not runs:
         return [Choice.GRADES if grading else Choice.RESULTS]
     has_grades = grading.published_at or graded_tournaments(grading)
@@ -100,7 +100,7 @@ def _choices(runs: list[Tournament], grading: Grading | None, *, is_column: bool
 def _late_window_note(
     late: dict[Tournament, LateCode], runs: list[Tournament], graded: list[Tournament]
 ) -> str:
-    """The window concerns every team, so it unticks only those that have used it."""
+    """Return a warning if a late window is still open, or "". It concerns every team."""
     ends = {run: one.window_until for run, one in late.items() if one.window_until}
     if not ends:
         return ""

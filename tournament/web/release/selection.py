@@ -25,13 +25,13 @@ def is_browsing(posted: QueryDict) -> bool:
 
 
 def posted_keys(posted: QueryDict, name: str) -> list[str]:
-    """One value can hold several keys, which keeps the form of a large course small."""
+    """Return the keys posted under `name`. A value can hold several, to keep large forms small."""
     return [key for value in posted.getlist(name) for key in value.split()]
 
 
 @dataclass(frozen=True)
 class Selection:
-    """`only` has the keys of groups, and `lower` those of students."""
+    """The ticked boxes: groups to release (`only`), and students whose grade may fall (`lower`)."""
 
     only: set[str]
     lower: set[str]

@@ -60,7 +60,7 @@ class Line:
 
 
 class GradeTable:
-    """One page of lines. The selection that has no box here is in `other_only` and `other_lower`.
+    """One page of the table. `other_only` and `other_lower` carry the other pages' selection.
 
     Unless `has_all_boxes`, only a team that has an issue or is left out has a box.
     """
@@ -120,7 +120,7 @@ class GradeTable:
     def _line(
         self, name: str, rows: list[Change], box: Box | None = None, tag: str = "", issues: str = ""
     ) -> Line:
-        """All `rows` have the same grades."""
+        """Return one line for `rows`, which must all have the same grades."""
         if not rows:
             return Line(name, box, tag, issues)
         row = min(rows, key=lambda one: (one.has_own_override, one.has_moved))
@@ -138,7 +138,7 @@ class GradeTable:
 
 
 def _order(group: Group) -> tuple[bool, bool, bool]:
-    """Changes come first, starting with those that need a decision, and then those that fall."""
+    """Sort key: changed grades first, led by those that need a decision, then those that fall."""
     is_kept = any(row.is_kept for row in group.rows)
     falls = any(row.is_lowered for row in group.rows)
     return not (is_kept or group.changes), not (is_kept or group.issues), not falls

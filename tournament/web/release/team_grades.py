@@ -61,7 +61,7 @@ def _runs_played(grading: Grading, teams: list[int]) -> _Runs:
 
 
 def _separate(grading: Grading, group: Group, parts: list[list[Change]], runs: _Runs) -> TeamGrades:
-    """The team's grade is the one without a reason to differ, or else the most common one."""
+    """Pick the team's grade: the one with no reason to differ, or else the most common one."""
     if not (team := group.team):
         return TeamGrades(group, [], [(row, "") for row in group.rows])
     if all(row.person.has_left for row in group.rows):

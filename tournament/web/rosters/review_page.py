@@ -99,7 +99,10 @@ class RosterReview:
 
     @property
     def shows_values_card(self) -> bool:
-        """Doubtful values are shown among the questions instead. A sync has a box in each row."""
+        """True if the roles and statuses get their own card.
+
+        Doubtful ones are shown among the questions instead, and a sync has a box in each row.
+        """
         return bool(self.values) and not (self.values_are_doubtful or self.is_sync)
 
     @property

@@ -17,7 +17,7 @@ _REMOVED = {EntryState.WITHDRAWN.value: "withdrawn", EntryState.DISQUALIFIED.val
 
 
 class Cell(NamedTuple):
-    """`notes` are pairs of a word and a CSS class. `label` replaces a `text` that is a symbol."""
+    """A cell. `notes` are (word, CSS class) pairs, and `label` spells out a symbol in `text`."""
 
     text: str = ""
     notes: tuple[tuple[str, str], ...] = ()
@@ -28,7 +28,7 @@ _UPCOMING = Cell("·", label="Upcoming")
 
 
 def marks_text(marks: Decimal, *, has_decimals: bool) -> str:
-    """If any marks in a table have decimals, all get them, so that they are easy to compare."""
+    """Format marks. Pass `has_decimals` if any in the table have decimals, so that they align."""
     return f"{marks:.2f}" if has_decimals or marks % 1 else f"{marks:.0f}"
 
 
@@ -54,7 +54,7 @@ class Column:
 
     @property
     def status(self) -> str:
-        """The word below the date. Staff learn first that a run is still being played."""
+        """The word below the date. For staff, "Playing" takes precedence over "Hidden"."""
         started = self.run.started
         if self.run.is_cancelled:
             return "Cancelled"

@@ -75,7 +75,7 @@ class OwnMarks(NamedTuple):
 
 @dataclass(frozen=True)
 class SeasonTable:
-    """`grading` gives the marks that replace the ranks. `own_grades` are a student's."""
+    """Teams by runs. Cells show ranks, or the marks of `grading`. `own_grades` are a student's."""
 
     series: Series
     runs: list[Run]
@@ -92,7 +92,7 @@ class SeasonTable:
 
     @property
     def is_by_name(self) -> bool:
-        """Staff look for a team, and students for the leaders."""
+        """True if teams are sorted by name, the default for staff, rather than best first."""
         return self.query.get("sort", "name" if self.visitor.is_staff else "best") == "name"
 
     @cached_property
@@ -125,7 +125,7 @@ class SeasonTable:
 
     @cached_property
     def rows(self) -> list[Row]:
-        """The visitor's own team is on every page, and comes first if it belongs to another."""
+        """This page's rows, preceded by the visitor's own team if that is on another page."""
         own, teams = self.visitor.team, list(self.page)
         if own and not self.search and all(team.pk != own for team in teams):
             teams[:0] = [team for team in self.page.paginator.object_list if team.pk == own]
@@ -224,7 +224,7 @@ class SeasonTable:
         return self.url_with(**{"from": self.runs[max(first, 0)].day.isoformat()})
 
     def _teams(self) -> QuerySet[Team]:
-        """Only staff can search by a member's name, or learn which teams were selected to play."""
+        """Return the teams to list. Only staff can search by member, or see which were selected."""
         series = self.series
         entries = Entry.objects.filter(tournament__in=self._visible(self.runs))
         selected = [pk for pk in series.teams if self.visitor.is_staff or pk == self.visitor.team]
@@ -278,7 +278,7 @@ class SeasonTable:
 
 
 def _meaning(terms: Terms) -> tuple[object, ...]:
-    """Leave out `Scheme.is_exact`, which an upgrade has set rather than staff."""
+    """Return a key for comparing terms, without `Scheme.is_exact`, which only upgrades set."""
     return terms.scheme.parts, terms.scheme.most, terms.scheme.confidence, terms.late
 
 
@@ -292,7 +292,7 @@ def _own_text(grade: Grade, marks: Decimal) -> str:
 
 
 def _own_marks(grade: Grade, runs: list[int]) -> list[tuple[str, str]]:
-    """Grades of earlier releases lack the marks by run, or the runs that count."""
+    """Return (marks, CSS class) per run. Grades from earlier releases may lack this detail."""
     basis = Basis.loads(grade.basis) if grade.basis else Basis({}, 1)
     played = basis.played(grade.most)
     counted, known = basis.counted(played), {}

@@ -50,7 +50,7 @@ OTHERS = "others"
 
 @dataclass(frozen=True)
 class TeamRun:
-    """For a visitor who is not on the staff, the run must have started and be public."""
+    """One team's results in one run. Except for staff, the run must have started and be public."""
 
     run: Run
     team: Team
@@ -164,7 +164,7 @@ class TeamRun:
         return Entry.objects.get(tournament=self.run.started, team=self.team)
 
     def _note(self, pairing: PairingResult) -> str:
-        """Classmates learn for whom a pairing counts, but not why."""
+        """Return a pairing's note. Only staff and the team learn why it is one-sided."""
         job, own = pairing.job, self._entry
         if pairing.note or pairing.counts:
             return pairing.note

@@ -31,7 +31,7 @@ _NO_BASIS = Basis({}, 1)
 
 
 class Total(NamedTuple):
-    """`change` says what a release would do to the grade, and `note` why it is no average."""
+    """A row's total. `change` is a release's effect, and `note` says why it is not an average."""
 
     text: str = NONE
     change: str = ""
@@ -50,7 +50,7 @@ class Line(NamedTuple):
 
 
 class RankTotals:
-    """`order` is lower for a better team."""
+    """The teams' average ranks. `order` maps team IDs to a sort key, lowest best."""
 
     heading, note, has_decimals = "Average", "rank", False
 
@@ -68,7 +68,7 @@ class RankTotals:
 
 
 class GradeTotals:
-    """A team has the grades of its present members."""
+    """The teams' grades so far, taken from those of their current members."""
 
     heading = "Grade"
 

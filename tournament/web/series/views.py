@@ -102,13 +102,10 @@ def _kept_runs_warning(series: Series) -> str:
 
 
 def _removed_dates_warning(series: Series) -> str:
-    """Return a warning about the effect of removing dates from a series of tournaments.
+    """Return a warning about the drafts that removing dates from a series affects, or "".
 
-    The warning names two groups of draft tournaments, and is "" if both are empty:
-
-    - Drafts that would be deleted although an instructor has edited their settings.
-    - Drafts that would be kept because they have their own deadline, a deadline extension or a
-      grading.
+    It names the edited drafts that would be deleted, and those that would be kept because they have
+    their own deadline, an extension or a grading.
     """
     kept = services.customised_drafts(series)
     names = [f"“{one}”" for one in services.drafts_with_overrides(series) if one not in kept]
@@ -135,7 +132,7 @@ def to_season(request: HttpRequest, pk: int) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def teams(request: SignedInRequest, pk: int) -> HttpResponseBase:
-    """Serve the links and forms of an earlier tab. The dashboard has its list of extra time."""
+    """Pass requests for a former tab to the form for extra time, so that old pages still work."""
     _series(pk)
     return extension_views.give(request)
 

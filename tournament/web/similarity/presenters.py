@@ -1,4 +1,4 @@
-"""Presenters for the similarity pages, on a site and in the private folder of a run."""
+"""Presenters for the similarity pages, on a site and in the `run` command's private folder."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Excerpt(NamedTuple):
 
     @property
     def label(self) -> str:
-        """The place and the first line. Many passages start with the same `def chooseAction`."""
+        """The location and the first line, which alone is often just `def chooseAction`."""
         where = f"{basename(self.passage.file)}:{self.passage.first}-{self.passage.last}"
         return " ".join([where, *self.text.strip().splitlines()[:1]])
 
@@ -75,7 +75,7 @@ class Circumstances(NamedTuple):
 class Findings:
     """A comparison with its teams and the names of its reference solutions.
 
-    A run gives no `tournament`, because its teams have no members.
+    The `run` command passes no `tournament`, because its teams have no members.
     """
 
     result: Comparison
@@ -142,13 +142,13 @@ class Findings:
         }
 
     def has_page(self, first: int, second: Upload) -> bool:
-        """Only a listed match has a page, so nobody can browse another course's code."""
+        """Return True for two teams or a listed match only, to keep other courses' code private."""
         if isinstance(second, str):
             return any((one.team, one.reference) == (first, second) for one in self.result.matches)
         return self.entries.keys() >= {first, second}
 
     def group_row(self, key: str) -> GroupRow:
-        """Raises Refusal if neither a group nor a sample has this key."""
+        """Return the row of the group or sample with this key. Raises Refusal if there is none."""
         for row in (*self.groups, *self.samples):
             if row.group.key == key:
                 return row
@@ -235,5 +235,5 @@ class Findings:
 
 
 def _path_of(file: str, solution: str) -> str:
-    """A solution that is one Python file has that file's path."""
+    """Return a file's path within a solution, or the solution's own if it is a single file."""
     return solution if SOURCE_SUFFIX.search(solution) else f"{solution}/{file}"

@@ -53,7 +53,7 @@ def _size_limit(request: HttpRequest) -> int:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
 def references(request: SignedInRequest) -> HttpResponse:
-    """`?tournament=SLUG` adds the way back to that tournament's comparison."""
+    """List, add and remove reference solutions. `?tournament=SLUG` adds a link back."""
     course, form = course_of(request), DownloadForm()
     if "remove" in request.POST:
         with flash_result(request, "The reference solutions were removed."):
@@ -95,7 +95,7 @@ def _listed(row: ReferenceSource) -> _ListedSource:
 
 
 def _add_zip(request: SignedInRequest, file: UploadedFile[Any]) -> str:
-    """Return the reason why nothing was added, or ""."""
+    """Add the solutions in a zip file. Return an error message, or ""."""
     try:
         packed = services.add_zip(
             course=course_of(request),

@@ -43,7 +43,7 @@ def mark(request: HttpRequest, slug: str, key: str) -> HttpResponse:
 @require_POST
 @requires(Resource.STAFF)
 def mark_pair(request: HttpRequest, slug: str, first: int, second: Upload) -> HttpResponse:
-    """The form names the code that its page showed, so that nothing else can be marked."""
+    """Mark a pair's shared code as starter code, unless it differs from what the page showed."""
     tournament = get_tournament(request, slug)
     with flash_result(request, _MARKED):
         findings = current_findings(tournament)

@@ -124,14 +124,14 @@ def _page_context(request: HttpRequest, tournament: Tournament, mark_url: str) -
 
 
 def _check(tournament: Tournament) -> SimilarityCheck | None:
-    """Return None if the course has no reference solutions."""
+    """Return the background comparison with the reference solutions, or None if there are none."""
     if not (references := references_of(tournament.course_id)):
         return None
     return background.current_check(tournament, list(entries_of(tournament)), references)
 
 
 def current_findings(tournament: Tournament) -> Findings:
-    """The reference solutions are left out until a worker has compared them."""
+    """Return the findings, without the reference solutions until a worker has compared them."""
     entries, references = list(entries_of(tournament)), references_of(tournament.course_id)
     check = background.current_check(tournament, entries, references) if references else None
     if check and (result := background.result_of(check)):

@@ -131,11 +131,7 @@ def handle_error(request: HttpRequest, error: Exception | str | None) -> HttpRes
 
 
 def catch_provider_errors(view: View) -> View:
-    """Wrap a single sign-on view so that any exception except `Http404` renders an error page.
-
-    If the identity provider is unavailable or sends invalid data, django-allauth and the libraries
-    that it uses can raise arbitrary exceptions.
-    """
+    """Render an error page for any exception but `Http404`, as a bad provider can cause any."""
 
     @wraps(view)
     def guard(request: HttpRequest, **names: str) -> HttpResponse:

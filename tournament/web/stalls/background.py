@@ -27,9 +27,8 @@ FINISH_TIMEOUT = timedelta(minutes=15)
 def record_sweep() -> None:
     """Record that a background worker is running, and which task queues have no due work.
 
-    A task's wait for a worker is measured from no earlier than the last time its queue had no due
-    work. The creation time alone would overstate the wait, because a task can become due much
-    later. An example is an email whose delivery is retried after a delay.
+    A task's wait counts from no earlier than the last time that its queue had no due work. Its
+    creation time would overstate the wait of, for example, an email that is retried after a delay.
     """
     now = timezone.now()
     due = {queue.name for queue in background_queues(unfinished()) if queue.waiting}

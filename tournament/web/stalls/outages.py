@@ -52,7 +52,7 @@ def describe(outage: Outage) -> Stall:
 
 
 def unwritable_database(master: MasterStatus) -> Stall | None:
-    """A process that cannot write its heartbeat would otherwise be reported as not running."""
+    """Return a `Stall` if the master only seems dead because it cannot write its heartbeat."""
     return describe(master.outages[0]) if master.outages and not master.has_lease else None
 
 

@@ -66,7 +66,7 @@ def course_stalls(
 
 
 def _site_wide(master: MasterStatus, queues: list[Backlog] | None) -> list[Stall]:
-    """An outage explains the lack of progress, so advice to restart a process would be wrong."""
+    """Return the outages, and the stalled queues unless an outage explains them."""
     return [*outages.stalls(master), *([] if _has_outage(master) else background.stalls(queues))]
 
 
@@ -136,13 +136,10 @@ def _overdue(name: str, since: datetime | None) -> list[str]:
 def _shortage_and_progress_stalls(
     tournament: Tournament, since: datetime | None, no_host: Stall | None
 ) -> list[Stall]:
-    """Return the stalls of a tournament that lacks volunteer hosts or makes no progress.
+    """Return `no_host`, the `Stall` for a shortage of hosts, and one for waiting too long.
 
-    `no_host` is the `Stall` for a shortage of hosts, or None. It is always included in the result.
-
-    `since` is the time since which the tournament has been waiting for the master process, or None
-    if it is not waiting. A wait that is too long adds another `Stall`. This check is skipped if
-    `no_host.is_error` is True, because the shortage then explains the wait.
+    `since` is when the tournament began to wait for the master, or None. The wait is not reported
+    if `no_host.is_error`, because the shortage explains it.
     """
     found = [no_host] if no_host else []
     if since is None or (no_host and no_host.is_error):

@@ -110,11 +110,7 @@ def _describe_stall(tournament: Tournament, since: datetime) -> Stall:
 
 
 def ready_since(tournament: Tournament) -> datetime | None:
-    """Return the time at which a tournament became ready to start.
-
-    A tournament is ready once its start has been requested and the automatic checks of its
-    submissions have finished. Return None if the tournament is not ready.
-    """
+    """Return since when a requested start has had no checks to wait for, or None."""
     asked_at = tournament.start_asked_at
     if asked_at is None or awaited_agents(tournament):
         return None

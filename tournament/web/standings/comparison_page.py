@@ -47,7 +47,7 @@ class RecentPairing:
 
 @dataclass(frozen=True)
 class ComparisonPage:
-    """`lines` is the course's leaderboard."""
+    """The text that compares two teams. `lines` is the course's leaderboard."""
 
     comparison: TeamComparison
     lines: Sequence[LeaderboardLine]

@@ -53,11 +53,9 @@ class Cell:
 
     @property
     def state(self) -> str:
-        """The job state to show in this table cell until the cell's two teams have a result.
+        """The job state to show until the teams have a result, or "".
 
-        This is the first of these states that any job between the two teams has: undecided,
-        running, waiting, cancelled. An annulled job counts as cancelled. The value is "" if no job
-        has one of these states.
+        It is the first of undecided, running, waiting and cancelled (or annulled) that any job has.
         """
         states = {JobState.CANCELLED if job.annulled else job.state for job in self.jobs}
         order = (JobState.UNDECIDED, JobState.RUNNING, JobState.WAITING, JobState.CANCELLED)
@@ -65,11 +63,7 @@ class Cell:
 
     @property
     def job(self) -> Job | None:
-        """The job that this table cell links to, out of all jobs between the cell's two teams.
-
-        This is the latest finished job whose result has not been annulled. If there is no such job,
-        it is the first job.
-        """
+        """The job to link to: the latest finished one that is not annulled, or else the first."""
         done = [job for job in self.jobs if job.state == JobState.DONE and not job.annulled]
         return done[-1] if done else next(iter(self.jobs), None)
 
@@ -102,11 +96,9 @@ def cross_table(
     row_block: int = 0,
     column_block: int = 0,
 ) -> CrossTable:
-    """Build one page of the table that shows each team's result against every other team.
+    """Build one page of the cross-table from `lines`, the rows of the standings.
 
-    `lines` are the rows of the standings, one per team. They are split into blocks of `BLOCK_SIZE`
-    teams. `row_block` and `column_block` are the indexes of the blocks to use as the rows and as
-    the columns.
+    `row_block` and `column_block` are indexes of blocks of `BLOCK_SIZE` teams.
     """
     rows, columns = axes(tournament, lines)
     rows = rows[row_block * BLOCK_SIZE : (row_block + 1) * BLOCK_SIZE]
@@ -312,11 +304,7 @@ def format_cell(
 
 
 def _deciding_score(cell: Cell) -> int:
-    """Return the score difference between a table cell's two teams if it broke a tie, or else 0.
-
-    A tie means that both teams won the same number of matches in a pairing (one meeting of three
-    matches). Always return 0 if the teams have met more than once.
-    """
+    """Return the score difference if it broke a tie in the teams' only pairing, or else 0."""
     tally = cell.tally
     on_score = tally.jobs == 1 and tally.matches_won == tally.matches_lost
     return tally.score if on_score and cell.result in ("win", "loss") else 0

@@ -28,7 +28,7 @@ class Step(NamedTuple):
 
 @dataclass(frozen=True)
 class Podium:
-    """`top` has every team down to third place, best first. With ties, not all of them may fit."""
+    """The best teams. `top` has all down to third place, but with ties not all may be shown."""
 
     top: list[Step]
     title: str
@@ -93,7 +93,7 @@ def _has_scored(line: StandingsLine) -> bool:
 def _knockout_podium(
     tournament: Tournament, lines: list[StandingsLine], url_of: Callable[[Team], str]
 ) -> Podium | None:
-    """Nobody leads a knockout before its end."""
+    """Return a knockout's podium, or None until its final result is visible."""
     steps = [
         Step(line.rank, line.entry.team, url_of(line.entry.team), f"Seed {line.entry.number}")
         for line in lines

@@ -97,7 +97,7 @@ class Change(NamedTuple):
 
     @property
     def css_class(self) -> str:
-        """The colour of a change that luck cannot explain."""
+        """The CSS class that colours a significant change, or ""."""
         if not self.is_sure:
             return ""
         return "tone-good" if self.points > 0 else "tone-bad"

@@ -17,9 +17,9 @@ _RANK_LATE_TEAMS_BY_AVERAGE = (System.ROUND_ROBIN, System.GROUPS)
 
 @dataclass(frozen=True)
 class StandingsRow:
-    """`url` is the team's page. `record` replaces the hidden columns on a narrow screen.
+    """A row of the standings. `record` replaces the hidden columns on a narrow screen.
 
-    The fields with a default are filled by either `site_row` or `report_row`.
+    `url` is the team's page. Either `site_row` or `report_row` fills the fields with a default.
     """
 
     line: StandingsLine
@@ -70,7 +70,7 @@ def report_row(
     axis: Axis,
     previous_ranks: Mapping[int, int] | None,
 ) -> StandingsRow:
-    """`previous_ranks` maps team IDs to ranks in the previous run, if there was one."""
+    """Return a static report's row. `previous_ranks` has the last tournament's ranks by team ID."""
     movement, is_new = 0, False
     if previous_ranks and line.rank:
         before = previous_ranks.get(line.entry.team_id)

@@ -189,7 +189,7 @@ class Pages:
 
 @dataclass(frozen=True)
 class TopMatch:
-    """`url` is empty if the report lacks the match's replay."""
+    """A match of the `top_pairing`. `url` is empty if the report lacks its replay."""
 
     match: Match
     url: str

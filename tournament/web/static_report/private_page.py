@@ -18,7 +18,7 @@ _EMPTY_REPORT = {"main": "", "warnings": (), "stdout": "", "stderr": "", "trunca
 
 @dataclass(frozen=True)
 class CheckedSubmission:
-    """`source` is the path of the submission's archive, or "" if the store lacks it."""
+    """A submission and its check. `source` is its archive's path, or "" if that is missing."""
 
     agent: Agent
     check: Check | None
@@ -52,7 +52,7 @@ class CheckedSubmission:
 
 @dataclass(frozen=True)
 class PrivatePage:
-    """`line` is None if the team is not in the tournament's standings."""
+    """A team's private page. `line` is None if the team is not in the standings."""
 
     submissions: list[CheckedSubmission]
     line: StandingsLine | None

@@ -1,4 +1,4 @@
-"""The code similarity pages as files, for the instructor of a run."""
+"""The code similarity pages as files, for the `run` command."""
 
 from __future__ import annotations
 

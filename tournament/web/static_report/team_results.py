@@ -25,7 +25,7 @@ _RESULT_LABELS = {"won": "Won by {}", "drawn": "Draw", "lost": "Lost by {}", "vo
 
 
 class MatchCell(TypedDict):
-    """`url` is the match in the viewer, and `replay` is its file. Both may be empty."""
+    """One match. `url` opens the viewer, and `replay` is its file. Both may be empty."""
 
     result: str
     side: str
@@ -36,7 +36,7 @@ class MatchCell(TypedDict):
 
 
 class PairingRow(TypedDict):
-    """The public page fills `opponent_url`, `url`, `gif` and `still`, and the private one `log`."""
+    """One pairing. Only the private page fills `log`, and only the public one the other URLs."""
 
     opponent: str
     details: str

@@ -59,7 +59,7 @@ class ImportReview:
 
     @cached_property
     def questions(self) -> Excerpt[Question]:
-        """If there are too many questions, the unanswered ones come first."""
+        """The questions to show. If not all fit, the unanswered ones come first."""
         questions = self.plan.questions
         if len(questions) > MAX_QUESTIONS:
             questions = sorted(questions, key=lambda one: bool(one.answer))

@@ -13,7 +13,7 @@ MAX_FILES = 3
 
 
 class RosterMatch(NamedTuple):
-    """One submitter. If nobody matches, only one of several submitters needs to be named."""
+    """A submitter's match on the roster. An unmatched one is named only if there are several."""
 
     match: PersonMatch
     is_one_of_several: bool

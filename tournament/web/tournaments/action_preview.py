@@ -34,7 +34,7 @@ class ColumnCard(NamedTuple):
 
 
 class Question(NamedTuple):
-    """`back` is the URL of the page that made the request."""
+    """The confirmation page's wording. `back` is the URL of the page that made the request."""
 
     title: str
     button: str
@@ -69,9 +69,10 @@ def confirmation_page(
     own: Team | None = None,
     all_runs: bool = False,
 ) -> HttpResponse | None:
-    """Return None if the action changes no marks, is confirmed, or will be refused anyway.
+    """Return a page that previews an action's effect on marks, and asks for confirmation.
 
-    The arguments after `question` are those of `effect_on_marks`.
+    Returns None if the action changes no marks, is confirmed, or will be refused anyway. The
+    arguments after `question` are those of `effect_on_marks`.
     """
     try:
         effect = effect_on_marks(run, act, own=own, all_runs=all_runs)

@@ -10,7 +10,7 @@ from tournament.web.standings.cross_table import Block
 
 @dataclass(frozen=True)
 class BlockMenu:
-    """`name` is the query parameter. Each option has a value, a label, and whether it is chosen."""
+    """A menu for the query parameter `name`. Each option is (value, label, is chosen)."""
 
     name: str
     label: str
@@ -20,7 +20,7 @@ class BlockMenu:
 def block_menus(
     system: str, available: tuple[list[Block], list[Block]], chosen: tuple[int, int]
 ) -> list[BlockMenu]:
-    """Return no menus if the table fits on one page. Both pairs give rows first, then columns."""
+    """Return the menus, or [] if the table fits on one page. Both pairs are (rows, columns)."""
     rows, columns = available
     if len(rows) <= 1 and len(columns) <= 1:
         return []

@@ -110,7 +110,7 @@ class FormLayout:
 
     @property
     def is_new_knockout(self) -> bool:
-        """A preset decides this. Later, *Settings* can change to and from any format."""
+        """True if the form creates a knockout, which only a preset can choose at this stage."""
         return self.marks is not None and self.form.value("system") == System.KNOCKOUT
 
     @property

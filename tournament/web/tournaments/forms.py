@@ -142,7 +142,7 @@ class TournamentForm(ReleaseFields):
         return self._following(self.choices.game_fields.replaced(entered))
 
     def _following(self, entered: GameFields) -> GameFields:
-        """Apply a change of the course's game as if the form had been saved just before it."""
+        """Update `entered` with any change of the course's game since the form was opened."""
         try:
             seen = signing.Signer(salt=_GAME_SALT).unsign_object(self.data.get("game") or "")
         except signing.BadSignature:

@@ -153,7 +153,7 @@ def _release_button(source: Source, gradings: list[Grading]) -> dict[str, Any]:
 
 
 def _projector_button(tournament: Tournament) -> dict[str, Any]:
-    """A hidden knockout is meant to be shown first, and to be released from the last slide."""
+    """Return the projector button's context. For a hidden knockout, it comes before the release."""
     if tournament.state != TournamentState.FINISHED:
         return {}
     button = {"projector_url": reverse("tournaments:projector", args=[tournament.slug])}

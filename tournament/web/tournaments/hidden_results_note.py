@@ -13,7 +13,7 @@ from tournament.domain.tournaments.models import Tournament
 
 @dataclass(frozen=True)
 class HiddenResultsNote:
-    """`rule` continues `headline`. If there is a `release_at`, that time completes the sentence."""
+    """A note that reads `headline`, then `rule`, and then `release_at` if there is one."""
 
     headline: str
     rule: str

@@ -19,13 +19,13 @@ _USUAL = {"rounds": 1, "top": None, "third_place": False}
 
 
 def remember(request: HttpRequest, settings: dict[str, Any], marks: dict[str, Any]) -> str:
-    """Return the URL of the form that starts with these values."""
+    """Store the values in the session, and return the URL of the form that they prefill."""
     request.session[_key(request)] = {"settings": settings, "marks": marks}
     return reverse("tournaments:create", query={PARAMETER: 1})
 
 
 def recall(request: HttpRequest) -> tuple[Preset, dict[str, Any]] | None:
-    """Return a preset, and the settings that replace its own."""
+    """Return the stored import as a preset and the settings that override it, or None."""
     stored = request.session.get(_key(request)) if PARAMETER in request.GET else None
     if not stored:
         return None

@@ -21,7 +21,7 @@ class MatchRuling:
 
 @dataclass(frozen=True)
 class Corrections:
-    """`opened` is the number of the match whose form starts expanded, as the URL gives it."""
+    """A pairing's correction forms. `opened` is the number of the match to show expanded."""
 
     job: Job
     opened: str = ""

@@ -20,7 +20,7 @@ class MatchSide:
 
 @dataclass(frozen=True)
 class MatchCard:
-    """`is_on_match_page` is true on the match's own page, which needs no link to itself."""
+    """A match's card. With `is_on_match_page`, it does not link to the match."""
 
     match: Match
     debug_url: str = ""

@@ -12,7 +12,7 @@ from tournament.web.volunteers.queries.job_hosts import JobAttempts
 
 @dataclass(frozen=True)
 class JobStatus:
-    """`attempts` is None unless the pairing was offered to volunteers' hosts."""
+    """A pairing's state. `attempts` is None unless it was offered to volunteers' hosts."""
 
     job: Job
     attempts: JobAttempts | None = None
@@ -40,7 +40,7 @@ class JobStatus:
 
     @property
     def shows_hosts(self) -> bool:
-        """False once there are matches, because the hosts are then listed beside them."""
+        """True if the hosts are listed here. Once matches exist, they are listed beside those."""
         return self.attempts is not None and not self.has_matches
 
     @property

@@ -25,7 +25,7 @@ EARLY_RELEASE = (
 
 
 def late_window_text(form: TournamentForm, marks: MarksForm | None) -> str:
-    """Return the sentences, each with a leading space, or "" if there is no window."""
+    """Return text on the late window and its penalty, with a leading space, or "" if none."""
     hours, deadlines = form.value("late_hours"), _deadlines(form)
     if not (hours and deadlines) or form.value("system") == System.KNOCKOUT:
         return ""

@@ -15,7 +15,7 @@ _DASH = "\N{EN DASH}"
 
 @dataclass(frozen=True)
 class PairingRow:
-    """`own_team` is the ID of the visitor's team."""
+    """A pairing's row. `own_team` is the ID of the visitor's team."""
 
     job: Job
     own_team: int | None

@@ -25,7 +25,7 @@ _BY_RANK = Grading.fields_for(proportional(rank=80, participation=20))
 
 @dataclass(frozen=True)
 class Preset:
-    """`marks` are fields of a `Grading`. Without any, the marks are for beating the baselines."""
+    """A kind of tournament. `marks` are `Grading` fields. By default, beating baselines counts."""
 
     name: str
     repeats: bool = False
@@ -70,7 +70,7 @@ OFFERED = (
 
 
 def _only_season(course: Course) -> str:
-    """Among several leagues, none is preselected, because the seeds decide who gets marks."""
+    """Return the only series as the seed source, or "". A guess could change who gets marks."""
     leagues = list(course.series.values_list("pk", flat=True))
     return season_key(leagues[0]) if len(leagues) == 1 else ""
 

@@ -24,10 +24,9 @@ _LABELS = {
 
 
 class ReleaseFields(forms.Form):
-    """A form in which `release` and `freeze` stand for `results` and the times that go with it.
+    """The `release` and `freeze` fields, which say when results become public.
 
-    The stored settings and the forms of earlier releases have only the latter, so a post is
-    translated to those, and is validated as before.
+    They are translated to the stored settings, `results` and its times, which older forms post.
     """
 
     release = forms.ChoiceField(label="Release results", choices=_LABELS, required=False)
@@ -60,11 +59,11 @@ class ReleaseFields(forms.Form):
 
     @property
     def has_freeze(self) -> bool:
-        """Freezing is offered only where it is already stored, or was posted."""
+        """True if the freeze box is shown, which is only if it is stored or posted as ticked."""
         return bool(self.initial.get("freeze") or self["freeze"].value())
 
     def check_release(self) -> None:
-        """Call this last in `clean`, when the errors of `public_at` are known."""
+        """Validate the release time. Call this last in `clean`, after `public_at` is checked."""
         choice = self.cleaned_data.get("release")
         if choice == WEEKLY and self.has_choice and "public_at" in self.errors:
             self.errors["release_all_at"] = self.errors.pop("public_at")
@@ -95,7 +94,7 @@ def _choice(settings: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _settings(posted: Mapping[str, Any]) -> dict[str, Any]:
-    """Fields that the page hides for this choice are dropped, so that they have no effect."""
+    """Translate the posted `release` choice to settings, ignoring the fields that it hides."""
     choice = posted["release"]
     is_public = choice == AT_ONCE or (choice == UNLESS_GRADED and not posted.get("graded"))
     withheld = "frozen" if posted.get("freeze") else "hidden"

@@ -44,7 +44,7 @@ class _RulesField(forms.ChoiceField):
 
 
 class _LayoutsField(forms.MultipleChoiceField):
-    """Accepts mazes too, whose names are checked with the other settings."""
+    """A choice of layouts that also accepts maze names, which are validated later."""
 
     def valid_value(self, value: Any) -> bool:
         return is_maze(value) or super().valid_value(value)

@@ -127,7 +127,7 @@ class ManageCard:
 
 @dataclass(frozen=True)
 class SourceCodeCard:
-    """`published` says for each submission, except the baselines, whether its code is public."""
+    """The card for publishing code. `published` has a flag for each student submission."""
 
     tournament: Tournament
     published: Sequence[bool]

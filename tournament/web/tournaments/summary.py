@@ -45,7 +45,7 @@ def series_summary(series: Series, gradings: list[Grading]) -> str:
 
 
 def schedule_text(series: Series) -> str:
-    """The season table below it has the dates."""
+    """Describe a series' schedule and late window, without the dates, which its table shows."""
     hours = series.pattern.get("late_hours")
     window = f", or up to {counted(hours, 'hour')} late" if hours else ""
     return (

@@ -18,7 +18,7 @@ from tournament.web.dashboard.rows import members_of
 
 @dataclass(frozen=True)
 class TeamRow:
-    """`entry` is None if the team has not played. `people` took part, or else are its members.
+    """A team's row. `people` are its participants, or its members if it has no `entry`.
 
     In a knockout, `effects` previews removing or reinstating the team. `replaced` has the
     submissions whose results can be restored, and `earned` describes those results by version.

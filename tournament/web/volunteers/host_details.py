@@ -11,7 +11,7 @@ from tournament.volunteers.models import Host
 
 @dataclass(frozen=True)
 class HostDetails:
-    """The page leaves out the memory and the BOINC version of a browser tab."""
+    """A host's details. A browser tab's memory and BOINC version are left out."""
 
     host: Host
     is_own: bool

@@ -37,10 +37,7 @@ PHASE_EXPLANATIONS = {
 
 
 def explain_result(result: Result, phase: Phase) -> str:
-    """Explain a BOINC result's progress, or why it did not count.
-
-    Return an empty string if the phase needs no explanation.
-    """
+    """Explain a BOINC result's progress or why it did not count, or return "" if it is obvious."""
     if phase == Phase.COMPUTING:
         return PROGRESS_LABELS.get(ClientState(result.client_state), "")
     if phase == Phase.REFUSED:

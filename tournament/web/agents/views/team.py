@@ -124,11 +124,7 @@ def team_page(
 
 
 def sender_id(request: HttpRequest, team: Team) -> str:
-    """Return "USER_ID.TEAM_ID", which an upload form carries to identify its user and team.
-
-    The upload view checks this value, so that a stale page cannot submit for another account or
-    team.
-    """
+    """Return "USER_ID.TEAM_ID", which stops a stale upload form from submitting as someone else."""
     return f"{request.user.pk}.{team.pk}"
 
 
@@ -218,7 +214,7 @@ def status(request: SignedInRequest) -> HttpResponse:
 
 
 def upload_offers(request: HttpRequest, statements: Statements) -> list[UploadOffer]:
-    """A form that is shown again keeps its ticks, or the next attempt could replace an entry."""
+    """Return the upload form's late-entry boxes, ticked as posted so that a retry keeps them."""
     return [
         one._replace(is_ticked=one.slug in request.POST.getlist(one.field))
         for one in statements.for_upload()
@@ -226,7 +222,7 @@ def upload_offers(request: HttpRequest, statements: Statements) -> list[UploadOf
 
 
 def late_boxes(request: HttpRequest) -> dict[str, Any]:
-    """Return the boxes of `agents/late_offers.html` as arguments of an upload or an activation."""
+    """Return the posted `late` and `keep` boxes as arguments for an upload or an activation."""
     return {name: request.POST.getlist(name) for name in ("late", "keep")}
 
 

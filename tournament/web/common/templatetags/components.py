@@ -219,10 +219,7 @@ def date_and_time(moment: datetime) -> str:
 
 @register.filter
 def closing_time(deadline: datetime) -> datetime:
-    """Return the instant at which submissions close, which countdowns run to.
-
-    A deadline includes its whole minute, so a deadline of 23:59 closes at midnight.
-    """
+    """Return the instant that countdowns run to. A deadline of 23:59 closes at midnight."""
     return minute_of(deadline) + MINUTE
 
 

@@ -77,7 +77,7 @@ def index(request: HttpRequest) -> HttpResponse:
 
 
 def _rows(request: HttpRequest, people: list[Enrolment]) -> list[PersonRow]:
-    """Only the row named by `?change=ID` has a form, because each form lists all teams."""
+    """Return the table's rows. Only `?change=ID` gets a form, because each form lists all teams."""
     course, may_manage, rows = course_of(request), may(request, Resource.MANAGE), []
     if course.archived_at or not may(request, Resource.TEAMS):
         return list(map(PersonRow, people))
@@ -92,7 +92,7 @@ def _rows(request: HttpRequest, people: list[Enrolment]) -> list[PersonRow]:
 
 
 def _hands_out_links(request: HttpRequest) -> bool:
-    """The students of a connected course arrive through its learning platform."""
+    """Return True if the user may give out invitation links, which a platform makes needless."""
     return may(request, Resource.MANAGE) and platform_of(request) is None
 
 
@@ -100,7 +100,7 @@ def _hands_out_links(request: HttpRequest) -> bool:
 @require_safe
 @requires(Resource.MANAGE)
 def invitation_links(request: HttpRequest) -> HttpResponse:
-    """Assistants may not see the links, because the first user who opens one gets its role."""
+    """Send all invitation links as CSV. Assistants may not, as each link grants its role."""
     response = HttpResponse(
         as_csv(invitations.link_rows(course_of(request))), content_type=CONTENT_TYPES["csv"]
     )
@@ -128,7 +128,7 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 @require_POST
 @requires(Resource.TEAMS)
 def change_team(request: SignedInRequest, pk: int) -> HttpResponse:
-    """With `?add_back`, a student who has left the course returns to it."""
+    """Move a student to the posted team. With `?add_back`, re-enrol one who has left."""
     found = get_person(request, pk)
     with flash_result(request):
         given = validated_data(ChangeTeamForm(request.POST, course=found.course_id))
@@ -163,10 +163,7 @@ def add_person(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.STAFF)
 def change_role(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Change a person's role in the course.
-
-    This requires instructor rights, except that a staff member may step down to student.
-    """
+    """Change a person's role. Only instructors may, except that staff may step down to student."""
     found = get_person(request, pk)
     steps_down = found.user == request.user and request.POST.get("role") == CourseRole.STUDENT
     if not steps_down:

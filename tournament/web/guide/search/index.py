@@ -108,13 +108,9 @@ def find(expression: str, columns: str) -> list[int]:
 
 
 def find_headings(expression: str) -> list[tuple[int, str]]:
-    """Return a (section number, heading) pair for each heading that matches `expression`.
+    """Return (section number, heading) for each heading that matches an FTS5 query.
 
-    `expression` is an SQLite full-text (FTS5) query. Besides a section's title, these count as its
-    headings:
-
-    - the example questions that `questions.toml` lists for the section
-    - the identifiers in the first column of the section's tables
+    A section's example questions and its tables' first-column identifiers count as headings too.
     """
     return _execute("SELECT location, heading FROM headings WHERE headings MATCH ?", expression)
 
@@ -155,11 +151,9 @@ def synonyms_of(phrase: str) -> list[str]:
 
 
 def excerpt(passage_id: int, expression: str) -> SafeString:
-    """Return an HTML excerpt of a passage (a paragraph, list item, table row or code sample).
+    """Return an HTML excerpt of a passage, highlighting the matches of the FTS5 `expression`.
 
-    Words that match `expression`, an SQLite full-text query, are highlighted. If the excerpt is too
-    short, the next passages of the same section are appended. An excerpt of a table row is never
-    extended.
+    A short excerpt continues into the section's next passages, unless it is a table row.
     """
     first, text = passages()[passage_id], _snippet(passage_id, expression)
     for number, passage in enumerate(passages()[passage_id + 1 :], passage_id + 1):

@@ -166,21 +166,18 @@ def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
 
 
 def _importance(term: Term, sections: int) -> float:
-    """Return the importance of a search term that occurs in `sections` sections of the guide.
+    """Return the importance of a term that occurs in `sections` sections of the guide.
 
-    Rare terms are more important, but a square root limits their advantage. The guide is so short
-    that many everyday words are rare in it. Without the square root, these words would outweigh the
-    topic of the question.
+    Rare terms count more. A square root limits this, as everyday words are rare in a short guide.
     """
     rarity = math.log(1 + len(index.locations()) / (1 + sections))
     return math.sqrt(rarity) * (_IDENTIFIER if term.identifier else 1.0)
 
 
 def _find(term: Term, columns: str) -> dict[int, float]:
-    """Search the given `columns` of the full-text index for the term.
+    """Return a weight for each passage whose `columns` match the term, by passage ID.
 
-    Return a dict from the ID of each matching passage to a ranking weight. The weight is 1, or less
-    if only a synonym matched or the passage is a code sample.
+    The weight is 1, or less if only a synonym matched or the passage is a code sample.
     """
     return {
         passage: weight * (_CODE_SAMPLE if index.passages()[passage].is_code else 1.0)
@@ -190,10 +187,8 @@ def _find(term: Term, columns: str) -> dict[int, float]:
 
 
 def _variants(term: Term) -> list[tuple[str, float]]:
-    """Return the (full-text query, weight) pairs with which to search for a term.
+    """Return (query, weight) pairs: the term with any synonyms, and then the term as typed.
 
-    One query matches the term as it was typed. If the term has synonyms, another query with a lower
-    weight matches both the term and its synonyms. The exact query comes last, because callers keep
-    the last weight when both queries match the same text.
+    The exact query has the higher weight, and is last because callers keep the last match's weight.
     """
     return [*([(term.expression, _SYNONYM)] if term.synonyms else []), (term.exact, 1.0)]

@@ -34,8 +34,8 @@ if TYPE_CHECKING:
 def standings_table(tournament: Tournament, user: Person | None) -> str:
     """Return the standings, or a knockout's bracket.
 
-    Once the tournament has ended, they name the members that `user` may see. They name nobody
-    without a user, or for staff, who find real names on the tab for teams.
+    After the end, the standings name the members that `user` may see. They name nobody without a
+    user, or for staff, who have the tab for teams.
     """
 
     if tournament.is_knockout:
@@ -71,7 +71,7 @@ def standings_table(tournament: Tournament, user: Person | None) -> str:
 
 
 def _bracket(tournament: Tournament) -> str:
-    """This is not cached, because revealing a result does not change the cache version."""
+    """Render the bracket, uncached, as revealing a result does not change the cache version."""
     knockout = Knockout.of(tournament, with_revealed=True)
     context = {
         "tournament": tournament,
@@ -87,11 +87,7 @@ def _is_staff(user: Person, tournament: Tournament) -> bool:
 
 
 def crosstable(tournament: Tournament, row_block: int, column_block: int) -> str:
-    """Return one page of the table that shows each team's result against every other team.
-
-    The teams are split by rank into blocks of a fixed size. `row_block` and `column_block` are the
-    indexes of the blocks to use as the rows and as the columns.
-    """
+    """Return one page of the cross-table. The arguments index blocks of teams in rank order."""
 
     def make() -> str:
         return render_crosstable(tournament, standings(tournament), row_block, column_block)

@@ -27,10 +27,7 @@ SAMPLE_SIZE = 200
 
 
 def shortage_of(tournament: Tournament) -> Shortage | None:
-    """Return the reason why no online host may compute the tournament's jobs.
-
-    Return None if a host may compute them, or if the tournament needs no volunteers.
-    """
+    """Return why no online host may compute the jobs, or None if one may or none is needed."""
     if not uses_volunteers() or effective_computed_by(tournament) == ComputedBy.SERVER:
         return None
     if tournament.state != TournamentState.RUNNING:

@@ -82,10 +82,7 @@ class HostRow:
 
 
 def devices_of(user: User) -> list[Device]:
-    """Return the user's BOINC account keys (`Device` rows) that are not revoked.
-
-    Each row is annotated with `host_count`, the number of hosts attached with that key.
-    """
+    """Return the user's unrevoked account keys, each annotated with its `host_count`."""
     found = Device.objects.filter(user=user, revoked_at=None)
     return list(found.annotate(host_count=Count("hosts", filter=Q(hosts__merged_into=0))))
 

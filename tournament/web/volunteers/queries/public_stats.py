@@ -30,7 +30,6 @@ class Totals:
 
 
 def online_capacity() -> OnlineCapacity:
-    """Count the volunteers' available hosts and their cores."""
     sums = available_hosts().aggregate(hosts=Count("pk"), cores=Sum("ncpus"))
     return OnlineCapacity(hosts=sums["hosts"], cores=sums["cores"] or 0)
 
@@ -42,7 +41,6 @@ def available_hosts() -> QuerySet[Host]:
 
 
 def totals() -> Totals:
-    """Return the total contribution of all volunteers."""
     hosts = Host.objects.filter(user__isnull=False)
     sums = hosts.aggregate(
         hosts=Count("pk", filter=Q(merged_into=0)), valid=Sum("valid"), credit=Sum("credit")

@@ -62,10 +62,9 @@ def live_host(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def _list_introduction() -> str:
-    """Return the text above a volunteer's list of hosts, which warns that the list may be outdated.
+    """Return the warning that a volunteer's list of hosts may be outdated.
 
-    BOINC clients report their progress only periodically. They never report that a job was paused,
-    so a paused job is still shown as running.
+    BOINC clients report their progress only periodically, and never report that a job was paused.
     """
     poll = format_duration(settings.VOLUNTEER_POLL)
     return (

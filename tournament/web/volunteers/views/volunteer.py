@@ -180,11 +180,10 @@ def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
 
 
 def _selected_device(request: HttpRequest, found: list[Device]) -> Device | None:
-    """Return the account key (a `Device` row) whose setup instructions the page should show.
+    """Return the account key (a `Device`) whose setup instructions to show, or None.
 
-    `found` lists the user's keys, oldest first. Return the key whose ID is in the `device` query
-    parameter. Otherwise return the newest key, provided that no computer has used it yet and that
-    it is not the key for signing in by email address. Return None in all other cases.
+    `found` lists the user's keys, oldest first. `?device=ID` selects one. The default is the
+    newest, unless a computer has used it or it is the key for signing in by email address.
     """
     wanted = request.GET.get("device", "")
     named = [device for device in found if str(device.pk) == wanted]
