@@ -20,9 +20,9 @@ from tournament.domain.tournaments.visibility import withholding
 
 
 class Due(NamedTuple):
-    """The hidden `runs` of one tournament or series, or else a `grading` with unreleased grades.
+    """An item awaiting release: the hidden `runs` of a tournament or series, or a `grading`.
 
-    Either `can_wait` while its results can still change.
+    `can_wait` is True while its results can still change.
     """
 
     runs: list[Tournament]
@@ -30,7 +30,7 @@ class Due(NamedTuple):
     can_wait: bool = False
 
     def obstacle(self) -> str:
-        """Return the reason why *Release* would refuse the column. This needs queries."""
+        """Return the reason why the grading cannot be released, or "". Queries the database."""
         return publication_blocker(self.grading) if self.grading and not self.can_wait else ""
 
 
@@ -48,14 +48,14 @@ def unsettled(course: Course) -> dict[Tournament, LateCode]:
 
 
 class GradingStates:
-    """Columns of one course. Its finished tournaments are loaded only if an answer needs them."""
+    """Reports which of a course's gradings have grades. Loads tournaments only on demand."""
 
     def __init__(self, gradings: QuerySet[Grading]) -> None:
         has_entries = Exists(Override.objects.filter(grading=OuterRef("pk")))
         self.gradings: list[Grading] = list(gradings.annotate(has_entries=has_entries))
 
     def has_grades(self, grading: Grading) -> bool:
-        """Return False while a first release would have nothing to store."""
+        """Return True if the grading has been released, or has any grades to release."""
         has_entries: bool = vars(grading)["has_entries"]
         if grading.is_manual:
             return has_entries
@@ -77,7 +77,7 @@ class GradingStates:
 
 
 def due(tournaments: Mapping[Tournament, LateCode], states: GradingStates) -> list[Due]:
-    """`tournaments` are the `unsettled` ones."""
+    """Return everything that awaits release. `tournaments` is the result of `unsettled`."""
     hidden: dict[object, dict[Tournament, LateCode]] = {}
     for run in filter(_awaits_release, tournaments):
         hidden.setdefault(run.series or run, {})[run] = tournaments[run]

@@ -20,7 +20,7 @@ KIND = "password-resets"
 
 
 def can_reset_password(user: User) -> bool:
-    """An account with single sign-on gets no password, so that the university can close it."""
+    """Return False if the account has only single sign-on, which the university must control."""
     has_or_needs_one = user.has_usable_password() or has_only_platform_sign_in(user)
     return user.is_active and bool(user.address) and has_or_needs_one
 

@@ -94,9 +94,9 @@ class BackgroundQueue(Queue):
 
 
 def trials_idle_since(course: Course) -> datetime | None:
-    """Return since when a course's trials could have been played but none was, or None.
+    """Return the time since which the course's waiting trials have made no progress, or None.
 
-    All courses share the master's cores, and running checks can take all of them.
+    Any course's trials or checks count as progress, because they share the master's cores.
     """
     unfinished = Trial.objects.filter(state__in=(WorkState.QUEUED, WorkState.RUNNING))
     own = startable_trials(unfinished).filter(agent__team__course=course)
@@ -198,9 +198,8 @@ def last_worker_activity() -> datetime | None:
 def _last_activity(kind: work_queue.Kind) -> datetime | None:
     """Return the time of the last activity for one kind of task, which is now if one is running.
 
-    A task that started more than `work.LEASE` ago does not count as running, unless its kind is
-    long-running. That duration exceeds Celery's time limit, so the task cannot still occupy a
-    worker process.
+    A task older than `work.LEASE` does not count as running, unless its kind is long-running. That
+    duration exceeds Celery's time limit, so the task cannot still occupy a worker.
     """
     rows = kind.model._default_manager
     running = rows.filter(state=WorkState.RUNNING).only("state", "owner", "lease_until")

@@ -26,7 +26,7 @@ Source = Tournament | Series
 
 
 def gradings_of(source: Source, gradings: Iterable[Grading]) -> list[Grading]:
-    """Return those of `gradings` that belong to `source`. A series' may grade only some runs."""
+    """Return the `gradings` of this tournament or series, even those that cover only some runs."""
     field = "series_id" if isinstance(source, Series) else "tournament_id"
     return [one for one in gradings if getattr(one, field) == source.pk]
 
@@ -42,11 +42,10 @@ def hidden_runs(source: Source) -> QuerySet[Tournament]:
 
 
 class Offer(NamedTuple):
-    """The hidden `runs` that a release offers, and the `later` ones that it leaves hidden.
+    """The hidden `runs` offered for release, and the `later` ones that stay hidden.
 
     A run waits while late code can enter it, because late teams could study its matches, and their
-    code can change its results. If all runs wait, they are offered anyway, and the offer
-    `is_early`.
+    code can change its results. If all runs wait, they are offered anyway and `is_early` is set.
     """
 
     runs: list[Tournament]
@@ -65,7 +64,7 @@ def offer_for(source: Source | None) -> Offer:
 
 
 def after_release(grading: Grading, runs: Iterable[Tournament]) -> Grading:
-    """Return a copy of a grading whose selectors answer as they will once `runs` are public."""
+    """Return a copy of the grading that is treated as if `runs` were already public."""
     later = copy(grading)
     later.released_runs = frozenset(run.pk for run in runs)
     later.loaded_sources = source_tournaments(grading)
@@ -84,9 +83,8 @@ def release(
 ) -> services.Publication | None:
     """Make the results of `runs` public, and then publish the grades of `grading`, if given.
 
-    If the grades are refused, the results stay hidden. A column without any grades is left out.
-    `seen` is the digest of the preview that `after_release` gave. The other arguments are those of
-    `services.publish`.
+    If the grades are refused, the results stay hidden. A grading without grades is skipped. `seen`
+    is the digest of the `after_release` preview. See `services.publish` for the rest.
     """
     if runs:
         lock(runs[0].course_id)

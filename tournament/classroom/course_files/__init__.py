@@ -1,4 +1,4 @@
-"""Course files, which describe a game, a tournament and its marks in the TOML of `run --config`.
+"""Course files: the TOML files of `run --config`, which describe a game, tournament and marks.
 
-`reading` needs no database, because `run` uses it before Django is set up.
+`reading` needs no database, because the `run` command uses it before Django is set up.
 """

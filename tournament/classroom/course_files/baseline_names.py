@@ -11,10 +11,10 @@ from .reading import name_key
 
 
 def file_names(course: Course) -> dict[Team, str]:
-    """Return the name of each baseline, weakest first.
+    """Return the name of each baseline in a course file, weakest first.
 
-    One with the code of a built-in team gets that team's name, by which `run` and other sites can
-    play it, unless another baseline has that name.
+    A baseline with a built-in team's code gets that team's name, unless another baseline has it.
+    The `run` command and other sites can then play it.
     """
     built_in = {
         archive.sha256: name

@@ -1,4 +1,4 @@
-"""The top-level keys of a course file, the form of their values, and who uses them."""
+"""The top-level keys of a course file, their value types, and which the site reads."""
 
 from __future__ import annotations
 
@@ -40,9 +40,10 @@ def with_underscores(document: Mapping[str, Any], notes: list[str]) -> dict[str,
 
 
 def read_options(options: Mapping[str, Any], notes: list[str], *, for_site: bool) -> dict[str, Any]:
-    """Return the options, with a list of texts for each of `LIST_KEYS`. Raises DocumentError.
+    """Check and return a file's options. Each of `LIST_KEYS` becomes a list of strings.
 
-    A site previews an import, so it only notes an unknown key. It does not read the keys of `run`.
+    Raises DocumentError. With `for_site`, an unknown key is only added to `notes`, because the user
+    previews the import. Keys that only the `run` command uses are then not checked.
     """
     found, unknown = {}, []
     for key, given in options.items():

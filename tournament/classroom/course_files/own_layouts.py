@@ -17,9 +17,9 @@ from .keys import KEYS
 
 
 class LayoutChoice(NamedTuple):
-    """`own` has the texts of the own layouts to play, and `notes` name all the others.
+    """The layouts to play: the file's `own` ones and, unless `is_listed`, the built-in ones.
 
-    Unless `is_listed`, the built-in layouts are played too.
+    `notes` name the file's unused layouts.
     """
 
     own: dict[str, str]
@@ -33,7 +33,7 @@ def layout_file(name: str, text: str) -> Member:
 
 
 def read_own_layouts(table: Any) -> dict[str, str]:
-    """Return the texts by name. One that is no layout matters only if it is played."""
+    """Return the texts under [own-layouts] by name, without checking that they are playable."""
     if not isinstance(table, dict):
         raise DocumentError("Under [own-layouts], give each layout's text under its name.")
     for name, text in table.items():
@@ -45,9 +45,10 @@ def read_own_layouts(table: Any) -> dict[str, str]:
 def spelt_as_own(
     value: str, own: Collection[str], is_other: Callable[[str], bool] = lambda _: False
 ) -> list[str]:
-    """Spell own layouts as their table does. Other values stay whole, as they may be paths.
+    """Return the layout names in `value`, spelt as in `own` if the course file defines them.
 
-    A text for which `is_other` is true means an own layout only if it is exactly its name.
+    Any other value is not split at commas, as it may be a path. Text that `is_other` accepts must
+    match a name in `own` exactly.
     """
     spelling = {same_name_key(name): name for name in own}
 
@@ -65,9 +66,9 @@ def spelt_as_own(
 def choose_layouts(
     own: Mapping[str, str], named: Collection[str] | None, *, has_mazes: bool
 ) -> LayoutChoice:
-    """Decide once all sources of options are read. `named` is None if none of them has a list.
+    """Choose the layouts to play. `named` lists those that the options request, or is None.
 
-    An empty list leaves only the mazes or, without any, the built-in layouts.
+    An empty list selects only the mazes or, if there are none, the built-in layouts.
     """
     problems = {
         name: problem
@@ -87,7 +88,7 @@ def choose_layouts(
 
 
 def _is_key(name: str) -> bool:
-    """TOML puts an option at the file's end into the table of layouts."""
+    """Return True for an option's name. TOML puts a misplaced option among the layouts."""
     return name.replace("-", "_") in KEYS
 
 

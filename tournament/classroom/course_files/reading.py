@@ -1,4 +1,4 @@
-"""The one reader of course files, for a site and for `run`.
+"""The reader of course files, shared by the site and the `run` command.
 
 The caller validates the settings' values, and finds the baselines by name.
 """
@@ -35,14 +35,14 @@ COLUMN_RULES = ("best_runs", "late_penalty", "late_penalty_cap", "absent_get_zer
 
 @dataclass(frozen=True)
 class FileMarks:
-    """In `scheme`, a baseline is its position in `names`."""
+    """The marks in a course file. `scheme` refers to each baseline by its index in `names`."""
 
     scheme: Scheme
     names: tuple[str, ...]
     rules: dict[str, Any]
 
     def for_baselines(self, ids: Mapping[str, int]) -> Scheme:
-        """Return the scheme with the `ids` of baselines, which are keyed by their names.
+        """Return the scheme with the baselines' real IDs. `ids` maps their names to those IDs.
 
         Raises DocumentError if one of the scheme's baselines is not among them.
         """
@@ -57,10 +57,7 @@ class FileMarks:
 
 @dataclass(frozen=True)
 class CourseFile:
-    """`options` is what `read_options` returns, and `own_layouts` has texts by name.
-
-    `notes` name the mistakes that do not stop the file from being used.
-    """
+    """A parsed course file. `notes` list the mistakes that do not stop it from being used."""
 
     options: dict[str, Any]
     marks: FileMarks | None = None
@@ -68,14 +65,17 @@ class CourseFile:
     notes: tuple[str, ...] = ()
 
     def layouts(self, more: Sequence[str] = (), *, more_mazes: bool = False) -> LayoutChoice:
-        """Return what is played if another source adds `more` layouts, or mazes, to the file's."""
+        """Return the layouts to play when, say, the command line adds `more` to the file's."""
         has_list = "layouts" in self.options or more
         named = [*self.options.get("layouts", ()), *more] if has_list else None
         has_mazes = more_mazes or any(one.strip(" ,") for one in self.options.get("mazes", ()))
         return choose_layouts(self.own_layouts, named, has_mazes=has_mazes)
 
     def unused_notes(self, user: str, keys: Collection[str]) -> list[str]:
-        """Name every option in the file that has no effect, if `user` ignores the `keys`."""
+        """Return the file's notes, plus one that names the options that will be ignored.
+
+        `user` names the program that reads the file, and `keys` are the options that it ignores.
+        """
         notes = list(self.notes)
         if unused := [hyphenated(key) for key in self.options if key in keys]:
             notes.append(f"{user} does not use {listed(unused, len(unused))}.")
@@ -83,7 +83,7 @@ class CourseFile:
 
 
 def name_key(name: str) -> str:
-    """The built-in team `capsule_hunter` is called *Capsule hunter* on a site."""
+    """Return a key by which `capsule_hunter` equals its name on a site, *Capsule hunter*."""
     return same_name_key(name.replace("_", " "))
 
 

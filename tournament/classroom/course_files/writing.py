@@ -59,7 +59,7 @@ def write_course_file(course: Course, grading: Grading | None = None) -> str:
 
 
 def _game_settings(game: CourseGame, fields: GameFields) -> dict[str, Any]:
-    """A file without a list of layouts means all of them, as a game without one does."""
+    """Return the game's settings for a file. An empty list of layouts means all layouts."""
     settings = as_settings(vars(fields) | {"maze_dialect": game.maze_dialect})
     if not game.layouts and set(fields.layouts) == set(GameFields.of(game).layouts):
         return settings | {"layouts": []}
@@ -73,7 +73,7 @@ def _tournament_of(grading: Grading) -> Tournament | None:
 
 
 def _options(settings: Mapping[str, Any]) -> dict[str, Any]:
-    """The game's rules and length are always written, and other options unless they are usual."""
+    """Return the options to write: the game's rules and length, and all non-default settings."""
     found = {}
     for option, setting in FILE_SETTINGS.items():
         value = settings.get(setting.name)

@@ -1,4 +1,4 @@
-"""A course's access, as one choice that stands for `anyone_joins` and `is_private`."""
+"""Who may join and see a course, as one choice that sets `anyone_joins` and `is_private`."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Access(models.TextChoices):
 
     @classmethod
     def offered(cls, *kept: object) -> list[tuple[str, str]]:
-        """Return a form's choices. The two mixed kinds appear only if they are among `kept`."""
+        """Return a form's choices: `OPEN`, `ROSTER`, and any other value that is in `kept`."""
         return [(one.value, one.label) for one in cls if one in (cls.OPEN, cls.ROSTER, *kept)]
 
     @property

@@ -62,12 +62,9 @@ def create_course(
 ) -> Course:
     """Create a course without students. Raises Refusal if the name is taken.
 
-    `follows` is an earlier course from which the settings, game, layouts and baseline teams are
-    copied. The published submissions of that course's top `best` teams become
-    additional baselines.
-
-    Unless `is_private` is given, the course is private if it is roster-only or follows a private
-    course.
+    The settings, game, layouts and baselines are copied from the earlier course `follows`. The
+    published submissions of its top `best` teams become additional baselines. Unless `is_private`
+    is given, the course is private if it is roster-only or follows a private course.
     """
     if follows is not None:
         rules["time_zone"] = rules.get("time_zone") or follows.time_zone
@@ -113,7 +110,7 @@ def change_course(*, course: Course, by: User | None = None, **fields: Any) -> l
 
 @transaction.atomic
 def change_rules(*, course: Course, by: User, text: str, replaces: str) -> None:
-    """Replace the course's rules, whose `rules_digest` the editor saw as `replaces`.
+    """Replace the course's rules. `replaces` is the `rules_digest` of the text that was edited.
 
     Raises Refusal if the course is archived, or if the rules have been changed in the meantime.
     """
@@ -141,10 +138,7 @@ def _check_team_sizes(course: Course) -> None:
 
 @transaction.atomic
 def archive(*, course: Course) -> None:
-    """Archive the course and end its series of scheduled tournaments.
-
-    Raises Refusal while one of the course's tournaments is in progress.
-    """
+    """Archive the course and end its series. Raises Refusal while a tournament is in progress."""
     row = lock(course)
     for tournament in row.tournaments.select_for_update().order_by("pk"):
         if tournament.state in IN_PROGRESS_STATES:

@@ -130,9 +130,9 @@ def remove(*, person: Enrolment, by: User) -> None:
 
 
 def add_back(*, person: Enrolment, team: Team | None, by: User) -> None:
-    """Let a student who has left return to `team`, or do nothing. Raises Refusal.
+    """Re-enrol a student who has left, in `team`. Their old results and grades still apply.
 
-    Their results and grades belong to the enrolment, which was kept.
+    Does nothing for a current student. Raises Refusal.
     """
 
     def change() -> None:
@@ -164,9 +164,9 @@ def mark_left(people: Sequence[Enrolment], teams: Mapping[int, int] | None = Non
 
 
 def _without_records() -> Iterator[Combinable]:
-    """Yield a condition on an enrolment for each table that can refer to it or to its user.
+    """Yield a "no row refers to this enrolment or its user" condition for each table.
 
-    They come from the models, so a new kind of record protects a person without a change here.
+    The tables are found from the models, so new ones are covered automatically.
     """
     for model, key in ((Enrolment, "pk"), (User, "user")):
         for relation in model._meta.get_fields(include_hidden=True):

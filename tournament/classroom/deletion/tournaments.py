@@ -33,7 +33,7 @@ _NOTICES: tables.Tables = {"notices.NoticeMail": "notice", "notices.Notice": "pk
 
 
 def empty_columns(source: Tournament | Series) -> QuerySet[Grading]:
-    """Return the columns that are deleted with `source`, because they hold only its marks."""
+    """Return the gradings to delete with `source`: those without grades or overrides."""
     if isinstance(source, Tournament) and source.started_at:
         return source.gradings.none()
     return source.gradings.filter(grades=None, overrides=None)

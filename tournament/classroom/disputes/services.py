@@ -84,10 +84,7 @@ def open_dispute(*, match: Match, team: Team | None, reason: str, actor: control
 
 
 def accept(*, match: Match, team: Team) -> None:
-    """Close the team's dispute about a match, because the team accepts the outcome.
-
-    Opening a dispute queues a re-run of the match. Do nothing unless that re-run is done.
-    """
+    """Close the team's dispute because it accepts the outcome. Does nothing before the re-run."""
     disputes_of(match).filter(team=team, state=work.WorkState.DONE).update(is_open=False)
 
 

@@ -1,4 +1,4 @@
-"""The numbers behind a student's result, run by run. Two of them explain a change of the grade."""
+"""The per-run numbers behind a student's grade, stored so that a change can be explained."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from .rules import ZERO, best_runs, rescaled
 
 
 class RunFacts(NamedTuple):
-    """One run of one student. `earned` and `penalty` are out of `most`, the run's own maximum.
+    """One student's result in one run. `earned` and `penalty` are out of the run's `most`.
 
-    `entry` is None if the student missed the run, and `day` is "" unless it belongs to a series.
-    `results` and `marks` are digests of the team's tally and of the run's marks. A grade of an
-    earlier release has neither.
+    - `entry` is None if the student missed the run, and `day` is "" outside a series.
+    - `results` and `marks` are digests of the team's tally and of the run's scheme.
+    - `replaced` is the submission version that late code replaced, or 0.
+    - `removed` has the states of the run's removed entries, separated by spaces.
+    - `pairings` is the number of pairings that count for the team.
 
-    `replaced` is the version whose results late code has replaced, or 0. `removed` has the state of
-    each removed entry of the run, separated by spaces. `pairings` is the number that count for the
-    team. Both are None in a grade of an earlier release.
+    Grades stored by older software lack the digests, `removed` and `pairings`.
     """
 
     earned: Decimal = ZERO
@@ -39,7 +39,7 @@ class RunFacts(NamedTuple):
     pairings: int | None = None
 
     def value(self, most: Decimal) -> Decimal:
-        """Return the run's marks out of the column's maximum. It keeps its percentage."""
+        """Return the run's marks after the late penalty, rescaled to the maximum `most`."""
         return rescaled(self.earned - self.penalty, self.most, most)
 
 
@@ -47,7 +47,7 @@ MISSED = RunFacts()
 
 
 class Basis(NamedTuple):
-    """`runs` is keyed by tournament ID, oldest first. The `best` ones are averaged."""
+    """A student's runs by tournament ID, oldest first. The grade averages the `best` of them."""
 
     runs: dict[int, RunFacts]
     best: int
@@ -64,7 +64,7 @@ class Basis(NamedTuple):
         return best_runs(reversed(self.runs), played, self.best)[1] if self.runs else set()
 
     def run_marks(self, most: Decimal) -> dict[str, str]:
-        """Return the value of `Grade.run_marks`."""
+        """Return the marks of each played run as text, for `Grade.run_marks`."""
         return {str(run): plain(value) for run, value in self.played(most).items()}
 
     def dumps(self) -> str:

@@ -74,9 +74,9 @@ def read(grading: Grading) -> list[Grade]:
 
 
 def for_release(grading: Grading) -> list[Grade]:
-    """Return the grades of a grading whose `released_runs` are set. This may fit ratings, once.
+    """Return the grades as they will be once the hidden `grading.released_runs` are public.
 
-    These grades cannot be stored, because the stored ones must leave hidden runs out.
+    This may fit ratings. The result is only cached, as stored grades must leave hidden runs out.
     """
     digest = _digest(grading)
     if digest == grading.calculated_from and not lacks_basis(grading):
@@ -86,7 +86,7 @@ def for_release(grading: Grading) -> list[Grade]:
 
 
 def lacks_basis(grading: Grading) -> bool:
-    """Return True if an earlier release stored the grades. They are right, but lack details."""
+    """Return True if older software stored the grades, which are right but have no `Basis`."""
     return grading.calculated.filter(basis="").exists()
 
 

@@ -32,8 +32,8 @@ Played = dict[Tournament, TeamMarks]
 def graded_tournaments(grading: Grading) -> list[Tournament]:
     """Return the `source_tournaments` that count now, newest first.
 
-    Runs with hidden results count once they are public, so that they do not hold back the grades
-    of the others. If nothing public is there to grade, all count, and only staff see the grades.
+    Runs with hidden results are left out, so that the other runs can be graded. If no results are
+    public, all runs count, and only staff see the grades.
     """
     sources = source_tournaments(grading)
     public = [run for run in sources if is_public(grading, run)]
@@ -77,10 +77,10 @@ def runs_revealed_by(
 
 
 def is_provisional(grading: Grading) -> bool:
-    """Return True until all graded runs of a series count, and no late code can enter them.
+    """Return True until all of a series' graded runs are finished, public and closed to late code.
 
-    A single tournament's grades are provisional only for its late window, which is open to every
-    team. One team's extra time holds back that team's release instead (`selectors.team_issues`).
+    A single tournament's grades are provisional only during its late window. A team's extension
+    instead delays the release of that team's grades (`selectors.team_issues`).
     """
     if run := grading.tournament:
         return late_code_in([run])[run].can_enter_from_window
@@ -157,9 +157,9 @@ def reason_for_zero(grading: Grading) -> str:
 def _played(
     grading: Grading, runs: list[list[Tournament]], late: dict[int, int]
 ) -> dict[int, Played]:
-    """Return what each user played, by ID. Each of the `runs` is the sources of `team_marks`.
+    """Return each user's team marks, by user ID and then by run.
 
-    In a series, a run from which the team was withdrawn counts as missed.
+    Each of `runs` is a `sources` list for `team_marks`. In a series, a withdrawal counts as a miss.
     """
     found: defaultdict[int, Played] = defaultdict(dict)
     for sources in runs:
@@ -186,8 +186,7 @@ def _basis(grading: Grading, sources: list[Tournament], played: Played) -> Basis
 def _average_of_best(grading: Grading, days: dict[Tournament, str], played: Played) -> TeamMarks:
     """Return one student's average over their best runs, with the entry of their latest run.
 
-    `days` has the date of every run, and `played` has the runs that the student took part in. Both
-    start with the newest run.
+    `days` has every run's date, and `played` the student's runs. Both start with the newest.
     """
     marks = {run: team.value for run, team in played.items()}
     value, best = best_runs(days, marks, grading.best_runs)

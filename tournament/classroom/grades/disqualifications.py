@@ -1,7 +1,7 @@
-"""Disqualifications by student, which follow the student into other teams and columns.
+"""Warnings about students who were disqualified, even if in another team or grading.
 
-They change no grade by themselves. They are shown wherever the student gets marks, so that staff
-can decide. A release is such a decision, so it ends the warning for that grade.
+A warning changes no grade. It is shown wherever the student gets marks, so that staff can decide.
+Releasing a grade is such a decision, so it ends the warning for that grade.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _SEEN = "seen-"  # a prefix of keys in `Sanctions`, which has no effect on the g
 
 
 class Disqualification(NamedTuple):
-    """The fields describe the tournament from which the student's team was disqualified."""
+    """A student's disqualification, with details of the tournament in which it happened."""
 
     tournament: int
     name: str
@@ -39,7 +39,7 @@ class Disqualification(NamedTuple):
         return grades(grading.scope, RunKey(self.tournament, self.series, self.day))
 
     def concerns(self, grading: Grading | None) -> bool:
-        """A sanction for one run of a series is not meant to affect other columns."""
+        """Return False if this applies to one run of a series that `grading` does not grade."""
         is_for_one_run = self.series and not self.is_for_all_runs
         return not is_for_one_run or (grading is not None and self.is_graded_by(grading))
 
@@ -79,7 +79,7 @@ def describe(own: Sequence[Disqualification]) -> str:
 
 
 def as_seen(mark: Mark, own: Sequence[Disqualification]) -> Sanctions | None:
-    """Return the sanctions to store with a released grade, which record what staff knew."""
+    """Return the grade's sanctions, plus a record that staff knew of those in `own`."""
     if mark.sanctions is None:
         return None
     others = (one for one in own if f"{DISQUALIFIED}{one.entry}" not in mark.sanctions)
@@ -92,10 +92,10 @@ def warning(course: int, grades: Mapping[int, Grade | Mark]) -> str:
 
 
 def new_warning(course: int, grades: Mapping[int, Grade | Mark], grading: Grading | None) -> str:
-    """Return `warning` without the cases that staff have released. None stands for the total.
+    """Return `warning` without the cases that staff have accepted by releasing a grade.
 
-    A release does not end the warning about an override of a calculated grade, because staff may
-    have entered that override for other reasons. In a manual column, a changed mark is a new case.
+    `grading` is None for the total. An override of a calculated grade is never accepted, because
+    staff may have entered it for other reasons. In a manual column, a changed mark is a new case.
     """
     if not (found := _with_marks(course, grades)):
         return ""

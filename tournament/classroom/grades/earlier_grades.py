@@ -1,4 +1,4 @@
-"""Adding the numbers behind a grade to those that were released before 0.18 stored them.
+"""Adding a `Basis` to the released grades that software older than 0.18 stored without one.
 
 No value or explanation changes. A basis is stored only if it gives exactly the released result.
 """
@@ -22,7 +22,7 @@ _HAS_RESULT = Q(base_reason=None) | Q(base_value__isnull=False)
 
 
 def complete(grading: Grading, calculated: Iterable[Grade]) -> None:
-    """Take the missing numbers from the `calculated` grades. Call it with the course locked."""
+    """Give released grades their missing basis, using `calculated`. Lock the course first."""
     rows = [] if grading.is_manual else list(grading.grades.filter(_HAS_RESULT, basis=""))
     if not rows:
         return
@@ -45,7 +45,10 @@ def complete(grading: Grading, calculated: Iterable[Grade]) -> None:
 
 
 def _basis(old: Mark, now: Basis, runs: Collection[int]) -> Basis | None:
-    """A run whose marks have changed since keeps the released ones, if the grade recorded them."""
+    """Return a basis that gives exactly the released result, or None.
+
+    If a run's marks have changed since the release, the recorded ones are used, if any.
+    """
     facts = {run: one for run, one in now.runs.items() if run in runs}
     if old.run_marks is not None and (recorded := earlier_basis(old, now)):
         present, marks = now.played(old.most), recorded.played(old.most)
@@ -58,7 +61,7 @@ def _basis(old: Mark, now: Basis, runs: Collection[int]) -> Basis | None:
 
 
 def _best(old: Mark, now: Basis, runs: int) -> int:
-    """The setting may have changed since. The outline has a heading for each run that counted."""
+    """Infer how many best runs the released grade averaged, from its explanation's headings."""
     lines = (old.result_explanation or old.explanation).lines
     counted = sum(line.kind is Kind.RUN for line in lines)
     return counted if 0 < counted < runs else max(counted, now.best)

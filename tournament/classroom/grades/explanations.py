@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 
 class Kind(StrEnum):
-    """The values are stored in outlines, and are the names of CSS classes."""
+    """The kind of an explanation's line. Values are stored, and also used as CSS classes."""
 
     PART = "part"
     RUN = "run"  # the heading of one run's parts
@@ -16,7 +16,7 @@ class Kind(StrEnum):
 
 
 class Line(NamedTuple):
-    """`summary` is the start of `text`, or "" for a line that a short explanation leaves out."""
+    """A line of an explanation. `summary` is its start, or "" if the short form omits it."""
 
     kind: Kind
     text: str
@@ -24,7 +24,7 @@ class Line(NamedTuple):
 
 
 class Explanation(NamedTuple):
-    """`outline` has a word `KIND:LENGTH:SUMMARY_LENGTH` for each line of `text`.
+    """A grade's explanation. `outline` has `KIND:LENGTH:SUMMARY_LENGTH` for each line of `text`.
 
     Lengths are used because a comment can contain any character, including a line break.
     """
@@ -54,7 +54,7 @@ class Explanation(NamedTuple):
 
     @property
     def lines(self) -> list[Line]:
-        """A text that has no matching outline, such as one that a script wrote, is shown whole."""
+        """Split the text by its outline. If they do not match, no line has a short form."""
         found, start = [], 0
         for word in self.outline.split():
             kind, length, summary_length = word.split(":")

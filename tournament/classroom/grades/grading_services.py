@@ -37,7 +37,7 @@ def version_of(grading: Grading) -> str:
 
 
 def _earlier_version_of(grading: Grading) -> str:
-    """Return the digest in a form that was opened before the upgrade to 0.18."""
+    """Return `version_of` as releases before 0.18 computed it, for forms opened back then."""
     return _version(grading, [value for value in grading.digest_values if value != ROUNDED])
 
 
@@ -115,7 +115,7 @@ def edited(
 
 
 def started_runs(grading: Grading) -> QuerySet[Tournament]:
-    """Return the runs whose terms are fixed, oldest first. They are those whose game is fixed."""
+    """Return the series' started runs, oldest first. Their terms are fixed."""
     states = (TournamentState.STARTING, *STARTED_STATES)
     runs = Tournament.objects.filter(series=grading.series_id or 0, state__in=states)
     return runs.order_by("night")
@@ -140,9 +140,9 @@ def unsaved_for(source: Tournament | Series) -> Grading:
 
 
 def unsaved_after(source: Tournament | Series) -> Grading:
-    """Return `unsaved_for`, or else a further column, which continues the source's latest one.
+    """Return an unsaved grading for `source`, copied from its latest grading if it has one.
 
-    Without that column's late penalty, the late window would become free unnoticed.
+    Copying keeps the late penalty, which would otherwise be dropped unnoticed.
     """
     blank, existing = unsaved_for(source), list(source.gradings.all())
     if not existing:
@@ -164,10 +164,10 @@ def copyable(user: User) -> QuerySet[Grading]:
 def copy_of(
     original: Grading, course: Course, keys: Mapping[int, int] | None = None
 ) -> tuple[Grading, list[str]]:
-    """Return an unsaved grading for `course` with the rules of `original`, and no tournament.
+    """Return an unsaved copy of `original` for `course`, and the names of missing baselines.
 
-    `keys` maps baselines to those of `course`. By default, they are matched by name. The names of
-    those that `course` lacks are returned too, and the parts that need them are left out.
+    The copy has no tournament, and no parts that need a missing baseline. `keys` maps baseline IDs
+    to those of `course`. By default, baselines are matched by name.
     """
     new = Grading(course=course, **{name: getattr(original, name) for name in (*RULES, "maximum")})
     new.name = f"Copy of {original}"[:60] if original.course_id == course.pk else original.name

@@ -134,7 +134,7 @@ class Grading(models.Model):
         return list({id(one): one for one in (*earlier.values(), current)}.values())
 
     def _terms(self) -> tuple[Terms, dict[int | None, Terms]]:
-        """The terms are read again only after a field has changed."""
+        """The current terms, and earlier ones by run ID. Cached until a field changes."""
         values = {name: getattr(self, name) for name in (*FIELDS, "earlier_terms")}
         if self._read is None or self._read[0] != values:
             earlier: dict[int | None, Terms] = {}
@@ -206,11 +206,7 @@ class Grading(models.Model):
 
 
 class Grade(models.Model):
-    """One person's grade under a grading.
-
-    Only published grades are stored. A stored grade changes only when the grading is published
-    again.
-    """
+    """One person's published grade under a grading. It changes only when published again."""
 
     grading = models.ForeignKey(Grading, on_delete=models.CASCADE, related_name="grades")
     person = models.ForeignKey("courses.Enrolment", on_delete=models.CASCADE, related_name="grades")
@@ -322,7 +318,7 @@ class Override(models.Model):
 
 
 class OverrideMember(models.Model):
-    """A student to whom a team's override belongs, recorded when the override is first saved."""
+    """A student to whom a team's override applies, recorded when the override is first saved."""
 
     grading = models.ForeignKey(Grading, on_delete=models.CASCADE, related_name="override_members")
     override = models.ForeignKey(Override, on_delete=models.CASCADE, related_name="members")

@@ -1,4 +1,4 @@
-"""The grades that students can see, of one column or as the term's total, to pass them on."""
+"""Released grades, of one grading or the term's total, for sending to a learning platform."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .selectors import grade_warnings
 
 @dataclass
 class Released:
-    """`left_out` has the reason for each student whose grade is withheld, by enrolment ID."""
+    """Grades to send. `left_out` maps enrolment IDs to the reason why a grade is withheld."""
 
     title: str
     most: Decimal
@@ -36,7 +36,7 @@ class Released:
 
 @dataclass
 class Values:
-    """The numbers of `Released` by enrolment ID, which are much cheaper than its explanations."""
+    """Like `Released`, but keyed by enrolment ID and without the costly explanations."""
 
     grades: dict[int, Mark] = field(default_factory=dict)
     left_out: dict[int, str] = field(default_factory=dict)
@@ -55,7 +55,7 @@ def column_values(course: int, gradings: Collection[int]) -> dict[int, Values]:
 
 
 def total_values(course: Course, *, missing_as_zero: bool, book: Gradebook | None = None) -> Values:
-    """Raises Refusal if no released column has a weight. Pass the `book` if you have it."""
+    """Like `totals`, without explanations. Pass `book` if the gradebook is already loaded."""
     _, given, left_out = _totals(course, missing_as_zero, book)
     return Values({pk: Mark(total.value, total.most) for pk, total in given.items()}, left_out)
 
@@ -99,7 +99,7 @@ def totals(course: Course, *, missing_as_zero: bool) -> Released:
 def _totals(
     course: Course, missing_as_zero: bool, whole: Gradebook | None = None
 ) -> tuple[Gradebook, dict[int, Total], dict[int, str]]:
-    """Return the released part of the gradebook, the totals, and the reasons for having none."""
+    """Return the released gradebook, students' totals, and why the other students have none."""
     people = dict(course.enrolments.filter(role=CourseRole.STUDENT).values_list("pk", "has_left"))
     whole = whole or Gradebook.of(Columns.of(course), [pk for pk in people if not people[pk]])
     hidden = selectors.hidden(course.pk)

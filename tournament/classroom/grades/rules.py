@@ -58,9 +58,9 @@ class Overrides:
     is_series: bool = False
 
     def of(self, person: int, team: int | None) -> tuple[Rule, ...]:
-        """Return the overrides of a student who is graded with `team`, in their order.
+        """Return the team's override and then the student's own, where they exist.
 
-        In a series that team changes from run to run, so only the recorded members count.
+        In a series, `team` can differ between runs, so the team recorded in `members` is used.
         """
         team = self.members.get(person) if self.is_series else team
         return tuple(filter(None, (self.teams.get(team), self.people.get(person))))
@@ -94,10 +94,9 @@ class Mark(NamedTuple):
 
 
 class Decision(NamedTuple):
-    """A student's released grade, and the grade that a release would give. None means no grade.
+    """A student's released grade (`old`), and the one that a release would give (`new`).
 
-    `recalculated` follows the current results. `new` is the same object, unless the released result
-    is kept.
+    None means no grade. `new` is the `recalculated` object, unless the released result is kept.
     """
 
     old: Mark | None
@@ -110,7 +109,7 @@ class Decision(NamedTuple):
 
     @property
     def is_kept(self) -> bool:
-        """False if an override hides the difference between the two results."""
+        """True if keeping the released result gives another grade than recalculating would."""
         return not _is_same(self.new, self.recalculated)
 
     @property
@@ -152,7 +151,7 @@ def with_overrides(mark: Mark, overrides: tuple[Rule, ...]) -> Mark | None:
 
 
 def value_after(override: Rule, before: Decimal, most: Decimal) -> Decimal:
-    """Added marks stop at the maximum, but never take away extra credit that was earned."""
+    """Apply an override. An addition stops at the maximum, but keeps earned extra credit."""
     if override.kind == EXCUSE:
         return ZERO
     value = scaled_value(override, most)
@@ -165,8 +164,7 @@ def value_after(override: Rule, before: Decimal, most: Decimal) -> Decimal:
 def scaled_value(override: Override | Rule, most: Decimal) -> Decimal:
     """Return the override's value in proportion to the column's current maximum.
 
-    Unlike `rescaled`, this divides first, which rounds a few exact halves down. Released grades
-    depend on that.
+    Unlike `rescaled`, this rounds a few exact halves down. Released grades depend on that.
     """
     return rounded(override.value * (most / override.maximum if override.maximum else 1))
 
@@ -227,7 +225,7 @@ def _decide(old: Mark | None, now: Mark, overrides: Overrides, person: int) -> D
 
 
 def new_sanctions(old: Mark, new: Mark) -> list[str]:
-    """Return the keys of the sanctions that the released grade lacks, or has only in part."""
+    """Return the keys of the sanctions that are new or larger since the released grade."""
     if not new.sanctions:
         return []
     if old.sanctions is None:  # releases up to 0.2.0 recorded them only in the explanation

@@ -238,7 +238,7 @@ def export_warning(grading: Grading) -> str:
 
 
 def export_rows(grading: Grading) -> list[dict[str, Any]]:
-    """Writes nothing, because downloads are built from a read-only snapshot."""
+    """Return a download's rows. Writes nothing, as downloads use a read-only snapshot."""
     preview = preview_of(grading, calculated.read(grading))
     kept = {row.person.pk for row in preview.kept}
     disqualified = disqualifications.of_course(grading.course_id)
@@ -274,7 +274,7 @@ def own_grades(user: int, course: Course) -> list[Grade]:
 
 
 def hidden(course: int) -> set[tuple[int, int]]:
-    """Return the grading's and the enrolment's ID of each grade that `own_grades` leaves out."""
+    """Return (grading ID, enrolment ID) for each grade that would reveal hidden results."""
     if not (withheld := _withheld(course)):
         return set()
     series = set(withheld.values()) - {None}
@@ -295,13 +295,13 @@ def hidden(course: int) -> set[tuple[int, int]]:
 
 
 def _withheld(course: int) -> dict[int, int | None]:
-    """Map the IDs of the tournaments with hidden results to those of their series."""
+    """Map the ID of each tournament with hidden results to its series' ID, or to None."""
     runs = Tournament.objects.filter(withholding(), course=course).order_by()
     return dict(runs.values_list("pk", "series"))
 
 
 def _reveals(grade: Grade, played: int | None, withheld: Mapping[int, int | None]) -> bool:
-    """`played` is the ID of the tournament of the grade's entry."""
+    """Return True if the grade uses hidden results. `played` is its entry's tournament ID."""
     grading = grade.grading
     if grading.tournament_id in withheld or played in withheld:
         return True

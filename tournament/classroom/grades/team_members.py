@@ -35,7 +35,7 @@ def left_out(team: Team, chosen: list[Enrolment]) -> list[Enrolment]:
 
 
 def _last_played_for(grading: Grading, team: Team) -> list[int]:
-    """Return user IDs. Hidden runs count too, so that the answer does not depend on a release."""
+    """Return the IDs of the users whose latest graded run, even a hidden one, was with `team`."""
     runs = [grading.tournament] if grading.tournament else source_tournaments(grading)
     entered = Participant.objects.filter(entry__tournament__in=runs)
     theirs = entered.filter(user__in=entered.filter(entry__team=team).values("user"))

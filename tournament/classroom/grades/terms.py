@@ -56,7 +56,7 @@ class Terms:
 
     @cached_property
     def marks_digest(self) -> str:
-        """Identifies the marks without the late penalty."""
+        """A digest of the scheme, which ignores the late penalty."""
         scheme = self.scheme
         values = plain(scheme.most), scheme.confidence, scheme.is_exact
         return repr_digest((write_parts(scheme.parts, int), values))[:8]
@@ -70,12 +70,11 @@ def document_of(fields: Mapping[str, Any]) -> Document:
 def with_runs_kept(
     earlier: list[Document] | None, old: Document, new: Document, started: Iterable[int]
 ) -> list[Document] | None:
-    """Return `Grading.earlier_terms` after a change from `old` to `new`.
+    """Return `Grading.earlier_terms` after a change, so that `started` runs keep their terms.
 
-    Terms that equal the new ones are left out, so a change that is undone leaves no trace.
-
-    After a change of the marks, runs with the new parts have the new maximum too. Scaling them
-    instead would give equal results under equal parts different marks.
+    Terms that equal the `new` ones are left out, so a change that is undone leaves no trace. If the
+    marks change, runs that have the new parts get the new maximum too. Otherwise equal results
+    under equal parts would earn different marks.
     """
     remaining, found = set(started), []
     was, now = Terms.read(old).scheme, Terms.read(new).scheme
@@ -98,10 +97,10 @@ def differs_in_maximum(one: Scheme, other: Scheme) -> bool:
 
 
 def history_for_digest(earlier: list[Document] | None, current: Document) -> str:
-    """Return text that changes whenever `Grading.earlier_terms` changes the terms of a run.
+    """Return text for a grading's digest that changes with `Grading.earlier_terms`.
 
-    It is empty for the exact thresholds that the upgrade to 0.18 records, so that calculations
-    stored before it stay current. Regrading those runs must then change the text instead.
+    It is "" if the only earlier terms are the unrounded thresholds that the upgrade to 0.18
+    recorded, so that older calculations stay current. Regrading those runs gives `ROUNDED`.
     """
     if not earlier:
         return ROUNDED if any(map(_has_decimals, current.get("parts", []))) else ""

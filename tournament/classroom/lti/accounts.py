@@ -1,7 +1,7 @@
-"""Finding, creating and linking the account and the roster entry of someone who launches.
+"""Finding, creating and linking the account and roster entry of a user arriving from a platform.
 
-An account is found only by the platform's issuer and user ID. No platform vouches for the other
-details, so they can lead to a student's unclaimed roster entry, but never into an account.
+An account is found only by the platform's issuer and user ID. Other details are unverified, so they
+can match a student's unclaimed roster entry, but never sign anyone in to an account.
 """
 
 from __future__ import annotations
@@ -73,7 +73,7 @@ class Visitor:
         return bool(entry and not entry.user.is_placeholder) or self._is_email_taken()
 
     def may_have_account(self) -> bool:
-        """Return True if there could be an account that `has_account` cannot find."""
+        """Return True if the visitor may have an account that `has_account` cannot find."""
         is_unknown = not self.entry() and (self.member.is_staff or not self.member.email)
         return is_unknown or self._has_namesake()
 
@@ -116,9 +116,9 @@ class Visitor:
         return user
 
     def join(self, user: User) -> Enrolment | None:
-        """Return the account's enrolment, after claiming a roster entry or enrolling a student.
+        """Return the user's enrolment, after claiming a roster entry or enrolling a student.
 
-        As in a sync, the platform's staff get an enrolment only from an instructor.
+        The platform's staff are never enrolled automatically. An instructor must add them.
         """
         own = self.course.enrolments.filter(user=user, has_left=False).first()
         if own and (own.lti_id == self.member.user_id or self.course.archived_at):
@@ -168,7 +168,7 @@ class Visitor:
         return own
 
     def _may_claim(self, entry: Enrolment) -> bool:
-        """A staff entry must be one that an instructor confirmed for this user, in a sync."""
+        """Return True for an unclaimed entry. A staff entry must be confirmed for this user."""
         is_confirmed = entry.lti_id == self.member.user_id and self.member.is_staff
         is_open = entry.user.is_placeholder and not entry.has_left
         return is_open and (entry.role == CourseRole.STUDENT or is_confirmed)
@@ -210,9 +210,9 @@ def _provider(platform: Platform) -> str:
 
 
 def _fits(member: Member, entry: Enrolment, field: str) -> bool:
-    """Return True if an entry that shares the identifier `field` is not evidently someone else.
+    """Return True if a roster entry that shares the identifier `field` may be this member's.
 
-    Moodle lets users type their own student number, so a number needs the name to agree.
+    Moodle lets users type their own student number, so for a number the names must also agree.
     """
     pairs = [(getattr(member, name), getattr(entry, name)) for name in ("email", "login")]
     is_contradicted = any(all(pair) and pair[0] != pair[1] for pair in pairs)

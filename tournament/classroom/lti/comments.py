@@ -1,4 +1,4 @@
-"""The comment that goes with a grade. It replaces the platform's, so it repeats the teacher's."""
+"""The comment sent with a grade, which repeats the teacher's comment because it overwrites it."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def read_comment(comment: str, explanation: str) -> tuple[ExistingFeedback, bool
 
 
 class _TextExtractor(HTMLParser):
-    """Keeps the line breaks, the list items and the URLs of links and images."""
+    """Converts HTML to text, keeping line breaks, list items and link and image URLs."""
 
     def __init__(self) -> None:
         super().__init__()

@@ -49,7 +49,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The state of one column. `earlier` has the last transfer's grades, by enrolment ID."""
+    """One platform column's grades. `earlier` has the last transfer's, by enrolment ID."""
 
     section: Connection
     maximum: Decimal
@@ -82,7 +82,10 @@ class Comparison:
         return rounded(result.score * (maximum or self.maximum) / result.maximum)
 
     def points_of(self, person: Enrolment) -> Decimal | None:
-        """Return what the course total counts, which in Moodle is not scaled to a new maximum."""
+        """Return the student's points as the platform's course total counts them.
+
+        After a change of the column's maximum, Moodle does not rescale them.
+        """
         result = self.results.get(person.lti_id)
         is_raw = (
             result and self._is_unscaled(result) and self.section.platform.product == Product.MOODLE
@@ -108,7 +111,10 @@ class Comparison:
         return row
 
     def _is_unscaled(self, result: Result) -> bool:
-        """After a change of the maximum, Moodle reports the old one but counts with the new one."""
+        """Return True if the result states another maximum than its column now has.
+
+        After a change of the maximum, Moodle reports the old one but counts with the new one.
+        """
         return self.is_maximum_known and rounded(result.maximum) != self.maximum
 
     def _assign(self, row: Row, grade: Grade, holders: int) -> None:

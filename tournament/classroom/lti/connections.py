@@ -30,7 +30,7 @@ REQUEST_SECONDS = 50.0
 
 
 def of_course(course: AnyCourse, *, even_disconnected: bool = False) -> list[Connection]:
-    """The disconnected sections include the removed ones."""
+    """Return the course's sections. `even_disconnected` adds disconnected and removed ones."""
     found = list(Connection.objects.filter(course=course).select_related("platform").order_by("pk"))
     seen: Counter[str] = Counter()
     for one in (one for one in found if not one.is_removed):
@@ -51,7 +51,7 @@ def of_launch(launch: Launch) -> Connection | None:
 
 
 def _is_free(connection: Connection | None) -> bool:
-    """Return True if a section can be connected. Platforms reuse their courses between terms."""
+    """Return True unless the section belongs to an active course. Platforms reuse sections."""
     return not (connection and connection.is_connected and not connection.course.archived_at)
 
 
@@ -73,9 +73,9 @@ def connectable(user: User, platform: Platform) -> QuerySet[Course]:
 
 
 def obvious_course(launch: Launch, courses: Sequence[Course]) -> Course | None:
-    """Return the only one of the connectable `courses`, unless the launch may mean a new course.
+    """Return the only course in `courses`, or None if the launch may be for a new course.
 
-    Next term's copy of a platform's course looks exactly like another section of this term's.
+    In a launch, next term's copy of a course looks exactly like another section of this term's.
     """
     if len(courses) != 1:
         return None
@@ -119,7 +119,7 @@ def connect(*, launch: Launch, course: Course, by: User) -> Connection:
 
 
 def update(connection: Connection, launch: Launch) -> None:
-    """Store a launch's names and URLs. Not every link has its own column, so that URL is kept."""
+    """Store a launch's names and URLs. If it has no column URL, keep the stored one."""
     details = launch.details.items()
     changes = {name: value for name, value in details if value != getattr(connection, name)}
     if not changes.get("link_column_url"):
@@ -155,7 +155,10 @@ def remove(*, course: Course, by: User, section: int) -> None:
 
 
 def mark_removed(connections: QuerySet[Connection]) -> None:
-    """Remove sections, whose courses must be locked. User IDs mean nothing without a section."""
+    """Remove sections. The caller must hold the locks on their courses.
+
+    A course that loses its last section also loses its enrolments' LTI user IDs.
+    """
     courses = dict(connections.filter(is_removed=False).values_list("pk", "course"))
     SectionMember.objects.filter(connection__in=list(courses)).delete()
     removed = Connection.objects.filter(pk__in=list(courses))

@@ -39,13 +39,13 @@ class CourseTotal(NamedTuple):
 
     @property
     def difference(self) -> Decimal:
-        """The distance in percentage points, unless rounding alone can explain it."""
+        """The gap between the two totals in percentage points, or 0 if it is only rounding."""
         distance = Decimal() if self.here is None else abs(self.percent - self.here)
         return distance if distance > Decimal("0.05") else Decimal()
 
 
 def is_known(plan: Plan) -> bool:
-    """Return True if every column has just been read. A teacher may have changed any other."""
+    """Return True if every column was just read. A teacher may have changed an unread one."""
     return all(
         all(one in part.readings for one in part.others) and all(part.unused.values())
         for part in plan.sections
@@ -53,14 +53,17 @@ def is_known(plan: Plan) -> bool:
 
 
 class Prediction(NamedTuple):
-    """The totals, largest difference first, and the unused columns that are or may be in them."""
+    """The predicted totals, largest difference first.
+
+    `unused` has the columns that get no grades from this course, but may count in those totals.
+    """
 
     totals: list[CourseTotal]
     unused: list[Column]
 
 
 def predict(plan: Plan) -> Prediction:
-    """Return the totals after sending the grades that need no tick, or none unless `is_known`."""
+    """Predict the totals once the unproblematic grades are sent. Gives none unless `is_known`."""
     if not is_known(plan):
         unused = (pair for part in plan.sections for pair in part.unused.items())
         return Prediction([], [column for column, found in unused if not found or found.results])

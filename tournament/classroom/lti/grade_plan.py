@@ -1,4 +1,4 @@
-"""The preview of a sending: where each released grade would go, and what it would replace."""
+"""The preview of a grade transfer: where each released grade goes, and what it replaces."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ class Selection:
 
     @property
     def tag(self) -> str:
-        """The mark of the column that is created for these grades."""
+        """The LTI tag that identifies the platform's column for these grades."""
         return f"{self.tag_prefix}{self.key or 'total'}"
 
     @property
@@ -64,9 +64,9 @@ class Selection:
         return released.totals(self.course, missing_as_zero=self.missing_as_zero)
 
     def overlaps(self, other: Grading | None) -> bool:
-        """Return True if the platform's course total would be wrong with both of the columns.
+        """Return True if sending both would count grades twice in the platform's course total.
 
-        That holds for the total beside any column, because the platform knows no weight of 0.
+        `other` is None for the total, which overlaps every column: platforms have no zero weight.
         """
         return self.grading == other or None in (self.grading, other)
 
@@ -82,11 +82,11 @@ class OtherColumn:
 
 @dataclass(frozen=True)
 class SectionPlan:
-    """`columns` are the choices, of which one without a URL would be created.
+    """The planned transfer to one section. Of the `columns` on offer, one without a URL is new.
 
     A platform reveals only this site's columns, and its course total counts them all. The `unused`
-    ones get no grades from this course: they are an earlier course's, the link's own, or belong to
-    a column that has been deleted here. Each has its reading, or None without one.
+    ones get no grades from this course: they belong to an earlier course, the link or a deleted
+    grading. Each maps to its grades, or to None if they were not read.
     """
 
     columns: list[Column]
@@ -110,7 +110,7 @@ class SectionPlan:
 
 
 class Counts(NamedTuple):
-    """Numbers of students. Their sum is the number of grades in `status.Progress`."""
+    """Students by the state of their grade. The sum equals the count in `status.Progress`."""
 
     current: int
     ready: int
@@ -124,7 +124,7 @@ def count_students(rows: Iterable[Row]) -> int:
 
 @dataclass
 class Plan:
-    """`failures` has the error of each section that cannot be read, and so gets no grades."""
+    """A planned transfer to all sections. Those in `failures` are unreadable and get nothing."""
 
     selection: Selection
     grades: Released
@@ -176,7 +176,7 @@ class Plan:
 
     @cached_property
     def counts(self) -> Counts:
-        """A student with several sections counts once, under the least advanced of their rows."""
+        """Count each student once, by their most problematic row if they are in many sections."""
         ranks: dict[int, int] = {}
         for row in self.rows:
             rank = 3 if row.obstacle else 2 if row.risk else int(row.is_ready)
@@ -198,10 +198,9 @@ class Plan:
 
 
 def preview(selection: Selection, choices: Collection[str] = (), *, reads_others: bool) -> Plan:
-    """Read the grades in every section, and plan a sending. `choices` are from `choice_of`.
+    """Read the grades in every section, and plan a transfer. Raises Refusal if none can be read.
 
-    This site's other columns are needed only for the course total. Raises Refusal if no section
-    can be read.
+    `choices` are from `choice_of`. Only the course total needs `reads_others`.
     """
     course, plan = selection.course, Plan(selection, selection.load())
     reader = ColumnReader(course)
@@ -267,7 +266,7 @@ def _plan_section(
     taken = set(used.values_list("column_url", flat=True)) - own.keys()
 
     def preference(one: Column) -> tuple[bool, ...]:
-        """The requested column, the one used last, this site's, a namesake, and then a new one."""
+        """Rank a column: requested, last used, tagged by this site, same name, and then new."""
         is_last = last is not None and one.url == last.column_url
         is_namesake = fold(one.label) == fold(grades.title) and one.url not in taken
         reasons = (is_last, one.tag == selection.tag, is_namesake)
@@ -313,7 +312,7 @@ def _choices(client: Client, selection: Selection, grades: Released) -> list[Col
 def _other_columns(
     selection: Selection, existing: dict[str, Column], transfers: list[Transfer], chosen: Column
 ) -> tuple[list[OtherColumn], list[Column]]:
-    """Return this course's other columns, including queued ones, and the unused ones apart."""
+    """Return the course's other columns, queued ones too, and the columns it does not use."""
     course = selection.course
     by_tag = {Selection(course, one).tag: one for one in (None, *course.gradings.all())}
     by_url = {one.column_url: one for one in transfers}

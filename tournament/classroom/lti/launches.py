@@ -107,12 +107,12 @@ def finish(token: str) -> tuple[str, Launch]:
 
 
 def _nonce(state: str) -> str:
-    """Derive the nonce, so that an anonymous login request stores nothing."""
+    """Derive the nonce from the state, so that an anonymous login request stores nothing."""
     return salted_hmac("tournament.lti.nonce", state, algorithm="sha256").hexdigest()
 
 
 def _valid_until(platform: Platform, claims: Mapping[str, Any]) -> datetime:
-    """Return the time until which the token would be accepted. Raise Refusal if it is not now."""
+    """Return the time at which the token expires. Raise Refusal if it is not valid now."""
     issued, expires = claims.get("iat"), claims.get("exp")
     start = claims.get("nbf", issued)
     if not (isinstance(issued, int | float) and isinstance(expires, int | float)):

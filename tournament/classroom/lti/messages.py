@@ -69,7 +69,7 @@ class Launch:
 
     @property
     def key(self) -> str:
-        """Identifies the user and the platform's course, but not the single launch."""
+        """A digest of the user and the platform's course, the same for all their launches."""
         return repr_digest((self.platform_id, self.context_id, self.member.user_id))
 
     @classmethod
@@ -160,7 +160,7 @@ def read_result(data: Mapping[str, Any]) -> tuple[str, Result]:
 
 
 def identifier(value: object) -> str:
-    """Return an ID unchanged. Moodle can write the same ID as a number or as text."""
+    """Return an ID as text. Moodle can write the same ID as a number or as text."""
     text = str(value) if type(value) in (str, int) else ""
     if not (0 < len(text) <= _MAX_ID and text.isprintable()):
         raise ValueError("an ID is missing or invalid")
@@ -168,7 +168,7 @@ def identifier(value: object) -> str:
 
 
 def _role(roles: list[str]) -> Role:
-    """Only roles in the course count, because a student can be an instructor elsewhere."""
+    """Return the user's role in this course. A student can be an instructor elsewhere."""
     if _is_test_student(roles):
         return Role.GUEST
     found = filter(None, map(_COURSE_ROLE.fullmatch, roles))

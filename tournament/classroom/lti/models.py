@@ -55,7 +55,7 @@ class Platform(models.Model):
 
     @property
     def product(self) -> Product:
-        """Recognised by the login path, which is fixed, whereas the operator chooses the name."""
+        """The kind of platform, judged by its login path, because its name is arbitrary."""
         path = urlsplit(self.auth_url).path
         if "/mod/lti/" in path:
             return Product.MOODLE
@@ -111,7 +111,7 @@ class Connection(models.Model):
 
     @cached_property
     def name(self) -> str:
-        """Sections often share a title. `connections.of_course` numbers those still alike."""
+        """The title and short name. `connections.of_course` numbers any duplicates."""
         is_new = self.short_name not in ("", self.title)
         return f"{self.title} ({self.short_name})" if is_new else self.title
 
@@ -137,7 +137,7 @@ class SectionMember(models.Model):
 
 
 class Transfer(Work):
-    """The latest sending to a platform's column of `grading`, or of the total if that is None."""
+    """The latest sending of one grading's grades, or of the total (None), to one section."""
 
     connection = models.ForeignKey(Connection, on_delete=models.CASCADE, related_name="transfers")
     grading = models.ForeignKey(

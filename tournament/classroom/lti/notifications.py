@@ -16,7 +16,7 @@ from .status import Progress, is_sent_in_total, progress
 
 
 def notify_if_incomplete(ending: Transfer) -> None:
-    """Tell the instructors once the last section is done, as they may have left its page."""
+    """Notify instructors of unsent grades after the last section. They may have left the page."""
     course, key = ending.connection.course, ending.grading_id
     outcome = progress(course, [key]).get(key)
     if not outcome or ending.is_superseded:
@@ -35,10 +35,10 @@ def todo_items(
     *,
     is_final: bool = False,
 ) -> list[TodoItem]:
-    """Return what the platform lacks of the released `gradings`, even if they were never sent.
+    """Return to-do items for released grades that the platform lacks, even if never sent.
 
-    Pass the course's `progress` as `sent` if you have it. Only the final check before archiving has
-    the grades that need no action, such as an excusal.
+    Pass the course's `progress` as `sent` if you have it. `is_final`, the check before archiving,
+    also reports grades that need no action, such as an excuse.
     """
     gradings = [one for one in gradings if one.published_at]
     if not (gradings and (sections := connections.of_course(course))):

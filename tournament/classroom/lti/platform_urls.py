@@ -42,7 +42,7 @@ def checked_origin(url: str) -> str:
 
 
 def activity_page(connection: Connection) -> str:
-    """Return the page that starts a launch, which LTI lets no tool do. Only Moodle has one."""
+    """Return the Moodle page that starts a launch, or "". A tool cannot start one itself."""
     root, is_moodle, _ = connection.platform.auth_url.partition("/mod/lti/")
     is_known = is_moodle and connection.link_id.isdecimal()
     return f"{root}/mod/lti/view.php?l={connection.link_id}" if is_known else ""

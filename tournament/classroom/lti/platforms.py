@@ -63,7 +63,7 @@ def save(
     token_audience: str = "",
     **endpoints: str,
 ) -> Platform:
-    """Register a platform, or update it. Deployments and the origins of `urls` are only added."""
+    """Register or update a platform. An update adds deployments and origins, but removes none."""
     if not (0 < len(issuer) <= MAX_ISSUER and 0 < len(client_id) <= 255):
         raise Refusal(f"The issuer and the client ID must have 1 to {MAX_ISSUER} characters.")
     key = {"issuer": issuer, "client_id": client_id}
@@ -87,7 +87,7 @@ def save(
 
 @transaction.atomic
 def remove(platform: Platform) -> None:
-    """Remove the platform's sections. Identities stay, for a new registration of the issuer."""
+    """Remove the platform and its sections. Users' identities stay, in case it is added again."""
     lock_rows(Course.objects.all())
     lock_rows(Platform.objects.filter(pk=platform.pk))
     connections.mark_removed(platform.connections.all())

@@ -1,6 +1,6 @@
-"""Reading a column's grades, and correcting the record of what the platform has.
+"""Reading a platform's column, and correcting the site's record of which grades are there.
 
-Only a reading takes a grade off that record. A student's absence from the member list does not,
+Only such a read marks a grade as missing. A student's absence from the member list does not,
 because Moodle keeps the grades when an enrolment ends, but drops them when it is deleted.
 """
 
@@ -33,7 +33,10 @@ State = SentGrade.State
 
 
 class ColumnReader:
-    """Reads columns for one page. Load a transfer first, or a worker's changes look like losses."""
+    """Reads a platform's columns for one page.
+
+    Load a transfer before reading its column, or grades sent in between would look lost.
+    """
 
     def __init__(self, course: Course) -> None:
         self._course, self._seconds = course, OPTIONAL_SECONDS
@@ -45,7 +48,7 @@ class ColumnReader:
     def read(
         self, client: Client, column: Column, transfer: Transfer | None, most: Decimal
     ) -> Comparison:
-        """`most` serves as the maximum if the platform does not reveal one."""
+        """Read a column's grades. `most` is the maximum if the platform does not reveal one."""
         earlier = {one.person_id: one for one in transfer.grades.all()} if transfer else {}
         comparison = Comparison(
             client.connection,
@@ -70,7 +73,7 @@ class ColumnReader:
             self._seconds -= time.monotonic() - started
 
     def read_all(self, client: Client) -> None:
-        """Read as many of the columns that a section has been sent as possible."""
+        """Read every column to which this section's grades were sent, ignoring failures."""
         transfers = list(client.connection.transfers.filter(is_superseded=False))
         with suppress(Refusal):
             columns = {one.url: one for one in client.columns()} if transfers else {}

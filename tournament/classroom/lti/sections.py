@@ -81,7 +81,7 @@ class MemberLists:
 
     @property
     def everyone(self) -> list[Member]:
-        """Each person once. A student of one section is a student, whatever they are in another."""
+        """All members, once each. A student in any section counts as a student."""
         found: dict[str, Member] = {}
         for members in self.members.values():
             for one in members:
@@ -162,9 +162,9 @@ def forget(person: Enrolment) -> None:
 def _store(
     section: Connection, members: list[Member], anywhere: set[str]
 ) -> tuple[list[Member], set[str]]:
-    """Return the members with their true roles, and the IDs of the students who have left.
+    """Store a section's members. Return them with corrected roles, and the IDs of those who left.
 
-    `anywhere` has the students whom any section lists. A closed section keeps all others.
+    `anywhere` has the students listed in any section. A closed section keeps its other students.
     """
     stored = dict(section.members.values_list("user_id", "is_staff"))
     hides_tutors = section.platform.product == Product.MOODLE

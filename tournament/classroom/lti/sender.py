@@ -72,7 +72,7 @@ def run(transfer: Transfer) -> None:
 
 
 def _is_temporary(error: Refusal) -> bool:
-    """An unreadable answer counts, because a platform in maintenance sends a web page."""
+    """Return True if a retry may help. An unreadable reply may be a maintenance page."""
     if not isinstance(error, PlatformError):
         return False
     return isinstance(error, PlatformUnavailable) or not 400 <= error.status < 500
@@ -102,7 +102,10 @@ def _save(transfer: Transfer, grades: list[SentGrade], fields: dict[str, Any]) -
 def _withdraw_overwritten(
     transfer: Transfer, sections: QuerySet[Connection], user_ids: list[str]
 ) -> None:
-    """A platform that lets no tool create columns has one for everything, even in the next term."""
+    """Record that this transfer has overwritten other transfers' grades in its column.
+
+    A platform that lets no tool create columns has one for everything, even in the next term.
+    """
     same = Transfer.objects.filter(connection__in=sections, column_url=transfer.column_url)
     others = same.exclude(pk=transfer.pk)
     theirs = SentGrade.objects.filter(transfer__in=others, person__lti_id__in=user_ids)
@@ -153,7 +156,7 @@ def _prepare_column(client: Client, transfer: Transfer, tag: str) -> bool:
 
 
 def _needs_sending(grade: SentGrade, row: Row | None, platform: str) -> bool:
-    """Return True if both sides are still as in the preview. Otherwise settle the grade."""
+    """Return True if the grade must still be sent. Otherwise mark it confirmed or left out."""
     grade.seen = row.old if row else None
     if row is None or row.obstacle or row.value != grade.value:
         _leave_out(grade, "The grade or the section changed after the preview. Send it again.")

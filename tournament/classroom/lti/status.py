@@ -1,4 +1,4 @@
-"""Which of today's released grades are in the platform, as far as the site has seen.
+"""Which of the currently released grades are in the platform, as far as the site has seen.
 
 A grade is there if each of the student's sections has returned exactly its present value. For a
 student who is no longer in a section, any section will do. Nothing is inferred from events such as
@@ -35,7 +35,7 @@ State = SentGrade.State
 
 
 class Gap(NamedTuple):
-    """A grade that is not in the platform. It is outdated if no sending has covered its value."""
+    """A grade that the platform lacks. `is_outdated` means that no transfer had its value."""
 
     person: int
     value: Decimal | None
@@ -53,7 +53,7 @@ class Gap(NamedTuple):
 
 @dataclass(frozen=True)
 class Progress:
-    """The state of one column, or of the total. `transfers` has the newest one last."""
+    """How many of a grading's or the total's grades have arrived. `transfers` is oldest first."""
 
     transfers: Sequence[Transfer]
     platform: str
@@ -100,12 +100,12 @@ def transfers_of(course: Course) -> QuerySet[Transfer]:
 
 
 def sent_columns(course: Course) -> set[int | None]:
-    """Return the IDs of the columns that have been sent, and None if the total has."""
+    """Return the IDs of the gradings that have been sent. None in the set means the total."""
     return set(transfers_of(course).values_list("grading", flat=True))
 
 
 def counted_missing_as_zero(course: Course) -> bool:
-    """Return the choice of the last sending of the total."""
+    """Return True if the last transfer of the total counted missing grades as 0."""
     last = transfers_of(course).filter(grading=None).last()
     return bool(last and last.missing_as_zero)
 
@@ -118,7 +118,7 @@ def is_sent_in_total(course: Course, grading: Grading, sent: Collection[int | No
 def progress(
     course: Course, keys: Collection[int | None] | None = None, book: Gradebook | None = None
 ) -> dict[int | None, Progress]:
-    """Return the state of what has been sent, by the column's ID or by None for the total."""
+    """Return the `Progress` of each sent grading by its ID, and of the total under None."""
     found = transfers_of(course).select_related("grading")
     if not (wanted := [one for one in found if keys is None or one.grading_id in keys]):
         return {}
@@ -143,13 +143,13 @@ def progress(
 def delivered(
     course: Course, key: int | None, values: Values, placement: Placement
 ) -> Callable[[int], bool]:
-    """Return a test of whether any section has a student's value, by their enrolment ID."""
+    """Return a function that tells, by enrolment ID, whether any section has the grade."""
     transfers = _in_platform(transfers_of(course).filter(grading=key), placement)
     return _Ledger(values, transfers).is_anywhere
 
 
 def _in_platform(transfers: Iterable[Transfer], placement: Placement) -> Iterator[Transfer]:
-    """Skip what went to an earlier platform, and attach the sections with their full names."""
+    """Yield the transfers to the current platform, each with its section from `placement`."""
     for one in transfers:
         section = placement.sections.get(one.connection_id)
         if section and section.platform.issuer == placement.platform.issuer:
@@ -193,7 +193,7 @@ class _Sent(NamedTuple):
 
 
 class _Ledger:
-    """Today's values, the transfers by section, and their rows by transfer and enrolment."""
+    """Compares the current grades with the record of what was sent to each section."""
 
     def __init__(self, values: Values, transfers: Iterable[Transfer]) -> None:
         self.values, self.transfers = values, {one.connection_id: one for one in transfers}

@@ -31,10 +31,10 @@ _NUMBERS = ("value", "stored", "seen")
 def start(
     *, plan: Plan, seen: str, ticked: Collection[str], by: User, allows_overlap: bool = False
 ) -> None:
-    """Queue the grades of a plan whose digest the instructor saw as `seen`.
+    """Queue a plan's grades for sending. `seen` is the digest that the instructor previewed.
 
-    `ticked` has the keys of the risky rows to send. `ALL` does not include the rows that were
-    declined earlier, which have `ALL_DECLINED`.
+    `ticked` has the keys of the risky rows to send. `ALL` selects those not declined earlier, and
+    `ALL_DECLINED` selects the others.
     """
     selection, sections = plan.selection, [one.section for one in plan.sections]
     lock(selection.course)
@@ -59,7 +59,10 @@ def start(
 
 
 def _store_choice(selection: Selection) -> None:
-    """A column beside the total is an exception, and one without a weight decides nothing."""
+    """Record whether the course sends its total or its separate gradings.
+
+    Sending a grading counts only if it has a weight and no connected section has the total.
+    """
     course, grading = selection.course, selection.grading
     totals = status.transfers_of(course).filter(grading=None, connection__is_connected=True)
     if grading is None:
@@ -69,7 +72,7 @@ def _store_choice(selection: Selection) -> None:
 
 
 def _supersede(plan: Plan) -> None:
-    """A transfer is deleted only if the new one takes over its column, and so its record."""
+    """Mark earlier transfers as superseded, or delete them if the new one reuses their column."""
     selection, urls = plan.selection, {one.section.pk: one.column.url for one in plan.sections}
     # Deleting columns in the platform is how an instructor changes from columns to the total.
     given_up = [
@@ -105,7 +108,7 @@ def _queue(selection: Selection, part: SectionPlan, grades: list[SentGrade]) -> 
 
 
 def _grades(part: SectionPlan, ticked: Collection[str]) -> list[SentGrade]:
-    """Students who are away, or have no grade now, keep the record of what they were sent."""
+    """Return the new transfer's rows, carrying over those of students who are not in the plan."""
     grades, column = [_grade(row, ticked) for row in part.rows], part.comparison
     covered = {one.person_id for one in grades}
     for person, old in column.earlier.items():

@@ -1,4 +1,4 @@
-"""The one form in which a team's results become marks. This package uses no database.
+"""Marking schemes, which turn a team's results into marks. This package uses no database.
 
 Start with `scheme.py`: a grade is a sum of parts, and each part looks up a measure in a table.
 `calculation.py` applies a scheme and explains the outcome, `problems.py` validates it, and

@@ -19,7 +19,7 @@ from .text import plain, rounded, score
 
 
 class PartMarks(NamedTuple):
-    """`lacks_matches` is True if the team gets nothing because it played no match that counts."""
+    """One part's marks. `lacks_matches` means 0 because the team played no match that counts."""
 
     value: Decimal
     summary: str
@@ -28,12 +28,12 @@ class PartMarks(NamedTuple):
 
 
 def calculate(scheme: Scheme, results: TeamResults, names: Names) -> list[PartMarks]:
-    """Each part is rounded on its own, so that the numbers in the explanation add up."""
+    """Return each part's marks, rounded separately so that the explanation's numbers add up."""
     return [_marks_for(part, scheme, results, names) for part in scheme.parts]
 
 
 class _NoMatches(Exception):
-    """The argument names the opponents."""
+    """Raised if no match counts for a part. The argument names the opponents."""
 
 
 def _marks_for(part: Part, scheme: Scheme, results: TeamResults, names: Names) -> PartMarks:

@@ -52,7 +52,7 @@ class DocumentError(Exception):
 
 
 def read_parts(documents: Any, find: FindBaseline) -> tuple[Part, ...]:
-    """Read the parts' form. `problems.scheme_problems` checks their values."""
+    """Parse the parts, checking only their structure. `scheme_problems` checks the values."""
     if not isinstance(documents, list):
         raise DocumentError("parts must be a list. Start each part with the line [[marks.parts]].")
     parts = []
@@ -69,7 +69,7 @@ def write_parts(parts: Iterable[Part], refer: Callable[[int], Any]) -> list[Docu
 
 
 def read_keys(document: Any, known: Collection[str], needed: Collection[str] = ()) -> Document:
-    """Return a table whose keys may have been written with hyphens or with underscores."""
+    """Check a table's keys, and return it with their hyphens replaced by underscores."""
     if not isinstance(document, Mapping):
         raise DocumentError(f"Give a table with the keys {', '.join(map(hyphenated, known))}.")
     found = {key.replace("-", "_"): value for key, value in document.items()}
@@ -85,7 +85,7 @@ def read_keys(document: Any, known: Collection[str], needed: Collection[str] = (
 
 
 def read_number(value: Any, name: str) -> Decimal:
-    """Text such as "57,14" or "25%" is accepted too."""
+    """Parse a number with at most two decimals. Text such as "57,14" or "25%" is accepted too."""
     number = None
     if isinstance(value, int | float | str) and not isinstance(value, bool):
         number = parse_number(str(value).strip().removesuffix("%"))

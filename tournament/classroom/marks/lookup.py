@@ -1,4 +1,4 @@
-"""Looking up a rank or a percentage in a part's table, with a sentence that can be checked."""
+"""Looking up a rank or a percentage in a part's table, and explaining the resulting marks."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class Found(NamedTuple):
 
 
 class _Step(NamedTuple):
-    """A row in which a higher `position` is always the better result."""
+    """A table row. Ranks are negated, so a higher `position` is always the better result."""
 
     position: Exact
     marks: Exact
@@ -41,7 +41,7 @@ def by_percent(part: Part, scheme: Scheme, percent: Fraction, phrase: str) -> Fo
 
 
 def by_rank(part: Part, rank: int, teams: int) -> Found:
-    """The row for the last rank is left out if another row already covers that rank."""
+    """Look up a rank's marks. The `LAST` row is ignored if another row covers the last rank."""
     rows = {int(at): worth for at, worth in part.rows if at != LAST}
     if part.rows[-1].at == LAST and teams > max(rows, default=0):
         rows[teams] = part.rows[-1].marks
@@ -53,7 +53,7 @@ def by_rank(part: Part, rank: int, teams: int) -> Found:
 
 
 def percent_text(percent: Fraction, reached: Mapping[Decimal, bool]) -> str:
-    """Use one decimal, or as many as it takes to be on the right side of every threshold."""
+    """Format a percentage, with enough decimals to show which thresholds it has `reached`."""
     for places in range(1, _MAX_PLACES + 1):
         shown = to_places(percent, places)
         if all((shown >= at) == is_reached for at, is_reached in reached.items()):

@@ -28,7 +28,7 @@ from .text import marks, plain
 
 
 class SchemeProblem(NamedTuple):
-    """`key` names the setting. `item` is a row's position, or a baseline's ID."""
+    """A scheme's error, in the setting `key`. `item` is a row's index or a baseline's ID."""
 
     message: str
     key: str = "measure"
@@ -66,7 +66,7 @@ def plan_problems(scheme: Scheme, plan: Plan, names: Names) -> list[SchemeProble
 
 
 def ranking_note(scheme: Scheme, plan: Plan) -> str:
-    """Return a warning if prizes for a rank would follow another count than the other marks."""
+    """Warn if the scheme rewards both matches and rank, but teams are ranked by pairings."""
     is_mixed = scheme.part(Measure.RANK) and scheme.part(Measure.MATCHES)
     if not is_mixed or plan.ranked_by != RankedBy.PAIRINGS or plan.system == System.KNOCKOUT:
         return ""

@@ -61,13 +61,14 @@ class Condition(NamedTuple):
 
 @dataclass(frozen=True)
 class Part:
-    """One part of a grade. Its rows are joined by straight lines if `has_lines`, or else by steps.
+    """One part of a grade: a table that converts a measure, such as the rank, into marks.
 
-    A share counts the results against the one baseline in `baselines`, or else those `against` a
-    kind of opponent. `Measure.BASELINES` has one row for each of its `baselines`.
+    With `has_lines`, marks are interpolated between rows. A share of points counts the results
+    against the one baseline in `baselines`, or else `against` a kind of opponent.
+    `Measure.BASELINES` has one row for each of its `baselines`.
 
-    `is_stored` is set for a part that comes from the fields of release 0.12.0 or earlier. Its marks
-    and explanation stay as they were, so that an upgrade leaves no released grade out of date.
+    `is_stored` marks a part from the fields of release 0.12.0 or earlier. Its marks and explanation
+    stay as they were, so that an upgrade leaves no released grade out of date.
     """
 
     measure: Measure
@@ -118,10 +119,10 @@ class Part:
 
 @dataclass(frozen=True)
 class Scheme:
-    """`maximum` is None if the parts decide it. Only stored schemes have a `confidence`.
+    """A set of parts whose marks add up to a grade. `maximum` is None if the parts decide it.
 
-    `is_exact` is set for a run that started before release 0.18, where no share is rounded before
-    it is compared with a threshold.
+    Only stored schemes have a `confidence`. `is_exact` is set for runs that started before release
+    0.18, whose percentages are compared with thresholds unrounded.
     """
 
     parts: tuple[Part, ...] = ()
@@ -143,9 +144,9 @@ class Scheme:
         return list(dict.fromkeys(team for part in self.parts for team in part.named_baselines))
 
     def reaches(self, percent: Fraction, threshold: Decimal) -> bool:
-        """Round the share to the threshold's decimals, so that two thirds reach 66.67 and 66.7.
+        """Return True if `percent`, rounded to the threshold's decimals, reaches it.
 
-        A whole number is meant exactly: 49.5% is not a half.
+        Two thirds thus reach 66.67 and 66.7. A whole threshold is exact: 49.5% does not reach 50.
         """
         places = -int(threshold.normalize().as_tuple().exponent)
         if places > 0 and not self.is_exact:
@@ -169,7 +170,7 @@ class Scheme:
 
 
 def table(measure: Measure, rows: Iterable[Row]) -> tuple[Row, ...]:
-    """Return the rows with rising thresholds, if they were given in either direction."""
+    """Return the rows in order of rising thresholds, reversing them if they fall."""
     found = tuple(rows)
     is_reversed = measure in WITH_TABLE and found == tuple(sorted(found, reverse=True))
     return found[::-1] if is_reversed else found
@@ -192,7 +193,7 @@ def best_baseline(marks: Mapping[int, Decimal]) -> Part:
 
 
 def with_part(parts: Iterable[Part], new: Part) -> tuple[Part, ...]:
-    """Put `new` in the place of the first part with its measure. One without marks removes it."""
+    """Replace the first part that has `new`'s measure, or remove it if `new` gives no marks."""
     found = list(parts)
     at = next((at for at, part in enumerate(found) if part.measure is new.measure), len(found))
     found[at : at + 1] = [new] if new.most else []

@@ -20,7 +20,7 @@ _BY_MATCHES = Scoring(RankedBy.MATCHES)
 
 
 class Share(NamedTuple):
-    """`phrase` states the points, and `origin` is a sentence about where they come from."""
+    """Points out of those possible. `phrase` states them, and `origin` explains their source."""
 
     points: Exact
     possible: Exact
@@ -93,7 +93,7 @@ def _of_matches(part: Part, tallies: list[Tally], stage: str) -> Share:
 
 
 def _of_opponents(scheme: Scheme, part: Part, tallies: list[Tally], stage: str) -> Share:
-    """An opponent gives no points if every match against it was void."""
+    """Return the share counted by opponents beaten. One with only void matches gives 0 points."""
     records, rate = list(map(_BY_MATCHES.record, tallies)), part.win_rate
     won = sum(scheme.reaches(_percent(one.won, one.played), rate) for one in records)
     lost = sum(scheme.reaches(_percent(one.lost, one.played), rate) for one in records)

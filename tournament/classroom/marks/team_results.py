@@ -31,8 +31,9 @@ class Stage:
 
 @dataclass(frozen=True)
 class TeamResults:
-    """A share comes from the best of the `stages`, so reaching a final never lowers a grade.
+    """Everything that a scheme can measure about one team.
 
+    A share of points uses the best of the `stages`, so reaching a final never lowers a grade.
     `baselines` has the IDs of those that play, and `verdicts` says which of them the team beat.
     """
 

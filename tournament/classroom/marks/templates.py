@@ -25,7 +25,7 @@ _MAJORITY = Decimal(51)
 
 
 class Template(NamedTuple):
-    """`build` takes the IDs of the baselines that play, weakest first."""
+    """A preset for the editor. `build` takes the IDs of the playing baselines, weakest first."""
 
     name: str
     build: Callable[[Sequence[int]], Parts]
@@ -49,7 +49,7 @@ def _win_rates(baselines: Sequence[int]) -> Parts:
 
 
 def proportional(**marks: int) -> Parts:
-    """Return parts that rise evenly. The keywords are the names of measures."""
+    """Return an `in_proportion` part for each keyword, such as `rank=10`."""
     return tuple(in_proportion(Measure[name.upper()], Decimal(one)) for name, one in marks.items())
 
 

@@ -61,7 +61,7 @@ class Plan:
 
     @property
     def rows(self) -> list[Row]:
-        """The participations, grades and overrides of the items in which the duplicate has one."""
+        """The participations, grades and overrides of the items that affect the duplicate."""
         return [row for item in self.items if item.duplicate for row in item.rows]
 
     @property
@@ -136,7 +136,7 @@ def _roster_details(person: Enrolment) -> str:
 
 
 def _participations(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
-    """Yield one item for all the tournaments in which the accounts were in the same two teams."""
+    """Yield the accounts' tournaments as items, grouped by the teams that they played for."""
     found = Participant.objects.filter(
         entry__tournament__course=kept.course_id, user__in=[kept.user_id, duplicate.user_id]
     )

@@ -185,7 +185,7 @@ def _merge_rows(plan: Plan, item: Item, side: Side) -> None:
 
 
 def _merge_sent_grades(plan: Plan, side: Side) -> None:
-    """Keep the record of the grades that went to the platform's user whom the student remains."""
+    """Keep the record of sent grades only for the platform user who stays linked."""
     chosen, other = (plan.kept, plan.duplicate)[:: 1 if side == Side.KEPT else -1]
     recipient, dropped = (chosen, other) if chosen.lti_id else (other, chosen)
     SentGrade.objects.filter(person=dropped).delete()

@@ -63,7 +63,7 @@ def played(person: Enrolment) -> list[Played]:
 def last_teams(people: Sequence[Enrolment]) -> dict[int, Team]:
     """Return the teams that these people were in when they left the course, by the user's ID.
 
-    Earlier releases did not store that, so the team for which they last played stands in.
+    Where older software did not store that team, the one that they last played for is used.
     """
     keys = {one.user_id: one.last_team for one in people if one.last_team or one.has_left}
     if not keys:

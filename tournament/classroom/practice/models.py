@@ -85,10 +85,9 @@ class Practice(models.Model):
         return Plan(len(self.opponents), len(self.boards), self.seed)
 
     def match_at(self, place: int) -> tuple[Agent, Setup]:
-        """Return `(submission, setup)` for the practice match with the zero-based index `place`.
+        """Return the team's submission and the setup for the match with zero-based index `place`.
 
-        The submission is the version of the requesting team's code that plays the match. The setup
-        specifies the opponent, layout, side and seed.
+        The setup specifies the opponent, layout, side and seed.
         """
         if self.old is None:
             return self.agent, self.plan[place]

@@ -46,8 +46,7 @@ class Opponent:
     def archive_sha256(self) -> str:
         """Return the SHA-256 digest of the opponent's zip file in the file store.
 
-        For a built-in sample team, the zip file is added to the store first. Raises
-        `store.Missing` for a deleted submission.
+        A built-in team's zip is stored first. Raises `store.Missing` for a deleted submission.
         """
         if self.is_deleted:
             raise store.Missing(self.key)
@@ -55,10 +54,7 @@ class Opponent:
 
 
 def available_to(team: Team) -> dict[str, list[Opponent]]:
-    """Return the opponents available to a team, grouped by category label.
-
-    Each category has at most one submission per team.
-    """
+    """Return the team's possible opponents by category. A team appears once per category."""
     ready = Agent.objects.filter(RUNS_IN_SANDBOX)
     willing = Q(is_baseline=True) | Q(allows_practice=True)
     teams = Team.objects.filter(PLAYS, willing, course=team.course_id).exclude(pk=team.pk)
@@ -80,7 +76,6 @@ def available_to(team: Team) -> dict[str, list[Opponent]]:
 
 
 def by_key(keys: Iterable[str]) -> dict[str, Opponent]:
-    """Look up practice opponents, and return a mapping from each key to its opponent."""
     wanted = list(keys)
     agents = Agent.objects.select_related("team").in_bulk(
         [int(key) for key in wanted if key.isdigit()]

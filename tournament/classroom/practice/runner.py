@@ -1,9 +1,8 @@
 """Running practice matches from the master process.
 
 Practice uses a pool of local processes, so it never sends a team's code to another machine, even if
-tournaments are computed elsewhere. The pool exists only while no tournament is running, so a
-tournament that starts gets all cores immediately. Interrupted practice matches are restarted
-afterwards.
+tournaments are computed elsewhere. The pool exists only while no tournament is running, so a new
+tournament gets all cores immediately. Interrupted practice matches are restarted afterwards.
 """
 
 from __future__ import annotations
@@ -168,8 +167,7 @@ def _fail(practice: Practice, why: str) -> None:
 def record_match(key: int, index: int, result: dict[str, Any]) -> bool:
     """Store a practice match's result, and mark its practice request as done if it is complete.
 
-    Returns False, storing nothing, if the request has ended or another master process has already
-    stored this match.
+    Returns False, storing nothing, if the request has ended or another master stored the match.
     """
     practice = Practice.objects.select_for_update().filter(pk=key).first()
     if practice is None or not practice.is_open or practice.played != index:

@@ -84,10 +84,7 @@ def quota_of(team: Team) -> Quota:
 
 
 def queue() -> list[Practice]:
-    """Return all open practice requests in the order in which they run.
-
-    Comparisons of two submissions take a long time, so they come after all other requests.
-    """
+    """Return the open practice requests in running order. Comparisons are slow, so come last."""
     waiting = Practice.objects.filter(state=PracticeState.WAITING).defer("boards")
     return sorted(waiting, key=lambda one: (one.old_id is not None, one.pk))
 
@@ -195,7 +192,6 @@ def practices_of(team: Team, *, private: bool) -> QuerySet[Practice]:
 
 
 def with_titles(practices: Iterable[Practice]) -> list[tuple[Practice, str]]:
-    """Pair each practice request with its display title."""
     found = list(practices)
     known = opponents.by_key(key for one in found for key in one.opponents)
     return [(one, _title(one, known[one.opponents[0]])) for one in found]
@@ -208,9 +204,6 @@ def _title(practice: Practice, opponent: opponents.Opponent) -> str:
 
 
 def own_versions(team: int | None) -> list[Agent]:
-    """Return the team's submissions that can practise on the server or in a browser.
-
-    The latest submission comes first.
-    """
+    """Return the team's submissions that can practise here or in a browser, latest first."""
     found = Agent.objects.filter(opponents.RUNS_IN_SANDBOX, team=team).select_related("team")
     return list(found) if team else []

@@ -52,8 +52,7 @@ def compare(
     """Queue practice matches that compare two of a team's submissions.
 
     Matches are played until the results are conclusive or the course's match limit is reached.
-    Raises Refusal if the team's practice quota allows no further comparison, or if the sandbox is
-    unavailable.
+    Raises Refusal if the team has no comparison left in its quota, or the sandbox is unavailable.
     """
     lock_rows(Team.objects.filter(pk=new.team_id))
     if why := quota_of(new.team).comparison_blocker():
@@ -89,10 +88,7 @@ def end(*, practice: Practice, state: PracticeState, why: str) -> None:
 
 @transaction.atomic
 def allow(*, team: Team, allowed: bool) -> None:
-    """Set whether other teams may practise against this team.
-
-    Withdrawing permission also cancels the open practice requests against the team.
-    """
+    """Set whether others may practise against the team. Refusing cancels their open requests."""
     Team.objects.filter(pk=team.pk).update(allows_practice=allowed)
     if not allowed:
         why = "Stopped because the other team no longer allows practice."

@@ -20,9 +20,9 @@ from .old_sentences import Reader
 
 
 class Erasure:
-    """One user's erasure from each kind of stored sentence, in separate steps for the lock order.
+    """Erases one user from logs and notifications, in separate steps to respect the lock order.
 
-    Create it before anything is renamed, because sentences of earlier releases are read by name.
+    Create it before renaming anything, because older sentences are searched for the old names.
     """
 
     def __init__(self, user: User, teams: Mapping[Team, str], person: str) -> None:

@@ -1,4 +1,4 @@
-"""Finding the personal parts of sentences that releases up to 0.2.0 stored without their parts.
+"""Finding the personal data in log sentences that releases up to 0.2.0 stored as plain text.
 
 The patterns describe what those releases wrote, so they must not follow later rewordings.
 """
@@ -34,9 +34,9 @@ class Reader:
         self._pattern = re.compile(rf"(?<!\w)({'|'.join(map(re.escape, longest_first))})(?!\w)")
 
     def parts(self, sentence: str, concerns: str | None = None) -> list[Part]:
-        """`concerns` is the key of the team whose reason the sentence gives, if that is known.
+        """Split a sentence. `concerns` is the key of the team whose reason it gives, if known.
 
-        The team may have had another name when the sentence was written.
+        That key is needed because the team may have been renamed since.
         """
         for pattern in _WITH_REASON:
             if found := pattern.fullmatch(sentence):

@@ -188,14 +188,17 @@ def plan_import(
 
 
 def _has_dropped_out(absent: Enrolment, sync: Sync | None) -> bool:
-    """A student whom no section has ever listed may belong to one that is not connected yet."""
+    """Return True if a student who is missing from the roster has left the course.
+
+    In a sync, one whom no section has ever listed may be in a section that is not connected yet.
+    """
     if sync is None:
         return absent.on_roster
     return sync.is_complete and bool(absent.lti_id) and absent.lti_id not in sync.in_sections
 
 
 def _with_role(step: Step, assistants: Collection[str], sync: Sync | None) -> Step:
-    """Offer to promote a student, unless only an unverified address links line and account."""
+    """Offer to make a student an assistant, unless only an unverified email matched them."""
     line, person = step.line, step.person
     if step.makes_assistant or (person and person.role != CourseRole.STUDENT):
         return step
@@ -213,7 +216,7 @@ def _with_role(step: Step, assistants: Collection[str], sync: Sync | None) -> St
 def _note_duplicates(
     known: Mapping[Line, Enrolment], index: PersonIndex, listed: Collection[Enrolment]
 ) -> None:
-    """Warn of an earlier roster entry that a student's launch from a platform did not claim."""
+    """Warn if a platform's user also matches a second enrolment, which may be a duplicate."""
     for line in (one for one in known if one.lti_id):
         for other in people_of(hit for key in line.keys for hit in index.find(*key)):
             if other not in listed and not other.has_left:

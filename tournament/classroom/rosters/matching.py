@@ -113,8 +113,6 @@ def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool
 
 
 class TeamMatcher:
-    """Matches the teams in an imported roster to the course's existing teams."""
-
     def __init__(
         self, state: CourseState, known: Mapping[Line, Enrolment], questions: Questions
     ) -> None:

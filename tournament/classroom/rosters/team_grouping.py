@@ -143,8 +143,7 @@ def _split_lists(
 ) -> dict[Line, list[str]]:
     """Split each line's comma-separated list of groups.
 
-    Neighbouring parts that have exactly the same members may be one name with a comma in it, so the
-    instructor is asked.
+    Neighbouring parts with the same members may be one name with a comma, so ask the instructor.
     """
     parts = {line: line.team.split(",") for line in lines}
     members = defaultdict(set)

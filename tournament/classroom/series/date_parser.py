@@ -1,7 +1,6 @@
 """Parser for typed lists of dates and date ranges, such as "24-31 December, Feb. 12th".
 
-The parser accepts every common format that is unambiguous, and rejects other input with an
-explanation.
+It accepts every common unambiguous format, and rejects other input with an explanation.
 """
 
 from __future__ import annotations
@@ -145,8 +144,7 @@ def _index(name: str, names: tuple[str, ...]) -> int:
 def _resolve_day_month_order(dates: list[_TypedDate]) -> list[_TypedDate]:
     """Resolve ambiguous dates such as 1/6 using the day and month order of the other dates.
 
-    For example, "12/24 - 1/6" must have the month first. Raises ValidationError if the other dates
-    do not settle the order.
+    In "12/24 - 1/6", the month must be first. Raises ValidationError if the order is unclear.
     """
     orders = {one.month_first for one in dates if one.is_numeric and not one.is_ambiguous}
     ambiguous = next((one for one in dates if one.is_ambiguous), None)

@@ -29,7 +29,10 @@ def snapshot(course: Course) -> dict[Key, Deadlines]:
 def moves_since(
     before: Mapping[Key, Deadlines], course: Course, moved: Mapping[Key, Key] | None = None
 ) -> list[Move]:
-    """Pair a snapshot with the present, earliest first. `moved` has the runs with a new date."""
+    """Pair each deadline in the snapshot `before` with its current one, earliest first.
+
+    `moved` maps the old keys of rescheduled runs to their new keys.
+    """
     after = snapshot(course)
     pairs = ((old, after.get((moved or {}).get(key, key))) for key, old in before.items())
     moves = [Move(old, new) for old, new in pairs if new]

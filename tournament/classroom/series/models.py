@@ -64,7 +64,7 @@ class Series(models.Model):
 
     @property
     def season_url(self) -> str:
-        """The page that everyone may open. `get_absolute_url` redirects to it, but only staff."""
+        """The URL of the public season page. `get_absolute_url` leads there for staff only."""
         return reverse("series:season", args=[self.pk])
 
     @property
@@ -87,8 +87,7 @@ class Series(models.Model):
     def moment(self, day: date) -> datetime:
         """Return the submission deadline on this day as a UTC datetime.
 
-        A local time that daylight saving skips moves one hour later. A local time that occurs twice
-        means the first occurrence.
+        A time that daylight saving skips moves one hour later. A repeated time means the first.
         """
         return datetime.combine(day, self.at, tzinfo=self.course.zone).astimezone(UTC)
 

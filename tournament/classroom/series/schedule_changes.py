@@ -18,7 +18,7 @@ WEEK = timedelta(weeks=1)
 
 @dataclass
 class ScheduleChange:
-    """The outcome for the runs whose dates have left the schedule.
+    """The effect of a schedule change on the runs whose dates it removes.
 
     - `moved` maps the dates of runs to their new dates.
     - `repeats` are new dates that would repeat a run that is over, and must be skipped.
@@ -35,8 +35,7 @@ def match_runs(
 ) -> ScheduleChange:
     """Decide which of the new dates replace which runs.
 
-    `drafts` has the dates of the drafts that still accept submissions, and `over` those of all
-    other existing runs.
+    `drafts` has the dates of the runs still open for submissions, and `over` those of the others.
     """
     scheduled = set(before.days_from(now)) - over
     pending, upcoming = scheduled | drafts, set(after.days_from(now))
@@ -59,7 +58,7 @@ def match_runs(
 def _extra_dates(
     before: Series, after: Series, leaving: set[date], arriving: set[date]
 ) -> dict[date, date]:
-    """Match new extra dates with the extra dates, or the nearby skipped dates, that they replace.
+    """Map removed extra dates, and nearby skipped dates, to the extra dates that replace them.
 
     Nothing is matched if their numbers differ, because it is then unclear which replaces which.
     """

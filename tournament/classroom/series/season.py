@@ -18,7 +18,7 @@ from .planned_deadlines import FutureRun
 
 @dataclass(frozen=True)
 class Run:
-    """`tournament` is None until the run's draft has been created."""
+    """One date of a series. `tournament` is None until its draft has been created."""
 
     series: Series
     day: date
@@ -29,7 +29,7 @@ class Run:
 
     @property
     def target(self) -> Tournament | FutureRun:
-        """The object for which a team gets extra time."""
+        """The tournament or future run to which an extension applies."""
         return self.tournament or FutureRun(self.series, self.day)
 
     @property

@@ -94,7 +94,7 @@ def apply_edit(
 
 
 def _settle_dates(before: Series, series: Series, now: datetime) -> ScheduleChange:
-    """Add the holidays and extra dates with which the current week keeps its number of runs."""
+    """Match runs to the new schedule, and skip or add dates so that none is repeated or lost."""
     lock_rows(series.open_drafts)
     drafts = {one.night for one in series.open_drafts.only("night", "series") if one.night}
     existing = set(filter(None, series.nights.values_list("night", flat=True)))
@@ -147,21 +147,16 @@ def apply_time_zone(*, course: Course, before: Course) -> list[Move]:
 
 
 def customised_drafts(series: Series) -> list[Tournament]:
-    """Return the series' draft tournaments that staff have customised.
+    """Return the series' drafts that have a moved deadline, an extension or their own grading.
 
-    A draft is customised if it has a moved deadline, a deadline extension for a team, or a grading
-    grading. Such a draft is not deleted when the series ends or its date is removed from the
-    schedule.
+    Such a draft is not deleted when the series ends or its date is removed from the schedule.
     """
     drafts = _annotated(series.nights.filter(state=TournamentState.DRAFT)).order_by("night")
     return [one for one in drafts if _is_customised(one, series)]
 
 
 def drafts_with_overrides(series: Series) -> list[Tournament]:
-    """Return the series' upcoming draft tournaments whose settings differ from those of the series.
-
-    A draft that differs only in its deadline is not included.
-    """
+    """Return the upcoming drafts that differ from the series in anything but the deadline."""
     drafts = series.open_drafts.order_by("night").prefetch_related("teams")
     by_day = {draft.night: draft for draft in drafts if draft.night}
     planned = _fields_by_day(series, by_day)
@@ -173,8 +168,7 @@ def drafts_with_overrides(series: Series) -> list[Tournament]:
 def due() -> QuerySet[Series]:
     """Return the series that need their next tournament created.
 
-    A series is due when its latest tournament has reached its deadline, or was started or cancelled
-    manually.
+    A series is due when its latest tournament has reached its deadline, started or been cancelled.
     """
     none_open = ~Exists(open_drafts().filter(series=OuterRef("pk")))
     return Series.objects.exclude(next_at=None).filter(Q(next_at__lte=timezone.now()) | none_open)
@@ -253,10 +247,7 @@ def _is_customised(draft: Tournament, series: Series) -> bool:
 
 
 def _merged(draft: Tournament, old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
-    """Return the series' `new` settings for a draft tournament, keeping the draft's own changes.
-
-    A field counts as changed if it differs from the series' `old` settings.
-    """
+    """Return the series' `new` settings, except where the draft differs from the `old` ones."""
     return new | {name: _value(draft, name) for name in _overridden(draft, old)}
 
 
@@ -279,10 +270,9 @@ def _comparable(name: str, value: Any) -> Any:
 
 
 def _create_tournaments(series: Series) -> None:
-    """Create the series' scheduled tournaments, up to and including the next upcoming one.
+    """Create the series' missing tournaments, up to and including the next upcoming one.
 
-    Tournaments that already exist are skipped. A tournament is created even if its deadline has
-    passed, for example while the site was down.
+    A tournament is created even if its deadline has passed, for example while the site was down.
     """
     now, days = timezone.now(), series.days_from(series.next_at)
     existing = set(series.nights.filter(night__in=days).values_list("night", flat=True))

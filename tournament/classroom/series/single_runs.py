@@ -26,7 +26,7 @@ from .services import apply_edit
 
 
 def move(*, series: Series, day: date, to: date, actor: Actor) -> list[str]:
-    """The run keeps its extra time and settings, and gets the series' time of day."""
+    """Move a run to another day, at the series' time. It keeps its extensions and settings."""
 
     def edit(row: Series) -> ScheduleChange:
         _take_draft(row, day, "moved")
@@ -47,7 +47,7 @@ def move(*, series: Series, day: date, to: date, actor: Actor) -> list[str]:
 
 
 def skip(*, series: Series, day: date, actor: Actor) -> list[str]:
-    """The run's draft is deleted. Its extra time applies again if the run is restored."""
+    """Skip a run and delete its draft. Its extensions apply again if the run is restored."""
 
     def edit(row: Series) -> ScheduleChange:
         if draft := _take_draft(row, day, "skipped"):
@@ -74,7 +74,7 @@ def restore(*, series: Series, day: date, actor: Actor) -> list[str]:
 
 
 def _take_draft(series: Series, day: date, verb: str) -> Tournament | None:
-    """Check that the run can change, and remove any deadline that its draft has of its own."""
+    """Check that the run can change, reset any custom deadline, and return its draft or None."""
     lock_rows(series.nights.filter(started_at=None))
     run, name = run_on(series, day), f"The run of {day:%-d %B}"
     if run is None:

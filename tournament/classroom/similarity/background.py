@@ -1,4 +1,4 @@
-"""Getting a tournament's comparison. With reference solutions, a background worker makes it."""
+"""Running a similarity comparison: in the request or, with reference solutions, in a worker."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def between_teams(tournament: Tournament, entries: Sequence[Entry]) -> Compariso
 def current_check(
     tournament: Tournament, entries: Sequence[Entry], references: References
 ) -> SimilarityCheck:
-    """Return the check of the present code, and queue it if it is new or failed a while ago."""
+    """Return the check for the current code. Queue it if it is new or failed a while ago."""
     inputs = inputs_digest(tournament.course_id, entries, references)
     check, is_new = SimilarityCheck.objects.get_or_create(tournament=tournament, inputs=inputs)
     is_old = check.finished_at is not None and check.finished_at < timezone.now() - RETRY_AFTER
@@ -50,9 +50,9 @@ def result_of(check: SimilarityCheck) -> Comparison | None:
 
 
 def run(check: SimilarityCheck) -> None:
-    """Compare the present code, even if it or the version has changed since the check was queued.
+    """Run a queued comparison on the current code, even if that has changed in the meantime.
 
-    The check is dropped if the page has already asked for another one, or its tournament is gone.
+    The check is deleted if another one already covers that code, or if its tournament is gone.
     """
     others = SimilarityCheck.objects.filter(tournament=check.tournament_id).exclude(pk=check.pk)
     if tournament := Tournament.objects.filter(pk=check.tournament_id).first():

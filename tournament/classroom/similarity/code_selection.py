@@ -31,8 +31,7 @@ _DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
 class Selection:
     """The source code selected from one submission for comparison.
 
-    `files` maps file names to text. `cut` lists the files that were truncated or left out to stay
-    within `MAX_CHARACTERS`.
+    `files` has texts by name. `cut` lists those truncated or left out to fit `MAX_CHARACTERS`.
     """
 
     files: dict[str, str]
@@ -69,7 +68,7 @@ def _is_sample_team(path: str) -> bool:
 
 
 def _is_engine_file(path: str, files: Mapping[str, bytes]) -> bool:
-    """The game provides `baselineTeam` too, but students write whole solutions into their copy."""
+    """Return True for the game's own files, except `baselineTeam`, which students write in."""
     return is_framework_file(path, files) and not _is_sample_team(path)
 
 
@@ -104,9 +103,9 @@ def select_agents(sources: Mapping[str, bytes]) -> tuple[dict[str, str], dict[st
 
 
 def _agents(sources: Mapping[str, bytes]) -> tuple[list[str], list[str]]:
-    """Return the agents to compare, beginning with the likeliest main file, and the remaining ones.
+    """Return the paths of the agents to compare, likeliest first, and of those over the limit.
 
-    Sample teams are counted separately, so that other agents never displace them.
+    Sample teams have their own limit, so that other agents never displace them.
     """
     paths = sorted(sources, key=lambda path: (not is_main_name(path), path.count("/"), path))
     samples = [path for path in paths if _is_sample_team(path)]
@@ -159,8 +158,7 @@ def _framework_additions(
 def _by_size(texts: dict[str, str]) -> list[tuple[str, str]]:
     """Return `(path, text)` pairs, shortest text first.
 
-    Only a limited amount of code is compared, so the last files may be truncated. Large files go
-    last because they are usually data tables.
+    The last files may be truncated, and large files are usually just data tables.
     """
     return sorted(texts.items(), key=lambda item: len(item[1]))
 
@@ -179,8 +177,7 @@ def _within_limit(main: str, main_text: str, others: Iterable[tuple[str, str]]) 
 def _additions(module: str, text: str, own_code: str) -> str:
     """Return the code that a team added to its copy of one of the game's own modules.
 
-    Only functions and classes that the team uses are kept. All other lines are blanked, so that
-    line numbers stay correct.
+    Only the functions and classes in use are kept. Other lines are blanked, to keep line numbers.
     """
     if module not in FLAT_NAMES:
         return ""

@@ -32,7 +32,7 @@ from .sources import (
 class Sample(NamedTuple):
     """Code that some teams use, and that is ignored because it was probably handed out.
 
-    `name` is that of a file in some `uploads`, or else of a baseline.
+    `name` is a file that occurs in this many `uploads`, or a baseline if `uploads` is 0.
     """
 
     name: str
@@ -42,7 +42,7 @@ class Sample(NamedTuple):
 
 @dataclass(frozen=True)
 class Comparison:
-    """Each team is identified by its `Entry.number`, and each reference solution by its key.
+    """The result of a similarity check. Teams are `Entry.number`s, and references are keys.
 
     It holds no code and no names but those of files and baselines, so it can outlive a deletion.
 
@@ -109,7 +109,10 @@ def compare_entries(
     baselines: Iterable[Agent] | None = None,
     starter_code: Iterable[int] = (),
 ) -> Comparison:
-    """A run gives its own `baselines`, because its database remembers those of earlier runs."""
+    """Compare the entries with each other and with the reference solutions.
+
+    The `run` command passes `baselines`, because its database also has those of earlier commands.
+    """
     libraries, agents = library_digests(course), {one.number: one.agent for one in entries}
     teams, cut, names, sample_files = {}, {}, set[str](), SampleFiles()
     for number, agent in agents.items():
@@ -154,7 +157,7 @@ def _read_references(
     given: set[int],
     sample_files: SampleFiles,
 ) -> dict[str, dict[str, array[int]]]:
-    """Return the fingerprints that a team has too, for each file of each reference."""
+    """Return the fingerprints that each reference file shares with any team."""
     wanted = set(chain.from_iterable(teams.values()) if references else ())
     wanted -= given
 

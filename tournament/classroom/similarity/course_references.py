@@ -31,7 +31,7 @@ _TOO_LONG = "The submission has too much code to be compared in full."
 
 
 class CourseSolutions:
-    """Each student team's active submission, unless its author's account has been deleted."""
+    """Another course's active student submissions, except those of deleted accounts."""
 
     def __init__(self, course: int) -> None:
         self._course = course
@@ -58,7 +58,7 @@ class CourseSolutions:
         return {}
 
     def left_out(self) -> list[tuple[str, str]]:
-        """Stored archives are not compressed, so a small one cannot have too much code."""
+        """Return the files that are too long to compare in full. Only large archives are read."""
         large = (agent for agent in self._agents.values() if agent.size > MAX_CHARACTERS)
         return [
             (f"{agent.team.name}/{path}", _TOO_LONG)
@@ -78,7 +78,7 @@ def _cut(agent: Agent) -> list[str]:
 
 
 def sources_of(course: int) -> QuerySet[ReferenceSource]:
-    """Another course counts only while the person who included it still teaches it."""
+    """Return the reference sources. An included course counts while whoever added it teaches it."""
     teaches = Exists(_teaching().filter(course=OuterRef("earlier"), user=OuterRef("added_by")))
     rows = ReferenceSource.objects.filter(Q(earlier=None) | Q(teaches), course=course)
     return rows.select_related("earlier")

@@ -87,7 +87,10 @@ class Match:
 
     @property
     def weight(self) -> float:
-        """The share, lowered for little code: among many references, some have any few lines."""
+        """The sort key: `share`, reduced if little code is shared.
+
+        Among many references, some will contain almost any few lines.
+        """
         return self.shared / (self.shared / self.share + ALWAYS_REPORT_SHARED)
 
 
@@ -196,7 +199,10 @@ def _are_many(holders: int, total: int) -> bool:
 
 
 def are_most(holders: int, total: int) -> bool:
-    """Two students and the team that they copied from are three, so it takes one team more."""
+    """Return True if `holders` teams are a majority and at least four.
+
+    Three teams could be just two copiers and the team that they copied from.
+    """
     return holders > max(3, total / 2)
 
 

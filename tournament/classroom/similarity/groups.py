@@ -29,7 +29,7 @@ class Group:
 
     @property
     def key(self) -> str:
-        """A digest of the code, so that a request can never refer to code that was not shown."""
+        """A digest of the code, by which a form refers to exactly the group that was shown."""
         return repr_digest(sorted(self.fingerprints))[:16]
 
 
@@ -63,7 +63,7 @@ def groups_of(
 
 
 def users_of(code: Set[int], teams: Mapping[int, Iterable[int]]) -> Group:
-    """Return the part of some handed-out code that the teams use, with those teams."""
+    """Return a group of the teams that use some of `code`, with the fingerprints they use."""
     owners: defaultdict[int, list[int]] = defaultdict(list)
     for team, fingerprints in teams.items():
         for fingerprint in filter(code.__contains__, fingerprints):

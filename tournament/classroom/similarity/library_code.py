@@ -30,7 +30,7 @@ def library_files(sha256: str) -> Mapping[str, bytes]:
 
 
 def without_library_files(archive: TeamArchive, libraries: tuple[str, ...]) -> TeamArchive:
-    """Drop unchanged copies, which could otherwise use up the amount of code that is compared."""
+    """Remove unchanged library files, so that they do not use up the comparison's size limit."""
     copies = _file_digests(libraries)
     files = {
         path: data
@@ -41,9 +41,9 @@ def without_library_files(archive: TeamArchive, libraries: tuple[str, ...]) -> T
 
 
 def library_fingerprints(libraries: tuple[str, ...], submitted: Iterable[str]) -> Iterator[int]:
-    """Yield the fingerprints that recognise edited or partial copies.
+    """Yield the libraries' fingerprints, so that edited or partial copies are ignored too.
 
-    A large package is covered only in part, beginning with the namesakes of `submitted` paths.
+    A large library is read only in part, starting with files named like those in `submitted`.
     """
     names = set(map(basename, submitted))
     seen: set[bytes] = set()

@@ -11,11 +11,11 @@ MAX_FIRST_LINE = MAX_FILENAME = 100
 
 
 class StarterCode(models.Model):
-    """Code that the similarity check ignores in all of a course's tournaments.
+    """Code that the similarity check ignores in all of a course's tournaments. Never updated.
 
-    `key` and `fingerprints` are those of a `Group`. `first_line`, which includes its place, and
-    `teams` let staff recognise the code after its tournament has been deleted. For an uploaded
-    file, they are its name and 0. A row never changes.
+    `key` and `fingerprints` are those of a `Group`. `first_line`, with its location, and the number
+    of `teams` let staff recognise the code after its tournament has been deleted. For an uploaded
+    file, they are its name and 0.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")

@@ -33,7 +33,7 @@ class TeamPeople:
 
 
 def _memberships(teams: Collection[int], until: datetime) -> Iterator[tuple[int, int]]:
-    """Yield teams and users. Past memberships are not stored, so this reads what they left."""
+    """Yield (team, user) IDs. Past members are inferred from entries, uploads and imports."""
     members = Membership.objects.filter(team__in=teams, joined_at__lte=until)
     players = Participant.objects.filter(entry__team__in=teams, joined_at__lte=until)
     uploads = Agent.objects.filter(team__in=teams, uploaded_by__isnull=False)

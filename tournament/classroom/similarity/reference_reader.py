@@ -34,7 +34,7 @@ _SOURCE_FOLDERS = ("src", "source", "code")
 
 
 class Solution(NamedTuple):
-    """`path` is the innermost folder or archive with all the `files`, or else the agent's file."""
+    """A reference solution. `path` is its innermost folder or archive, or the agent's file."""
 
     name: str
     path: str
@@ -61,7 +61,7 @@ class ReferenceReader:
         self._left_out |= {one.path: _UNCLAIMED for one in self._discovery.leftovers.skipped}
 
     def left_out(self) -> list[tuple[str, str]]:
-        """Return the paths and reasons so far. Those that nearly every solution has come last."""
+        """Return the (path, reason) of files skipped so far, with engine and unused files last."""
         rows = [(self._relative(path), reason) for path, reason in self._left_out.items()]
         return sorted(rows, key=lambda row: (row[1] == ENGINE_FILE, row[1] == UNUSED, row[0]))
 
@@ -81,7 +81,7 @@ class ReferenceReader:
         return self._solution(submission, code, files)
 
     def _solution(self, submission: Submission, code: CodeFiles, files: dict[str, str]) -> Solution:
-        """Move the folders around the code into the path, so that packing changes no file name."""
+        """Build a solution whose file names are relative to their common folder."""
         folder = posixpath.commonpath([posixpath.dirname(path) for path in files])
         inside = {path.removeprefix(f"{folder}/"): text for path, text in files.items()}
         path = submission.path

@@ -135,5 +135,5 @@ def _notes(title: str, left_out: Sequence[tuple[str, str]]) -> list[str]:
 
 
 def _write(archive: zipfile.ZipFile, name: str, data: str | bytes) -> None:
-    """Entries have no date, so that the same solutions give the same file."""
+    """Write an entry without a date, so that the same solutions give the same zip."""
     archive.writestr(zipfile.ZipInfo(name), data, zipfile.ZIP_DEFLATED)

@@ -33,7 +33,7 @@ class Solutions(Protocol):
 
 @dataclass(frozen=True)
 class References:
-    """`sources` has a title and solutions by number. A solution's key joins the two numbers."""
+    """All reference solutions, keyed "SOURCE-NUMBER". `sources` has (title, solutions) pairs."""
 
     sources: Mapping[int, tuple[str, Solutions]]
 
@@ -70,7 +70,7 @@ class References:
             yield from ((f"{source}-{number}", files) for number, files in solutions.code())
 
     def code_of(self, key: str) -> Files:
-        """`key` must be among the `names`."""
+        """Return one solution's files. `key` must be in `names`."""
         source, number = map(int, key.split("-"))
         return dict(self.sources[source][1].code([number]))[number]
 

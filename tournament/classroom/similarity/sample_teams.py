@@ -108,10 +108,10 @@ class SampleFiles:
     def judge(
         self, teams: Mapping[int, Collection[int]], given: set[int], read: Callable[[Upload], Files]
     ) -> Verdict:
-        """`teams` has the compared code, and `read` returns that with the `sample_files`.
+        """Decide which sample files were handed out. `read` returns an upload's code and samples.
 
-        References support a team only if it does not run the file, because a team that does may
-        have taken a solution from them.
+        `teams` has each team's fingerprints. A copy in the references is evidence only if a team
+        does not run the file, because a team that does may have taken a solution from them.
         """
         verdict, known, repeated = Verdict([], set(), {}), set(given), list(self._unedited())
         used = set(chain.from_iterable(teams.values() if repeated else ()))
@@ -135,9 +135,10 @@ class SampleFiles:
         return verdict
 
     def _unedited(self) -> Iterator[tuple[str, dict[Upload, str]]]:
-        """Yield the repeated versions. If teams repeat any, only their most frequent one counts.
+        """Yield the versions of each sample file that several uploads share.
 
-        In a tie, that is the shortest, because students add their solutions to a sample team.
+        If teams share any, only the most frequent counts. A tie goes to the shortest, because
+        students add their solutions to a sample team.
         """
         for name, versions in sorted(self._versions.items()):
             ranks = {
@@ -175,7 +176,7 @@ class SampleFiles:
 
 
 def _digest(text: str) -> bytes:
-    """A comment with the students' names, or other line endings, do not make a new version."""
+    """Hash the code without comments or white space, which do not make a new version."""
     return hashlib.sha256("".join(without_literals(text).split()).encode(errors="replace")).digest()
 
 
@@ -186,10 +187,10 @@ def _count_teams(uploads: Iterable[Upload]) -> int:
 def _independent(
     uploads: Collection[Upload], ignored: set[int], read: Callable[[Upload], Files]
 ) -> tuple[list[Upload], list[Upload]]:
-    """Return the first teams and references whose other code is mostly different from each other's.
+    """Return a few teams and references whose code, apart from `ignored`, mostly differs.
 
-    Two uploads of one team count once, and so do forks of one repository. A team's own code can be
-    very short early in a course.
+    Two uploads of one team thus count once, and so do forks of one repository. Teams need no
+    minimum of own code, which can be very short early in a course.
     """
     seen: set[int] = set()
 

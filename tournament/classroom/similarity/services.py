@@ -31,7 +31,7 @@ MAX_SOURCES = 20
 
 @transaction.atomic
 def mark_starter_code(*, course: Course, group: Group, label: str) -> None:
-    """Ignore the group's code in the course. `label` must not name a team, which it outlives."""
+    """Ignore the group's code from now on. `label` is permanent, so it must not name a team."""
     values = {
         "fingerprints": sorted(group.fingerprints),
         "first_line": plain_text(label)[:MAX_FIRST_LINE],
@@ -93,7 +93,7 @@ def remove_references(*, course: Course, source: int, by: User) -> None:
 
 
 def _with_same_code(course: Course, packed: Packed) -> ReferenceSource | None:
-    """A source whose stored file is lost does not count, so that it can be replaced."""
+    """Return the source that has the same code, if any. One whose file is lost is ignored."""
     code = SolutionZip(None, partial(io.BytesIO, packed.data)).checksums()
     for row in ReferenceSource.objects.filter(course=course, earlier=None):
         with suppress(store.Missing):
@@ -111,5 +111,5 @@ def _with_space(course: Course) -> Course:
 
 
 def _log(course: Course, actor: User, sentence: str) -> None:
-    """The log names no source, because it would outlive that source's deletion."""
+    """Log a change. `sentence` must name no source, because the log outlives deleted sources."""
     CourseEvent.objects.create(course=course, actor=actor, sentence=sentence)

@@ -37,11 +37,7 @@ def entries_of(tournament: Tournament) -> QuerySet[Entry]:
 
 
 def write_sources(file: BinaryIO, tournament: Tournament) -> None:
-    """Write a zip file with the source code of a tournament's submissions.
-
-    Each team has a folder under `submissions/`. The code that was available to all teams is under
-    `base/`.
-    """
+    """Write a zip with each team's code under `submissions/`, and the shared code under `base/`."""
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
         for entry in entries_of(tournament):
             for name, data in _archive(entry.agent).files.items():
@@ -95,9 +91,9 @@ def published_in(course: int) -> QuerySet[Agent]:
 
 
 def baselines_in(course: int) -> list[Agent]:
-    """Earlier versions and retired baselines count, because students may have started from them.
+    """Return every version of the course's baselines, since students may start from any of them.
 
-    Staff cannot remove an old version, so one whose file is lost must not stop the check.
+    Staff cannot remove an old version, so one whose file is lost is skipped.
     """
     return [one for one in _submissions(course, Q(team__is_baseline=True)) if store.has(one.sha256)]
 
@@ -126,7 +122,7 @@ def _provided_code(agents: Iterable[Agent]) -> Iterator[tuple[str, TeamArchive]]
 
 
 def _guide_examples() -> TeamArchive:
-    """The guide tells students to start from its first team, and to paste its recipes."""
+    """Return the guide's Python examples as an archive, since students are told to copy them."""
     examples = {
         f"{page.stem}.py": "\n".join(blocks).encode()
         for page in sorted((settings.PAGES / "docs").glob("*.md"))

@@ -23,7 +23,7 @@ MAX_BYTES = 2_000_000
 
 
 class StarterFiles(NamedTuple):
-    """`files` has the paths of the Python files, and `notes` name what could not be read."""
+    """Starter code that was read. `files` has its paths, and `notes` name what was unreadable."""
 
     fingerprints: frozenset[int]
     files: list[str]

@@ -55,8 +55,7 @@ def from_oidc(data: Mapping[str, Any], settings: Mapping[str, Any]) -> Claims:
     """Build a user's `Claims` from an OpenID Connect ID token and userinfo response.
 
     Raises ClaimsRejected if the user ID (`sub`) is missing from the token or differs between the
-    two sources. Also raises it if a claim lacks the value that the `OIDC_REQUIRED_CLAIMS` setting
-    demands.
+    two sources, or if a claim lacks the value that `OIDC_REQUIRED_CLAIMS` demands.
     """
     token = data.get("id_token", {})
     received = {**token, **data.get("userinfo", {})}

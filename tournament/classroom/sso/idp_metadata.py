@@ -48,10 +48,9 @@ def fetch(idp: Mapping[str, str]) -> dict[str, Any]:
 
 
 def load(idp: Mapping[str, str]) -> None:
-    """Make sure that validated metadata is in the cache that django-allauth reads.
+    """Put validated metadata into django-allauth's cache. Raises OSError or MetadataError.
 
-    On its own, django-allauth would also cache an unusable document. Raises OSError or
-    MetadataError.
+    On its own, django-allauth would also cache an unusable document.
     """
     cache.get_or_set(_cache_key(idp), lambda: fetch(idp), CACHE_SECONDS)
 
@@ -73,9 +72,6 @@ def refresh(idp: Mapping[str, str]) -> None:
 
 
 def _cache_key(idp: Mapping[str, str]) -> str:
-    """Return the key under which django-allauth caches the metadata.
-
-    The key is recreated here because django-allauth has no API for replacing the cache entry.
-    """
+    """Recreate django-allauth's cache key, because it has no API for replacing the metadata."""
     source = json.dumps([idp["metadata_url"], idp["entity_id"]], ensure_ascii=False)
     return f"saml.metadata.{hashlib.sha256(source.encode()).hexdigest()}"

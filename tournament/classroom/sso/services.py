@@ -53,8 +53,7 @@ def connect(claims: Claims, user: User) -> None:
     """Link a single sign-on identity to an existing account.
 
     The person must have authenticated both as `user` and with the provider. Raises Refusal if the
-    identity belongs to another account, or if `user` already has another identity from this
-    provider.
+    identity belongs to another account, or if `user` already has one from this provider.
     """
     owner = owner_of(claims)
     if owner != user and user.identities.filter(provider=claims.provider).exists():
@@ -66,10 +65,7 @@ def connect(claims: Claims, user: User) -> None:
 
 
 def claim_roster_entries(claims: Claims, user: User) -> None:
-    """Link the user to the roster entries that describe them and have no account yet.
-
-    Entries are matched first by email address and then by login.
-    """
+    """Link the user to their unclaimed roster entries, matched by email and then by login."""
     for condition in (Q(email__in=claims.emails), Q(login=claims.login) & ~Q(login="")):
         for entry in unclaimed_entries().filter(condition):
             with suppress(Refusal):  # the user is already on that course's roster

@@ -67,7 +67,7 @@ def _may_contain_code(file: Entry) -> bool:
 def unused_versions(
     submission: Submission, main: str, digests: Mapping[str, str], limits: Limits
 ) -> list[Superseded]:
-    """Return the code in a playing submission that its team does not have.
+    """Return the submitted files whose code was dropped from the team that plays.
 
     These are files that a newer merged attempt replaces, and other agents that the upload reader
     left out. `digests` has the SHA-256 of each file that was kept, including `main`.

@@ -1,7 +1,6 @@
 """Listing a zip or tar file as a tree, without loading it into memory.
 
-The upload reader's `unzip` and `untar` need the whole archive in memory, so they suit only single
-submissions.
+The upload reader's `unzip` and `untar` load the whole archive, so they suit only one submission.
 """
 
 from __future__ import annotations

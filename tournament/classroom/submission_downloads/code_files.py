@@ -52,7 +52,7 @@ class CodeFiles:
 
 
 def read_code(submission: Submission, unpacked: Usage) -> CodeFiles:
-    """Raises `TemporarySpaceError`. `unpacked` limits the size of all submissions' archives."""
+    """Read the Python files, within the size limit `unpacked`. Raises `TemporarySpaceError`."""
     files = [file for attempt in submission.attempts for file in attempt]
     reader = _Reader(unpacked, sum(file.size for file in files))
     if len(files) == 1 and (files[0].fault or _is_misnamed_archive(files[0])):
@@ -148,7 +148,7 @@ class _Reader:
 
 
 def _may_hide_code(path: str, fault: ArchiveError) -> bool:
-    """An unreadable folder appears in the tree as a file that is damaged or too deep."""
+    """Return True if an unreadable file may hold code. A damaged one may really be a folder."""
     suffixes = (SOURCE_SUFFIX, ARCHIVE_SUFFIX, UNSUPPORTED_ARCHIVE_SUFFIX)
     return fault.code in ("damaged", "depth") or any(one.search(path) for one in suffixes)
 

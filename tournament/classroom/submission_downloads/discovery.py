@@ -166,7 +166,7 @@ def _has_named_team(folder: Entry, shapes: Shapes) -> bool:
 
 
 def _wrapper(folder: Entry, agents: list[Entry], shapes: Shapes) -> Entry | None:
-    """Return the only child with agents, if it is a folder around the team and not the team."""
+    """Return the only child with agents if it merely wraps a team's folder, or else None."""
     if len(agents) != 1 or not agents[0].is_folder:
         return None
     (inner,) = agents

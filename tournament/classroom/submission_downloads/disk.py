@@ -56,7 +56,7 @@ def list_folder(folder: Path, excluded: Collection[Path], usage: Usage, max_file
 
 
 def decoded(name: str) -> str:
-    """Return a file name as text. Unzip programs leave undeclared names in code page 437."""
+    """Decode a file name as UTF-8, or else as code page 437, which unzip programs leave."""
     raw = os.fsencode(name)
     try:
         return raw.decode()

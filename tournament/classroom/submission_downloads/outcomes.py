@@ -90,7 +90,7 @@ def _full_reason(outcome: Outcome) -> str:
 
 
 def _unsearched_note(outcome: Outcome) -> str:
-    """The upload reader may read an archive that discovery could not, and find several agents."""
+    """Warn if an archive that could not be searched for teams turns out to hold several agents."""
     found = outcome.submission
     if not (found.unsearched and outcome.other_agents):
         return ""
@@ -131,7 +131,7 @@ def _key(submission: Submission) -> str:
 
 
 def _without_duplicates(outcomes: Sequence[Outcome]) -> tuple[list[Outcome], list[Skipped]]:
-    """Skip a submitter's identical and older submissions. Those in an unknown order all remain."""
+    """Skip a submitter's duplicate and older submissions. One without a time is never older."""
     by_submitter: dict[tuple[str, str], list[Outcome]] = defaultdict(list)
     for one in outcomes:
         by_submitter[_key(one.submission), one.submission.name].append(one)

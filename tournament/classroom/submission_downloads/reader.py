@@ -152,7 +152,7 @@ def _read(
 
 
 def _engine(submission: Submission, limits: Limits) -> EngineCopy | None:
-    """Look at the files as submitted, because a team may lose its engine or be rejected."""
+    """Find an engine copy in the raw files, as the upload reader may drop or reject them."""
     if submission.problem:
         return None
     try:

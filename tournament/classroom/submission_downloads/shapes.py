@@ -107,7 +107,7 @@ class Shapes:
         return [child for child in folder.children if self.of(child) is not Shape.NO_AGENT]
 
     def names_in(self, entry: Entry) -> list[str]:
-        """Return the names of the files and folders that are teams if the entry is a section."""
+        """Return the names of the teams in `entry`, assuming that it is a class section."""
         if self.of(entry) is Shape.NO_AGENT or not entry.is_folder:
             return self._names_in_archives.get(entry, [])
         is_team = has_framework(entry) or has_main_file(entry) or entry.is_repository

@@ -91,7 +91,10 @@ def _read_single(
 
 
 def _may_be_nested(error: ArchiveError, data: bytes, limits: Limits) -> bool:
-    """The upload reader overlooks an inner .tar file, and any archive next to a Python file."""
+    """Return True if the upload reader may have failed because the agent is in an inner archive.
+
+    That reader overlooks an inner .tar file, and any archive next to a Python file.
+    """
     if error.code not in ("no_python", "no_factory"):
         return False
     is_packed = data.startswith(b"PK\x03") or is_tar(data)

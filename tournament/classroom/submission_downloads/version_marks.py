@@ -43,7 +43,7 @@ def without_marks(name: str) -> Words:
 
 
 def without_possible_marks(name: str) -> Words:
-    """Also leave out later words with digits, such as "rev2" or "1005", which may be an ID.
+    """Like `without_marks`, but also drop later words such as "rev2" or "1005", which may be IDs.
 
     A counter stays, because it usually distinguishes teams such as team-1 and team-2.
     """

@@ -13,10 +13,7 @@ NO_TOURNAMENT = "none"
 
 
 def closed_tournaments(course: Course) -> dict[str, Tournament]:
-    """Return the tournaments that have not started but accept no more submissions.
-
-    The keys are the values for a form field.
-    """
+    """Return the unstarted tournaments that accept no more submissions, keyed by form value."""
     now = timezone.now()
     upcoming = course.tournaments.filter(state__in=UPCOMING_STATES).order_by("pk")
     return {str(one.pk): one for one in upcoming if (deadlines.cutoff(one) or now) < now}

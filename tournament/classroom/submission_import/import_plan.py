@@ -69,7 +69,7 @@ class Step:
         return self.outcome in (Outcome.NEW_TEAM, Outcome.NEW_SUBMISSION)
 
     def misses(self, tournament: Tournament) -> bool:
-        """Return True if the submission is after the deadline, which must have passed."""
+        """Return True if the submission is undated or late. The deadline must have passed."""
         cutoff = deadlines.cutoff(tournament)
         return not (self.submitted_at and cutoff and self.submitted_at <= cutoff)
 
@@ -125,7 +125,7 @@ class Plan:
         return [team for team in playing if team.pk in before and team not in used]
 
     def backdated_for(self, step: Step) -> Tournament | None:
-        """Return the tournament at whose deadline the submission is dated, instead of later."""
+        """Return the tournament to whose deadline the submission is backdated, if any."""
         counts = self.includes_late or step.may_be_on_time
         tournament = self.on_time_for
         return tournament if tournament and counts and step.misses(tournament) else None
@@ -313,7 +313,7 @@ def _name_new_teams(plan: Plan, *, is_numbered: bool) -> None:
 
 
 def _choose_deadline(plan: Plan, questions: Questions) -> None:
-    """Ask about the deadlines that submissions would miss, with their stated time or else now."""
+    """Ask whether submissions that miss a passed deadline should count as on time."""
     course, steps = plan.state.course, plan.additions
     closed = {
         key: one

@@ -13,7 +13,7 @@ from .import_plan import Plan
 
 
 def late_effects(plan: Plan) -> list[str]:
-    """Describe each open window once, and each team that has extra time by itself."""
+    """Return a sentence for each open late window, and for each affected team with extra time."""
     if not plan.additions:
         return []
     course, now = plan.state.course, timezone.now()

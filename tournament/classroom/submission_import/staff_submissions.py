@@ -47,7 +47,7 @@ class StaffSubmission:
 
 
 def lock_teams(course: Course, teams: Sequence[Team]) -> None:
-    """Lock the teams, and the course's tournaments so that none starts with only some changes."""
+    """Lock the teams, and the tournaments so that none starts halfway through an import."""
     lock_rows(course.tournaments.all())
     lock_rows(Team.objects.filter(pk__in=[team.pk for team in teams]))
 

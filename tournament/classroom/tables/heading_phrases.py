@@ -1,7 +1,6 @@
 """Parsing of column headings that are phrases, such as "Member 2 email" or "Project group".
 
-A platform's gradebook is not parsed this way, because the same words may be the title of an
-assignment.
+A platform's gradebook is not parsed this way, as the same words may be an assignment's title.
 """
 
 from __future__ import annotations

@@ -57,11 +57,7 @@ class Questions:
 
 
 def field_name(kind: str, topic: str) -> str:
-    """Return the name of the form field for a question.
-
-    The name is derived from `kind` and `topic` alone, so it stays the same when other questions are
-    added or removed.
-    """
+    """Return a question's form field name, which stays the same when other questions change."""
     return f"{kind}-{hashlib.sha256(topic.encode()).hexdigest()[:12]}"
 
 

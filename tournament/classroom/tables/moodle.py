@@ -151,8 +151,7 @@ def _pair_feedback(titles: dict[int, set[str]], subjects: dict[int, str]) -> dic
 def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> dict[int, _Display]:
     """Classify columns as points, feedback or something else, and return the types by index.
 
-    `parts` has each column's heading as a (title, suffix) pair, such as ("Quiz", "Real") for "Quiz
-    (Real)". Columns with the same suffix get the same type.
+    `parts` has each heading's `split_heading`. Columns with the same suffix get the same type.
     """
     cells: defaultdict[str, list[str]] = defaultdict(list)
     first_suffix: dict[str, str] = {}
@@ -165,11 +164,10 @@ def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> di
 
 
 def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
-    """Classify the columns whose headings end in `suffix` as points, feedback or something else.
+    """Classify the columns with this `suffix`, such as "Real", as points, feedback or other.
 
-    An example of a suffix is "Real" in "Quiz (Real)". Moodle can export several columns per
-    assignment, in the order points, percentage, letter, feedback. `is_first` is True if one of the
-    columns is the first of its assignment.
+    Moodle can export several columns per assignment, in the order points, percentage, letter,
+    feedback. `is_first` is True if one of the columns is the first of its assignment.
     """
     values = values_in(texts)
     if normalise(suffix) in _POINTS:
@@ -198,8 +196,7 @@ class Worksheet:
     def is_locked(self, cells: list[str]) -> bool:
         """Return True if the row's "Grade can be changed" cell is "No".
 
-        The position of that cell depends on Moodle's settings, so up to three cells after the grade
-        are checked.
+        Its position depends on Moodle's settings, so up to three cells after the grade are checked.
         """
         nearby = () if self.grade is None else range(self.grade + 1, self.grade + 4)
         columns = [at for at in nearby if at < (self.modified or 0)]

@@ -148,11 +148,9 @@ def _cells_by_person(
 
 
 def _column_titles(table: Table, groups: Sequence[Columns]) -> list[str]:
-    """Return column titles that could be team names, for a roster with several people per row.
+    """Return a column title for each of `groups`, if they could be distinct team names, or [].
 
-    Each item of `groups` holds the indexes of the columns that describe one person. The result has
-    one title per item. Return [] unless there are several titles and all of them could be distinct
-    team names.
+    Each group has the columns of one of a row's people. At least two titles are needed.
     """
     titles = []
     for columns in groups:
@@ -235,10 +233,9 @@ def _ask_about_members(
 
 
 def _with_alternative_addresses(rows: dict[int, list[Person]], questions: Questions) -> list[int]:
-    """Ask the instructor about roster rows that have one name but several email addresses or IDs.
+    """Ask whether rows with one name but several email addresses or IDs describe one person.
 
-    Such a row may describe one person or several. Returns the line numbers of the rows to treat as
-    one person.
+    Returns the line numbers of those that do.
     """
     batches = [[line] for line in rows] if len(rows) <= _MAX_SEPARATE_QUESTIONS else [list(rows)]
     found = []
@@ -305,10 +302,7 @@ def _is_single(meaning: Meaning, text: str) -> bool:
 
 
 def _split(person: Person) -> list[Person]:
-    """Split cells that list several people into one set of cells per person.
-
-    A cell with a single value is assigned to the first person.
-    """
+    """Split cells that list several people, by person. A single value goes to the first person."""
     count = _count_people(person)
     people: list[Person] = [{} for _ in range(count)]
     for meaning, text in person.items():

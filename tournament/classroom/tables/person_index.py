@@ -57,11 +57,11 @@ class PersonIndex:
         return [hit for hit in hits if simplify(clean_email(hit.value)) == wanted]
 
     def named(self, text: str) -> list[Enrolment]:
-        """Search the names under which staff see people. Without a name, that is an identifier."""
+        """Find people by their display name, which is an identifier if they have no name."""
         return self._names.find(text)
 
     def identify(self, text: str) -> Identified[Enrolment]:
-        """Like `named`, for a name that has no identifier beside it. The closest spelling wins."""
+        """Like `named`, for a name without an identifier. Only the closest spelling matches."""
         return self._names.identify(text)
 
     @cached_property

@@ -1,7 +1,6 @@
 """Reading an uploaded file or pasted text into a table of cells.
 
-The file type, encoding, separator and header row are detected from the content, never from the file
-name.
+The file type, encoding, separator and header row are detected from the content, not the name.
 """
 
 from __future__ import annotations
@@ -78,10 +77,9 @@ class Unreadable(Exception):
 
 @dataclass
 class Table:
-    """A parsed roster, consisting of a header and the rows below it.
+    """A parsed roster: a header, which is blank if the file has none, and rows of the same width.
 
-    Every row is as wide as the header. If the file has no header, the header cells are empty
-    strings. Cells keep their line breaks, which may separate the members of a team.
+    Cells keep their line breaks, which may separate the members of a team.
     """
 
     header: list[str]
@@ -262,8 +260,7 @@ def read_workbook(data: bytes, *, as_shown: bool = False) -> Workbook:
 def _detect_separator(text: str) -> tuple[str, str]:
     """Detect the column separator, and return (text, separator).
 
-    The returned text has Unix line endings. If the columns were separated by spaces, those spaces
-    are replaced by tabs.
+    The returned text has Unix line endings, and tabs in place of any spaces between columns.
     """
     text = re.sub(r"\r+\n?", "\n", text)
     candidates = [(text, separator) for separator in "\t;,|:"]

@@ -179,7 +179,7 @@ def _attribute(element: Element, name: str) -> str:
 
 
 def _percentage(value: str, factor: int) -> str:
-    """Keep the 15 digits that a spreadsheet shows, because the rest is binary rounding."""
+    """Format a percentage to 15 digits, as a spreadsheet does, to hide binary rounding errors."""
     return f"{Decimal(f'{float(value) * factor:.15g}'):f}%"
 
 

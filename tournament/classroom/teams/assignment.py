@@ -73,11 +73,7 @@ def apply_moves(
 
 
 def move(*, course: Course, user: User, to: Team | str | None) -> None:
-    """Move a user to another team.
-
-    `to` is an existing team, the name of a team to create, or None to leave the user without a
-    team.
-    """
+    """Move a user to an existing team, to a new team with the name `to`, or to none (None)."""
 
     def change() -> None:
         if not people(lock(course)).filter(user=user).exists():

@@ -88,7 +88,7 @@ def _store_order(teams: list[int]) -> None:
 
 @transaction.atomic
 def add_ladder(*, course: Course) -> list[str]:
-    """Add the teams of `LADDER` that the course lacks, reinstate retired ones, and name them all.
+    """Add or reinstate the baselines of `LADDER`, and return all their names.
 
     Raises Refusal if the course is archived or a student team has one of the names.
     """
@@ -147,11 +147,9 @@ def inherit(*, course: Course, former: Course, best: int) -> None:
 
 
 def best_published(course: Course) -> list[Agent]:
-    """Return one published (publicly playable) submission per ranked team, in leaderboard order.
+    """Return one published submission per ranked team that has any, in leaderboard order.
 
-    Each team is represented by its newest published submission that has played in a tournament. If
-    none has played, its newest published submission is used. Teams that have published nothing are
-    left out.
+    It is the newest one that has played in a tournament, or else simply the newest.
     """
     found = Agent.objects.filter(team__course=course, published=True, state=AgentState.READY)
     played = Exists(Entry.objects.filter(agent=OuterRef("pk")))
@@ -164,8 +162,7 @@ def _name_with_course(team: Team) -> str:
     """Return a name for a copy of `team` in another course, such as "Team 3 (AI 2024)".
 
     The suffix keeps the copy apart from that course's own "Team 3". It is the name of the team's
-    course, or the team's creation year if the result would be too long. If neither fits, there is
-    no suffix.
+    course or, if that is too long, the team's creation year. If neither fits, it is omitted.
     """
     names = (f"{team} ({team.course})", f"{team} ({team.created_at.year})", team.name)
     return next(name for name in names if len(name) <= MAX_TEAM_NAME)

@@ -61,10 +61,9 @@ NO_LONGER_VALID = (
 
 @transaction.atomic
 def invite(*, team: Team, by: User, who: str) -> Invitation:
-    """Invite someone to the team by username or email address.
+    """Invite someone to the team by username or email address. The email is sent after commit.
 
-    The email is sent after the transaction commits. Raises Refusal if the team is full, has reached
-    an invitation limit, or cannot invite this person.
+    Raises Refusal if the team is full, has reached an invitation limit, or cannot invite them.
     """
     course = membership.lock_for_students(team.course_id)
     team = lock_team(team.pk)
@@ -118,7 +117,6 @@ def from_token(token: str) -> Invitation | None:
 
 
 def invitation_text(invitation: Invitation) -> str:
-    """Return the sentence that tells the invitee who invited them and to which team."""
     team = invitation.team
     into = f"{team} in {team.course}" if Course.objects.count() > 1 else team
     if invitation.invited_by_id is None:

@@ -94,8 +94,7 @@ def rename(*, team: Team, name: str) -> None:
 def join(*, team: Team, user: User) -> Membership:
     """Add `user` to the team. The team's row stays locked until the transaction ends.
 
-    Raises Refusal if the team is full, the user is already in a team, or students cannot change
-    teams.
+    Raises Refusal if the team is full, the user has a team, or students cannot change teams.
     """
     course = lock_for_students(team.course_id)
     lock_hosts(user=user)
@@ -192,7 +191,7 @@ def size_limit_text(course: Course) -> str:
 
 
 def require_members(teams: Iterable[Team]) -> None:
-    """Make these locked teams, which are gaining members, play only while they have members."""
+    """Clear `plays_without_members` on teams that are gaining members. Lock the teams first."""
     keys = [team.pk for team in teams if team.plays_without_members]
     Team.objects.filter(pk__in=keys).update(plays_without_members=False, retired=False)
 

@@ -21,7 +21,7 @@ class Move(NamedTuple):
 
 
 def notify_moved(course: int, moves: Iterable[Move]) -> None:
-    """Notify the users whose team differs, so repeating an action notifies nobody again."""
+    """Notify each user whose team has really changed, so that a repeated action is silent."""
     key = f"team-{uuid4().hex}"
     notifications = {
         one.user.pk: Notification(key, "Your team", sentence, "my-team/", "My team")

@@ -18,7 +18,7 @@ from .dates import Shift, ShiftedDate
 
 @dataclass
 class ColumnCopy:
-    """`changes` are the fields in which the copy differs from `original`."""
+    """The planned copy of a grading. `changes` has the fields that differ from `original`."""
 
     original: Grading
     is_copied: bool = True
@@ -54,7 +54,7 @@ class ColumnCopy:
 
 
 def copy_column(original: Grading, baselines: Collection[int]) -> ColumnCopy:
-    """`baselines` are the keys of the baselines that the next course gets."""
+    """Plan a grading's copy. `baselines` has the IDs of the baselines that are copied too."""
     column = ColumnCopy(original)
     remaining, lost = grading_services.copy_of(
         original, original.course, {key: key for key in baselines}
@@ -71,9 +71,9 @@ def copy_column(original: Grading, baselines: Collection[int]) -> ColumnCopy:
 def copy_league_column(
     original: Grading, baselines: Collection[int], shift: Shift, runs: list[date]
 ) -> ColumnCopy:
-    """`runs` are the new league's dates.
+    """Plan the copy of a series' grading. `runs` are the new series' dates.
 
-    Future runs are not rows yet, so a column for one run becomes the league's column for one day.
+    Future runs do not exist yet, so a grading of one run becomes one of the series for that day.
     """
     column = copy_column(original, baselines)
     first, last, needed = original.first_day, original.last_day, original.best_runs

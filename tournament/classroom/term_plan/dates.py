@@ -31,11 +31,11 @@ class Shift:
         return old.astimezone(self.old_zone)
 
     def moment(self, old: datetime) -> datetime:
-        """The result may be a time that the clocks skip or repeat. See `clock_change`."""
+        """Shift a time. Daylight saving may skip or repeat the result (see `clock_change`)."""
         local = self.local(old)
         return datetime.combine(self.day(local.date()), local.time().replace(fold=0), self.new_zone)
 
 
 def weeks_until(old: date, first_day: date) -> int:
-    """Return the shift that moves `old` to its weekday's first date from `first_day` on."""
+    """Return the number of weeks that moves `old` into the week starting on `first_day`."""
     return -((old - first_day).days // 7)

@@ -1,7 +1,7 @@
-"""The settings that a tournament was planned with, where its stored fields no longer have them.
+"""Recovering the settings that a tournament was planned with from its activity log.
 
-A release clears `shown_until` and `public_at`, and earlier releases cleared `starts_itself` when
-they archived a course. The actions and actors in the activity log still show what was set.
+Releasing results clears `shown_until` and `public_at`, and older software cleared `starts_itself`
+when it archived a course.
 """
 
 from __future__ import annotations
@@ -22,9 +22,10 @@ class PlannedRelease(NamedTuple):
 
 
 def tournament_visibility(tournament: Tournament) -> PlannedRelease:
-    """Results that were ever withheld are hidden, because showing them cannot be undone.
+    """Return the planned visibility. Results that were ever withheld are hidden in the copy.
 
-    That includes frozen results, whose time belongs to the day on which they were played.
+    Showing results cannot be undone. Frozen results are hidden too, because the time of the freeze
+    fits only the original day.
     """
     if tournament.shown_until:
         return PlannedRelease(HIDDEN, tournament.public_at)
@@ -36,7 +37,7 @@ def tournament_visibility(tournament: Tournament) -> PlannedRelease:
 
 
 def series_visibility(series: Series) -> PlannedRelease:
-    """A series that is public now is hidden again if most of its runs had to be released."""
+    """Return the planned visibility. It is hidden if most of the runs had to be released."""
     if series.shown_until:
         return PlannedRelease(series.shown_until, series.public_at)
     runs = series.nights.filter(state=TournamentState.FINISHED)

@@ -37,10 +37,10 @@ class FirstDayNeeded(Refusal):
 
 @dataclass(frozen=True)
 class TermPlan:
-    """`began` is the plan's first date in the former course, or None if it has no dates.
+    """A course's plan, ready to be copied. `began` is its first date in the former course, or None.
 
-    `baselines` has the name of each baseline that is copied, by its key.
-    `columns` are those without a tournament. `dropped` are those whose tournament is not copied.
+    `baselines` has the name of each baseline that is copied, by its key. `columns` are those
+    without a tournament. `dropped` are those whose tournament is not copied.
     """
 
     former: Course

@@ -33,7 +33,7 @@ _TIMES = [name for name, one in SETTINGS.items() if one.kind in (Kind.TIME, Kind
 class NextTerm:
     """The facts about the next course that decide what a tournament's copy can keep.
 
-    `baselines` and `tournaments` are the former course's keys and `seed_key`s of the copied ones.
+    `baselines` has the old IDs of the copied baselines, and `tournaments` the copied `seed_key`s.
     """
 
     shift: Shift
@@ -46,10 +46,10 @@ class NextTerm:
 
 @dataclass
 class TournamentCopy:
-    """`settings` are `Tournament` fields, with the former course's keys and slugs.
+    """The planned copy of a tournament or series. `problems` prevent it, and `warnings` do not.
 
-    `own` has the fields that a series stores itself: the name, the dates and the visibility.
-    `problems` prevent the copy, and `warnings` do not.
+    `settings` are `Tournament` fields, with the former course's keys and slugs. `own` has the
+    fields that a series stores itself: the name, the dates and the visibility.
     """
 
     source: Source
@@ -102,7 +102,7 @@ def copy_tournament(tournament: Tournament, term: NextTerm) -> TournamentCopy:
 
 
 def copy_series(series: Series, term: NextTerm) -> TournamentCopy:
-    """Holidays and moved runs belong to their term, so only the regular schedule is copied."""
+    """Plan a series' copy. Holidays and moved runs belong to the old term, so they are dropped."""
     copy, shift = TournamentCopy(series), term.shift
     regular, (extra, moved) = _regular_days(series), _extra_days(series)
     planned = sorted(map(shift.day, {*regular, *extra}))
@@ -151,7 +151,7 @@ def _skipped_days(series: Series) -> list[date]:
 
 
 def _extra_days(series: Series) -> tuple[list[date], list[date]]:
-    """Return the additional runs, and those that replaced a skipped run less than a week away."""
+    """Return the extra dates in two lists: additional runs, and replacements for skipped ones."""
     extra = sorted(set(series.days) - set(_regular_days(series)))
     skipped = _skipped_days(series)
     moved = [day for day in extra if any(abs(day - other) < _WEEK for other in skipped)]

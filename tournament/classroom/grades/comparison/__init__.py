@@ -1,1 +1,1 @@
-"""The released grades beside those that a release would give. Start with `unreleased`."""
+"""Comparing released grades with those that a new release would give. Start with `unreleased`."""

@@ -31,7 +31,7 @@ _Marks = dict[tuple[Team, date | None], Decimal]
 
 
 class RunChange(NamedTuple):
-    """`day` is None unless the column grades a series."""
+    """A team's marks in one run, before and after an action. `day` is None outside a series."""
 
     day: date | None
     before: Decimal
@@ -39,7 +39,7 @@ class RunChange(NamedTuple):
 
 
 class ColumnEffect(NamedTuple):
-    """`teams` has the teams' names and changes, starting with the largest fall.
+    """An action's effect on one grading. `teams` has (name, changes) pairs, largest fall first.
 
     `kept` names the teams whose released final grade would not go down with their marks.
     """
@@ -51,7 +51,7 @@ class ColumnEffect(NamedTuple):
 
 
 class Effect(NamedTuple):
-    """`reopened` names the graded tournaments that will play more pairings."""
+    """An action's effect on all gradings. `reopened` names tournaments that will resume play."""
 
     columns: list[ColumnEffect]
     reopened: list[str]

@@ -9,7 +9,10 @@ from .steps import Step, steps_between
 
 
 def causes_of(row: Change) -> list[Step]:
-    """For a kept grade, the steps lead to the lower grade that a recalculation would give."""
+    """Return the steps from a student's released grade to the new one.
+
+    If the released grade is kept, they lead to the lower grade that a recalculation would give.
+    """
     old, column = row.old, row.column
     new = row.recalculated if row.is_kept else row.new
     if not old:

@@ -1,4 +1,4 @@
-"""The lines that overrides and a kept result add to the explanation of a grade."""
+"""The lines added to a grade's explanation for overrides, or when a higher result is kept."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def explained(decision: Decision, *, is_manual: bool) -> Decision:
 
 
 def _explained(mark: Mark, result: Explanation, whole: Explanation, is_manual: bool) -> Mark:
-    """`whole` is the explanation before overrides, which starts with that of the `result`."""
+    """Append a line per override to `whole`, an explanation that starts with `result`."""
     value = mark.result or ZERO
     for override in mark.overrides:
         line = _line(override, value, mark.most, is_manual)

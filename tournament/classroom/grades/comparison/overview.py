@@ -44,7 +44,7 @@ class Overview:
 
     @cached_property
     def groups(self) -> list[list[int]]:
-        """`people`, with teammates together where their grades and releases are the same."""
+        """The `people` in groups of teammates whose released and new grades are the same."""
         teams = dict(self.grading.calculated.values_list("person", "entry__team"))
         teams |= self._overrides.members
         found: dict[object, list[int]] = defaultdict(list)

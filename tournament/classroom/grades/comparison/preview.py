@@ -1,4 +1,4 @@
-"""The decisions of `rules` for one column, with their students and teams."""
+"""The preview of a release: each student's released and new grade in one grading."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ NO_TEAM = "none"
 
 @dataclass(frozen=True)
 class Column:
-    """The rows to which a column's `marks` refer, by ID."""
+    """A grading, with the teams and entries that its students' grades refer to, by ID."""
 
     grading: Grading
     teams: Mapping[int | None, Team]
@@ -70,7 +70,7 @@ class Change:
 
     @property
     def differs(self) -> bool:
-        """True even if only the explanation changes, or the grade becomes final."""
+        """True if a release would change the value, the explanation or the provisional status."""
         old, new = self.old, self.new
         if not (old and new):
             return old is not new
@@ -128,7 +128,7 @@ class Preview:
 
     @cached_property
     def marks(self) -> dict[int, Mark]:
-        """The new grades by enrolment ID, without the cost of models."""
+        """The new grades by enrolment ID, as `Mark` tuples, which are cheaper than models."""
         return {row.person.pk: row.new for row in self.rows if row.new}
 
     @cached_property

@@ -27,7 +27,7 @@ FINAL_GRADES_KEPT = "Released final grades go down only if you tick them on Rele
 class Row(NamedTuple):
     """The students of one team whose grades change in the same way.
 
-    `gain` leaves out the scaling to a new maximum, so it is 0 if the percentage stays.
+    `gain` is the change after rescaling to the new maximum, so it is 0 for an equal percentage.
     """
 
     team: str
@@ -39,7 +39,7 @@ class Row(NamedTuple):
 
 
 class Effect(NamedTuple):
-    """`rows` starts with the largest fall. The grades have no overrides, and count hidden runs."""
+    """A regrade's changes, largest fall first. They ignore overrides and include hidden runs."""
 
     rows: list[Row]
     warnings: list[str]
@@ -49,7 +49,7 @@ class Effect(NamedTuple):
 
 
 def changes_maximum_of_runs(stored: Grading, fields: Mapping[str, object]) -> bool:
-    """Return True if an edit for the next run changes the percentages of earlier runs too."""
+    """Return True if saving `fields` would also change the maximum of runs that have started."""
     new = grading_services.edited(stored, fields)
     return any(
         differs_in_maximum(stored.terms_of(run.pk).scheme, new.terms_of(run.pk).scheme)

@@ -24,7 +24,7 @@ _Change = tuple[str, Decimal]  # a step's text, and the result after it
 
 
 class Step(NamedTuple):
-    """`effect` is the change of the grade, or None if the grade is not a number on both sides."""
+    """One cause of a grade's change. `effect` is in marks, or None if a grade is no number."""
 
     text: str
     effect: Decimal | None = None
@@ -78,7 +78,10 @@ def _result_changes(old: Mark, new: Mark) -> Iterator[_Change]:
 
 
 def earlier_basis(old: Mark, now: Basis) -> Basis | None:
-    """Rebuild what a grade without a basis reveals. Before release 0.15, a series reveals none."""
+    """Reconstruct the `Basis` of a grade that older software stored without one.
+
+    Returns None for a series' grade from before 0.15, which recorded too little.
+    """
     if old.result is None:
         return Basis({} if _is_series(now) else dict.fromkeys(now.runs, MISSED), now.best)
     if not _is_series(now):
@@ -152,7 +155,10 @@ def _changed_results(was: RunFacts, now: RunFacts) -> str:
 
 
 def _removals(was: RunFacts, now: RunFacts) -> list[str]:
-    """The teams are not named, because the text is stored, and a team's name can be erased."""
+    """Return phrases such as "2 other teams reinstated".
+
+    No team is named, because the text is stored and a team's name may have to be erased.
+    """
     if was.removed is None or now.removed is None:
         return []
     before, after = Counter(was.removed.split()), Counter(now.removed.split())
@@ -166,7 +172,7 @@ def _new_run(facts: RunFacts, most: Decimal) -> str:
 
 
 def run_marks_text(facts: RunFacts, most: Decimal) -> str:
-    """Return a played run's marks, with whatever about them a reader may not expect."""
+    """Format a run's marks, with any removal, replaced version or late penalty in brackets."""
     value = facts.value(most)
     penalty = rescaled(facts.earned, facts.most, most) - value
     notes = {
@@ -191,7 +197,10 @@ def _other_cause(old: Mark, new: Mark, rest: Decimal) -> str:
 
 
 def _override_cause(old: Mark, new: Mark) -> str:
-    """An unchanged override can have another effect when the result or the maximum changes."""
+    """Return a label for the part of a grade's change that is due to an override.
+
+    An unchanged override can have a different effect when the result or the maximum changes.
+    """
     if not new.overrides:
         return "Override removed"
     if (old.result, old.most) != (new.result, new.most):

@@ -27,7 +27,7 @@ _NO_DETAILS: tuple[Any, ...] = ("", None, "", None, None, "", None)
 def released(
     gradings: Iterable[Grading], people: Collection[int] | None = None, *, explains: bool = False
 ) -> Marks:
-    """Unless `explains`, the grades lack their explanations, entries and runs, which are large."""
+    """Load released grades. Only `explains` loads their large explanations, entries and runs."""
     rows = Grade.objects.filter(grading__in=[one.pk for one in gradings])
     if people is not None:
         rows = rows.filter(person__in=people)
@@ -70,7 +70,7 @@ def calculated(
     *,
     explains: bool = False,
 ) -> Marks:
-    """With `people`, this also has the other students whom `rules.decide` needs."""
+    """Load the calculated grades of all students, or of `people` and of teams with overrides."""
     most = {one.pk: rounded(one.most) for one in gradings}
     rows = CalculatedGrade.objects.filter(grading__in=most)
     if people is not None:
@@ -90,7 +90,7 @@ def calculated(
 
 
 def unsaved(grades: Iterable[Grade]) -> dict[int, Mark]:
-    """Convert the grades of `calculate_grades`."""
+    """Convert the result of `calculate_grades` to a `Mark` for each enrolment ID."""
     return {
         one.person_id: Mark(
             one.value,

@@ -1,7 +1,7 @@
-"""The one comparison by which a column's released grades count as out of date.
+"""Deciding whether a grading's released grades are out of date.
 
-It compares the released grades with those that a release would store. Nothing records what has
-happened in between, so a change that is undone leaves nothing to release.
+They are compared with the grades that a release would store. Nothing records what has happened in
+between, so a change that is undone leaves nothing to release.
 """
 
 from __future__ import annotations
@@ -59,9 +59,9 @@ def rows(
 
 
 def update_status(grading: Grading) -> None:
-    """Store the comparison's outcome, for pages that list many columns.
+    """Update `has_unpublished_changes`, which pages that list many gradings read.
 
-    Call it with the course locked, after changing a column's calculated grades or overrides.
+    Call it with the course locked, after changing a grading's calculated grades or overrides.
     """
     if current := Grading.objects.filter(pk=grading.pk).exclude(published_at=None).first():
         grading.has_unpublished_changes = differs = any(row.differs for row in rows(current))

@@ -79,7 +79,7 @@ def find_students(course: Course, *, has_left: bool = False, search: str = "") -
 
 
 def with_missing_grades(people: Sequence[int], book: Gradebook) -> list[int]:
-    """Return the people who have no grade in at least one of the graded gradings."""
+    """Return the people who lack a grade in a grading that counts as graded."""
     return [pk for pk in people if not book.cells.get(pk, {}).keys() >= book.graded]
 
 

@@ -31,9 +31,9 @@ class Gradebook:
     def of(cls, columns: Columns, enrolled: Sequence[int]) -> Gradebook:
         """Load all grades. `enrolled` has the current students' enrolment IDs.
 
-        A grading counts as graded if it has grades from results. If it has only overrides, it does
-        once more than half of the `enrolled` students have a grade in it. An early override thus
-        leaves the other students' totals alone, and a grading that staff fill in by hand counts.
+        A grading counts as graded if it has grades from results, or if more than half of the
+        students have a grade in it. An early override thus leaves the other students' totals alone,
+        but a grading that staff fill in by hand counts.
         """
         cells, graded = load_cells(columns), _gradings_with_results(columns.course)
         for one in columns.gradings:
@@ -72,7 +72,7 @@ class Gradebook:
 
     @cached_property
     def weighting(self) -> Weighting:
-        """The shares for a student without an excuse."""
+        """Each grading's share of the total, for a student who is excused from none."""
         return Weighting(self.counted, self.weight_sum)
 
     @property

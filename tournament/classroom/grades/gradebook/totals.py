@@ -105,7 +105,7 @@ class Weighting:
         )
 
     def value(self, grades: Mapping[int, Marks]) -> Decimal:
-        """Return the sum of `points`, without the cost of sharing it out."""
+        """Return the total. This equals the sum of `points`, but is faster."""
         return self._sum(self._exact_points(grades).values())
 
     def points(self, grades: Mapping[int, Marks]) -> dict[int, Decimal]:
@@ -128,7 +128,10 @@ class Weighting:
         }
 
     def _sum(self, exact: Iterable[Decimal]) -> Decimal:
-        """Round each part, as a student would. Thirds would then give 99.99, so round their sum."""
+        """Sum the rounded parts, as a student would.
+
+        If the shares are inexact, as thirds are, round the sum instead, to avoid a total of 99.99.
+        """
         if self._has_exact_shares:
             return sum(map(rounded, exact), _ZERO)
         return rounded(sum(exact, _ZERO).quantize(_NOISE))

@@ -25,10 +25,9 @@ _EQUAL = Decimal(1)
 
 
 def default_weight(course: Course | int) -> Decimal | None:
-    """Return the weight of a new column: 1 while all columns count equally with weight 1.
+    """Return the weight of a new column: 1 while all columns have weight 1.
 
-    Otherwise staff have chosen the weights, and a new column stays out of the total until they
-    give it one.
+    Otherwise staff have chosen the weights, so the column is left out until they give it one.
     """
     weights = Grading.objects.filter(course=course).values_list("weight", flat=True)
     return _EQUAL if all(weight == _EQUAL for weight in weights) else None
@@ -45,8 +44,7 @@ def save(*, course: Course, weights: Mapping[int, Decimal | None], seen: str, ac
     """Replace all of a course's weights. A grading with no weight, or 0, is left out of the total.
 
     `weights` is keyed by grading ID, and `seen` is the `digest` of the gradings that the user saw.
-    Raises Refusal if they have changed since, if a weight is out of range, or if the course is
-    archived.
+    Raises Refusal if they have changed, a weight is out of range, or the course is archived.
     """
     lock(course)
     gradings = list(course.gradings.all())

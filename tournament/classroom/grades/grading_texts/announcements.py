@@ -18,9 +18,10 @@ _COUNTING = ("best_runs", "first_day", "last_day", "absent_get_zero", "nights")
 
 
 def announce_change(before: Grading | None, after: Grading) -> None:
-    """`before` is None for a new column, which is news only if it puts a price on an open window.
+    """Notify teams of a change to a grading. `before` is None if the grading is new.
 
-    Call this last in a transaction, because notifications come late in the lock order.
+    A new grading is announced only if it adds a penalty to an open late window. Call this last in a
+    transaction, because notifications come late in the lock order.
     """
     source = after.series or after.tournament
     if source is None:
@@ -45,7 +46,7 @@ def announce_change(before: Grading | None, after: Grading) -> None:
 
 
 def _sentences(before: Grading, after: Grading) -> Iterator[str]:
-    """Marks that students may not read are not mentioned, but the late penalty always is."""
+    """Describe the change. If the marks are hidden from students, cover only the late penalty."""
     old, new, is_shown = before.terms, after.terms, after.is_shown_to_students
     changes = ["The marks have changed."] if is_shown and old.scheme != new.scheme else []
     if old.late != new.late:

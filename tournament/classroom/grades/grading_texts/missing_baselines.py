@@ -1,6 +1,6 @@
 """Messages for marks that depend on a baseline that does not play.
 
-Before a tournament starts, the forms refuse such marks by its plan (see `plans`).
+Before a tournament starts, the forms reject such marks instead (see `plans`).
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ def _out_of_reach(scheme: Scheme, graded: list[Tournament]) -> Iterator[str]:
 
 
 def failed_checks_note(scheme: Scheme) -> str:
-    """This is only a warning, because staff can still upload working code before the start."""
+    """Warn of baselines whose code failed its check. Staff can still upload working code."""
     usable = Q(agents__state__in=(AgentState.READY, AgentState.CHECKING))
     teams = Team.objects.filter(pk__in=scheme.named_baselines).exclude(usable)
     names = [team.name for team in teams.order_by(*BY_STRENGTH)]
@@ -88,7 +88,7 @@ def failed_checks_note(scheme: Scheme) -> str:
 
 
 def removal_warning(entry: Entry) -> str:
-    """Call this after the entry's removal. The text is empty unless marks depend on its team."""
+    """Return a warning if marks depend on a baseline's entry that was just removed, or ""."""
     if not entry.team.is_baseline:
         return ""
     run = entry.tournament
@@ -113,7 +113,7 @@ def advice(baseline: Team, gradings: list[Grading]) -> str:
 
 
 def _needs(part: Part) -> list[tuple[int, ...]]:
-    """Return groups of baselines, of each of which one must play. An empty group allows any."""
+    """Return groups of baseline IDs. One of each group must play, and () means any baseline."""
     is_against_any = part.measure in SHARES and part.against is Against.BASELINES
     own = [part.baselines] if part.baselines or is_against_any else []
     return own + ([part.condition[:1]] if part.condition else [])

@@ -19,7 +19,7 @@ from tournament.pipeline.planning.seeding import seed_teams
 
 
 def plan_of(source: Tournament | Series) -> Plan:
-    """The plan has the baselines that have played in the source, or are going to."""
+    """Return the `Plan` of a tournament or series, with its past and future baselines."""
     is_series = isinstance(source, Series)
     entries = Entry.objects.filter(**{"tournament__series" if is_series else "tournament": source})
     played = set(entries.filter(team__is_baseline=True).values_list("team", flat=True))
@@ -37,9 +37,9 @@ def plan_for(tournament: Tournament, teams: QuerySet[Team]) -> Plan:
 
 
 def places_of(tournament: Tournament, teams: QuerySet[Team]) -> list[int]:
-    """Return the ranks that a draft would give, best first, or nothing if it has too few teams.
+    """Return the final ranks that a draft tournament would give, or [] with too few teams.
 
-    While most `teams` have no code, they are all expected to have some by the start.
+    Only teams with code are counted, unless most teams have none yet.
     """
     everyone = list(teams.filter(is_baseline=False))
     with_code = Agent.objects.filter(state=AgentState.READY).values("team")
@@ -53,7 +53,7 @@ def places_of(tournament: Tournament, teams: QuerySet[Team]) -> list[int]:
 
 
 def places_in(source: Tournament | Series) -> list[int]:
-    """Return `places_of` a stored draft, or of a series' next run."""
+    """Return the `places_of` a saved draft tournament, or of a series' next run."""
     if isinstance(source, Series):
         # The secret orders tied teams, which does not change how many qualify.
         run = Tournament(course=source.course, **{"secret": "unused"} | source.pattern)
@@ -62,7 +62,7 @@ def places_in(source: Tournament | Series) -> list[int]:
 
 
 def lost_marks(source: Tournament | Series, edited: Plan) -> list[str]:
-    """Return an error for each column that a draft or series could not supply after an edit."""
+    """Return an error for each grading whose marks an edit of `source` would make impossible."""
     before = _future_plan(source)
     if before == edited:
         return []
@@ -74,7 +74,7 @@ def lost_marks(source: Tournament | Series, edited: Plan) -> list[str]:
 
 
 def needing(baseline: Team) -> list[Grading]:
-    """Return the columns whose marks depend on a baseline that their next tournament lacks."""
+    """Return the gradings that need `baseline`, if their next tournament does not include it."""
     is_ahead = Q(tournament__state=TournamentState.DRAFT) | Q(series__next_at__isnull=False)
     found = []
     for grading in Grading.objects.filter(is_ahead, course=baseline.course_id):

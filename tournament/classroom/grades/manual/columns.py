@@ -36,7 +36,7 @@ def marks_candidates(layout: MarksTable) -> list[int]:
 def choose_columns(
     layout: MarksTable, candidates: list[int], questions: Questions
 ) -> Columns | None:
-    """Return None while the instructor has not said which of the `candidates` has the marks."""
+    """Choose the columns, or return None until the instructor picks the one with the marks."""
     others = [at for at in layout.columns(Meaning.NOTHING) if layout.cells(at)]
     marks: int | None = candidates[0]
     if len(candidates) > 1 or not (
@@ -70,7 +70,7 @@ def _ask_for_marks(layout: MarksTable, candidates: list[int], questions: Questio
 
 
 def _maximum_column(layout: MarksTable, marks: int, others: list[int]) -> int | None:
-    """A heading that says only "Max" belongs to the nearest column of numbers on its left."""
+    """Find the marks' maximum. A bare "Max" belongs to the nearest number column on its left."""
     subjects = {at: headings.maximum_subject(layout.header[at]) for at in others}
     rivals = [at for at in others if subjects[at] is None and any(map(is_entry, layout.cells(at)))]
     for at in others:
@@ -83,7 +83,10 @@ def _maximum_column(layout: MarksTable, marks: int, others: list[int]) -> int | 
 def _comment_column(
     layout: MarksTable, marks: int, others: list[int], questions: Questions
 ) -> int | None:
-    """Students read comments, so "Notes" and "Remarks" are imported only on request."""
+    """Ask which column has comments, and return it or None.
+
+    Students read comments, so a column such as "Notes" or "Remarks" is never the default.
+    """
     subjects = {at: headings.comment_subject(layout.header[at]) for at in others}
     platform = layout.platform_of(marks)
     default = platform.feedback(marks) if platform else None
@@ -104,7 +107,10 @@ def _comment_column(
 
 
 def _about(layout: MarksTable, marks: int, subjects: dict[int, str | None]) -> int | None:
-    """Return the column whose heading names the marks or nothing else, preferably after them."""
+    """Find the column that is about the marks, preferably to their right.
+
+    `subjects` says what each heading refers to. The marks' title wins over "", meaning nothing.
+    """
     for wanted in (layout.titles(marks), {""}):
         if found := [at for at, subject in subjects.items() if subject in wanted]:
             return next((at for at in found if at > marks), found[0])

@@ -55,7 +55,7 @@ class Award(NamedTuple):
 
 @dataclass
 class Plan:
-    """A row with an empty cell does not change the student's grade."""
+    """The changes that an import would make. An empty cell leaves a student's grade alone."""
 
     grading: Grading
     questions: list[Question] = field(default_factory=list)
@@ -91,7 +91,7 @@ class Plan:
         return repr_digest((column, awards, self.unknown))
 
     def needs_review(self, answers: Mapping[str, object]) -> bool:
-        """Return True if saving would guess, replace or omit anything beyond these `answers`."""
+        """Return True if saving would guess, replace or omit anything that is not in `answers`."""
         is_answered = {one.name: one.answer == answers.get(one.name) for one in self.questions}
         return bool(
             self.doubts
@@ -210,7 +210,7 @@ def _check_comment(plan: Plan, line: int, comment: str) -> None:
 
 
 def _add(plan: Plan, award: Award) -> None:
-    """Partners may list each other, so a student can be on several rows that agree."""
+    """Add an award. A student may be on several rows, as partners are, if those rows agree."""
     person = award.recipient.person
     first = plan.awards.setdefault(person, award)
     if first.new != award.new or len({first.comment, award.comment} - {""}) > 1:
@@ -234,7 +234,7 @@ def _note_empty_cells(plan: Plan, layout: MarksTable, column: int) -> None:
 
 
 def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:
-    """A correction without a comment keeps the comment of the grade that it corrects."""
+    """Add the current grades to the plan. A correction without a comment keeps the old one."""
     grading = plan.grading
     decisions = decide({}, {}, overrides.of_grading(grading), grading.most)
     current = {pk: one.new for pk, one in decisions.items()}

@@ -172,9 +172,9 @@ def _meanings_of_headings(layout: MarksTable, samples: list[list[str]]) -> list[
 def _meanings_of_cells(
     layout: MarksTable, samples: list[list[str]], finder: StudentFinder
 ) -> dict[int, Meaning]:
-    """Return the columns of identifiers, names and teams, from whichever match the most rows.
+    """Find the columns of identifiers, names and teams by matching cells against the course.
 
-    A given name can be another student's username, so a few matches prove little.
+    The kind with the most matches wins, because a given name can be another student's username.
     """
     rows, names = layout.body[:SAMPLE_LINES], layout.columns(*NAMES)
     free = _unexplained_columns(layout)
@@ -212,7 +212,7 @@ def _meanings_of_cells(
 
 
 def _use_small_numbers(layout: MarksTable, samples: list[list[str]], finder: StudentFinder) -> None:
-    """Only the first column qualifies, because marks follow the student whom they are about."""
+    """Try the first column as short student numbers. Later columns are more likely marks."""
     at = next((at for at, cells in enumerate(samples) if cells), -1)
     if at in _unexplained_columns(layout) and any(map(finder.is_identifier, samples[at])):
         layout.meanings[at] = Meaning.NUMBER

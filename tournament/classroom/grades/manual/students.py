@@ -23,9 +23,9 @@ _NOBODY = "none"
 
 
 class StudentFinder:
-    """A search raises Refusal if the text could mean several students or teams.
+    """Looks up a course's students and teams. A search raises Refusal if it is ambiguous.
 
-    A name with other accents than a student's adds one of the `questions`.
+    If a name matches except for its accents, a question is added to `questions`.
     """
 
     def __init__(self, course_id: int, questions: Questions | None = None) -> None:
@@ -59,7 +59,7 @@ class StudentFinder:
         return found
 
     def team(self, name: str, section: str = "") -> Team | None:
-        """Return the team that a roster with this team and class section would mean."""
+        """Find a team by name, trying "name (section)" first, as a roster import would name it."""
         for text in [with_suffix(name, section), name] if section else [name]:
             for key in enumerate([same_name_key(text), same_name_key(text), team_key(text)]):
                 if len(found := self._teams.get(key, [])) > 1:

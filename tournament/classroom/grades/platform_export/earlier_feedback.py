@@ -54,7 +54,7 @@ _LOGGED_REASON = re.compile(" was (?:withdrawn|disqualified): (.+)", re.DOTALL)
 
 
 class EarlierExplanations:
-    """Finder of unmarked explanations in a feedback cell.
+    """Finds old explanations, which have no delimiter lines, in a feedback cell.
 
     The reason for a team's removal is free text, which a teacher's text may follow. It counts as
     part of the explanation only if it is one of `reasons`, or if the explanation goes on after it.

@@ -74,7 +74,7 @@ def combine(comment: str, explanation: str) -> str:
 
 
 def _inert(explanation: str) -> str:
-    """Alter the fixed lines if a team's name or an override's comment repeats them."""
+    """Alter any copy of a delimiter line that a team's name or an override's comment contains."""
     return _EITHER.sub(lambda found: f"({found[0][1:-1]})", explanation)
 
 

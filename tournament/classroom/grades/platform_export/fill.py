@@ -139,8 +139,7 @@ def _assign_grade(
 class _RowChecks:
     """Checks for gradebook rows that must be left out of the export.
 
-    These are rows that the learning platform would misread or reject, and rows whose current value
-    must not be overwritten.
+    The platform would misread or reject such a row, or its value must not be overwritten.
     """
 
     def __init__(self, sheet: Sheet, column: int) -> None:

@@ -152,11 +152,9 @@ class Sheet(ABC):
 
     @cached_property
     def copied_columns(self) -> list[int]:
-        """The indexes of the columns that are copied from the uploaded file to the exported file.
+        """The indexes of the columns to copy into the export, normally those that identify people.
 
-        These are normally the columns that identify people. The grades of other assignments are not
-        copied, because they may have changed on the learning platform since the file was
-        downloaded.
+        Other assignments' grades are not copied, because they may have changed since the download.
         """
         return self._about_people
 
@@ -193,7 +191,7 @@ class Sheet(ABC):
         return [at for at in columns if not re.search(self.computed_pattern, self.header[at])]
 
     def only_choice(self) -> int | None:
-        """Return the column to fill whatever its title and contents, or None."""
+        """Return the column that must be filled, or None if the user has a choice."""
         return None if self.items else NEW
 
     def title(self, column: int) -> str:

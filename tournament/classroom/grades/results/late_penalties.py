@@ -1,7 +1,7 @@
-"""The statement of which entry late code replaces, and what that costs.
+"""Messages that tell a team which submission its late code replaces, and at what penalty.
 
-Every way to change an entry shows these sentences: the forms before the change, and the team's
-pages, the API and the terminal after it. `late_window.py` decides what they say.
+Forms show them before the change. The team's pages, the API and the terminal show them after it.
+`late_window.py` decides what they say.
 """
 
 from __future__ import annotations
@@ -30,10 +30,10 @@ _NO_ENTRY = ("has no entry in", "enter")
 
 
 class LatePenalty(NamedTuple):
-    """The effect of a stored submission on one tournament.
+    """The effect of a late submission on one tournament.
 
-    `needs_choice` is set if the code plays only if the team chooses it. `kept_version` is the entry
-    that the team can still keep instead, and `replaces` the version whose place the code takes.
+    If `needs_choice`, it plays only if the team chooses it. `kept_version` is the earlier version
+    that the team can still keep instead, and `replaces` is the version that it displaces.
     """
 
     tournament: Tournament
@@ -51,7 +51,7 @@ class LatePenalty(NamedTuple):
 class UploadOffer(NamedTuple):
     """The effect that an upload or an activation would have on one tournament.
 
-    `field` and `label` belong to the box that reverses the default. Both are "" if there is none.
+    `field` and `label` describe the checkbox that reverses the default, or are "" if there is none.
     """
 
     slug: str
@@ -64,7 +64,7 @@ class UploadOffer(NamedTuple):
 
 @dataclass(frozen=True)
 class Statements:
-    """The statements about a team's open `offers`, with the same few queries for any number."""
+    """Messages about the tournaments that a team can still enter late, built in few queries."""
 
     team: Team
     offers: Sequence[Offer]
@@ -74,7 +74,7 @@ class Statements:
         return cls(team, open_offers(team))
 
     def for_upload(self, moment: datetime | None = None) -> list[UploadOffer]:
-        """`moment` is the time at which the code counts as submitted, by default now."""
+        """Describe the effects of an upload at `moment`, which defaults to now."""
         return [self._before(one, "New code", moment or timezone.now()) for one in self.offers]
 
     def for_activation(self, agent: Agent) -> list[UploadOffer]:
@@ -166,7 +166,10 @@ def _days(offer: Offer, submitted: datetime) -> int:
 
 
 def _effect(offer: Offer, subject: str, replaced: int, *, enters: bool, ends: str = "") -> str:
-    """`replaced` is a version, or 0. `ends` is the end of the time, if the page does not say it."""
+    """Return a sentence on whether the code called `subject` enters the tournament.
+
+    `replaced` is the version that it would replace, or 0. `ends` is a deadline to mention, or "".
+    """
     run = offer.tournament
     risk = ", even if its results are worse" if replaced else ""
     if not enters:

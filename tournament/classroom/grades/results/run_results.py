@@ -1,7 +1,7 @@
 """Each team's rank and marks in the runs of a series, for the season table.
 
 The results include hidden ones, so pass only the runs that the visitor may see. A run's results are
-kept until it logs an event, as every change of its entries, results or lateness does.
+cached until it logs an event, as every change of its entries, results or lateness does.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _KEEP_SECONDS = 24 * 3600
 
 
 class TeamResult(NamedTuple):
-    """`state` is the entry's. A run that is being played has no other values yet."""
+    """A team's result in one run. While the run is being played, only `state` is set."""
 
     state: str
     rank: int | None = None
@@ -64,7 +64,7 @@ def results_of(runs: Sequence[Tournament], grading: Grading | None = None) -> di
 
 
 def has_marks(grading: Grading, run: Tournament) -> bool:
-    """False for a run that is not graded, and for marks that need ratings, which no page fits."""
+    """Return True if the run is graded without ratings, which pages never fit."""
     return grading.is_for(run) and not grading.terms_of(run.pk).needs_ratings
 
 

@@ -34,7 +34,7 @@ from .entry_results import results_by_entry
 
 @dataclass(frozen=True)
 class TeamMarks:
-    """`lacks_matches` is True if a part gives the team nothing because it played no match."""
+    """One team's marks. `lacks_matches` means that a part gave 0 because no match was played."""
 
     entry: Entry
     value: Decimal

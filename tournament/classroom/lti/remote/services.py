@@ -120,7 +120,7 @@ class Client:
             return dict(map(messages.read_result, self._grades.get_grades(LineItem({"id": url}))))
 
     def send(self, url: str, user_id: str, value: Decimal, maximum: Decimal, comment: str) -> None:
-        """Send a grade. Any other progress, or an empty comment, would erase what is there."""
+        """Send a grade. Any status but fully graded, or an empty comment, would erase data."""
         grade = Grade().set_user_id(user_id).set_comment(comment).set_extra_claims(_NO_SUBMISSION)
         grade.set_score_given(float(value)).set_score_maximum(float(maximum))
         grade.set_activity_progress("Completed").set_grading_progress("FullyGraded")
@@ -130,7 +130,7 @@ class Client:
 
 
 class _Connector(ServiceConnector):
-    """Keeps access tokens only as long as its clients live, so no two platforms share one."""
+    """Caches access tokens per instance, so that no two platforms share one."""
 
     def __init__(self, platform: Platform, session: Any) -> None:
         registration = Registration().set_issuer(platform.issuer).set_client_id(platform.client_id)

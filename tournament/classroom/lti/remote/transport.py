@@ -62,7 +62,7 @@ def _unreadable(name: str) -> PlatformError:
 
 
 class _Adapter(HTTPAdapter):
-    """The checks are in an adapter, so that they also apply to each redirect."""
+    """Enforces the session's origins and limits, on redirects too."""
 
     def __init__(self, name: str, origins: Collection[str], deadline: float) -> None:
         super().__init__()

@@ -42,7 +42,7 @@ def is_baseline(entry: Entry) -> bool:
 
 
 def follows_convention(entry: Entry) -> bool:
-    """Return True if a timestamp, a staff prefix or an assignment prefix marks a team's entry."""
+    """Return True if the name has a timestamp, a staff prefix or an assignment prefix."""
     name, time = _name_and_time(entry)
     return time is not None or name != entry.stem or is_baseline(entry)
 

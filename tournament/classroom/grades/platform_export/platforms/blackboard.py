@@ -42,7 +42,7 @@ class Blackboard(Sheet):
         return found
 
     def _parse_maximum(self, text: str, column: int) -> Decimal | None:
-        """A number such as `1,000` is unambiguous only under an English heading."""
+        """Parse a maximum. A number such as `1,000` is accepted only under an English heading."""
         if (large := as_thousands(text)) is None:
             return parse_number(text)
         if "[Total Pts:" not in self.header[column]:

@@ -59,7 +59,7 @@ class Canvas(Sheet):
         return self._not_computed(range(self.copied_columns[-1] + 1, len(self.header)))
 
     def _is_person(self, cells: list[str]) -> bool:
-        """Canvas has extra header rows, in which the columns after the name are empty."""
+        """Return False for extra header rows, in which the columns after the name are empty."""
         return bool("".join(cells[1 : self.copied_columns[-1]]).strip())
 
     def _stated_maximum(self, column: int) -> str:

@@ -64,7 +64,7 @@ class MoodleGradebook(Sheet):
         return moodle.split_heading(self.header[column])[0]
 
     def titles(self, column: int) -> list[str]:
-        """Moodle puts the activity's type before its name, as in `Assignment: Cup`."""
+        """Return the title with and without its type, such as `Assignment: Cup` and `Cup`."""
         own = self.title(column)
         return [own, *re.split("[:\uff1a]", own, maxsplit=1)[1:]]
 

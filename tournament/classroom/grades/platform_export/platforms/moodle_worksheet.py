@@ -30,7 +30,7 @@ class MoodleWorksheet(Sheet):
         return moodle.is_worksheet(self.header, self.rows)
 
     def validate(self) -> None:
-        """A worksheet needs no column that identifies people, because it may be anonymous."""
+        """Check the grade columns. A worksheet may be anonymous, so it needs no identifiers."""
         layout = self._layout
         self._require(
             layout.modified is not None, "the columns “Grade” and “Last modified (grade)”"
