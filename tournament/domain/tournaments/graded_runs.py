@@ -72,8 +72,8 @@ class Season(NamedTuple):
 
     @classmethod
     def load(cls, series: int) -> Season:
-        columns = apps.get_model("grades.Grading").objects.filter(cls.columns(series)).order_by()
-        return cls(series, list(map(Scope._make, columns.values_list(*Scope._fields))))
+        gradings = apps.get_model("grades.Grading").objects.filter(cls.columns(series)).order_by()
+        return cls(series, list(map(Scope._make, gradings.values_list(*Scope._fields))))
 
     def counts(self, run: RunKey) -> bool:
         """Return True if a run counts for the season's order, and so for a final's seeds.

@@ -67,8 +67,8 @@ class Rates:
 
     @cached_property
     def _columns(self) -> list[Any]:
-        columns = apps.get_model("grades.Grading").objects
-        return list(columns.filter(course=self.course, manual_maximum=None))
+        gradings = apps.get_model("grades.Grading").objects
+        return list(gradings.filter(course=self.course, manual_maximum=None))
 
     def of(self, run: Tournament) -> dict[str, Price]:
         """Return the distinct late penalties that apply to `run`, by the name of a grading."""
