@@ -127,8 +127,8 @@ def test_a_task_whose_commit_fails_is_queued_again_as_soon_as_the_database_is_ba
         gone()
 
     threads = []
-    monkeypatch.setattr(work.threading.Thread, "start", lambda thread: threads.append(thread))
-    monkeypatch.setattr(work.connections, "close_all", lambda: None)
+    monkeypatch.setattr(work_queue.threading.Thread, "start", lambda thread: threads.append(thread))
+    monkeypatch.setattr(work_queue.connections, "close_all", lambda: None)
     monkeypatch.setattr(work_queue, "RELEASE_INTERVAL", 0.0)
     fake_queue.set_runner(runner)
     with ExitStack() as outage:
