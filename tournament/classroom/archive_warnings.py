@@ -1,4 +1,4 @@
-"""Warnings shown before a course is archived, such as hidden results and unpublished grades."""
+"""Warnings shown before a course is archived, such as hidden results and unreleased grades."""
 
 from __future__ import annotations
 

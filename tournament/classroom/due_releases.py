@@ -67,7 +67,7 @@ class GradingStates:
 
     @cached_property
     def _finished(self) -> dict[RunKey, bool]:
-        """Whether any student took part in each finished tournament."""
+        """Map each finished tournament to whether any student took part in it."""
         runs = Tournament.objects.filter(
             course=self.gradings[0].course_id, state=TournamentState.FINISHED
         )

@@ -81,7 +81,7 @@ def release(
     only: Collection[str] | None = None,
     lower: Collection[str] = (),
 ) -> services.Publication | None:
-    """Make the results of `runs` public, and then publish the grades of `grading`, if given.
+    """Make the results of `runs` public, and then release the grades of `grading`, if given.
 
     If the grades are refused, the results stay hidden. A grading without grades is skipped. `seen`
     is the digest of the `after_release` preview. See `services.publish` for the rest.

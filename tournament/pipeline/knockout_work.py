@@ -12,7 +12,7 @@ from tournament.results.standings.knockout import Knockout
 
 @dataclass(frozen=True)
 class KnockoutWork:
-    """The jobs that a knockout must create, and the unsaved ones that were annulled or restored.
+    """The jobs that a knockout must create, and its annulled or restored jobs, not yet saved.
 
     `later` counts the pairings whose teams are not known yet.
     """

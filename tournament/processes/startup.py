@@ -117,7 +117,7 @@ def register_work() -> None:
 
 
 def connect_signals() -> None:
-    """Connect the signal handlers. Migration signals are other apps', as this one has no models."""
+    """Connect the signal handlers. This app has no models, so other apps send migration signals."""
     pre_migrate.connect(json_columns.convert_to_text, sender=apps.get_app_config("courses"))
     connection_created.connect(guard.admit)
     connection_created.connect(folding.add_sqlite_function)

@@ -34,7 +34,8 @@ def tournament_progress(
 ) -> Reading:
     """Return the progress in pairings or in matches. It reaches 1 only when the tournament ends.
 
-    `reused` is the number of pairings that were copied from earlier runs, which do not count.
+    `reused` is the number of pairings that were copied from earlier tournaments, which do not
+    count.
     """
     tournament.refresh_from_db()
     found = progress(tournament)

@@ -13,8 +13,8 @@ from .reading import name_key
 def file_names(course: Course) -> dict[Team, str]:
     """Return the name of each baseline in a course file, weakest first.
 
-    A baseline with a built-in team's code gets that team's name, unless another baseline has it.
-    The `run` command and other sites can then play it.
+    A baseline with a built-in team's code gets that team's name, so that the `run` command and
+    other sites can play it. It keeps its own name if another baseline has the built-in name.
     """
     built_in = {
         archive.sha256: name

@@ -1,4 +1,4 @@
-"""The top-level keys of a course file, their value types, and which the site reads."""
+"""The top-level keys of a course file, their value types, and which of them the site reads."""
 
 from __future__ import annotations
 

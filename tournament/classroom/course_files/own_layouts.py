@@ -47,8 +47,8 @@ def spelt_as_own(
 ) -> list[str]:
     """Return the layout names in `value`, spelt as in `own` if the course file defines them.
 
-    Any other value is not split at commas, as it may be a path. Text that `is_other` accepts must
-    match a name in `own` exactly.
+    A value that names none of these layouts is returned whole, as it may be a path with commas.
+    Text for which `is_other` returns True matches a name in `own` only if it is identical.
     """
     spelling = {same_name_key(name): name for name in own}
 

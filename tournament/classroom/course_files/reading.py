@@ -65,7 +65,7 @@ class CourseFile:
     notes: tuple[str, ...] = ()
 
     def layouts(self, more: Sequence[str] = (), *, more_mazes: bool = False) -> LayoutChoice:
-        """Return the layouts to play when, say, the command line adds `more` to the file's."""
+        """Return the layouts to play: the file's layouts plus those named in `more`."""
         has_list = "layouts" in self.options or more
         named = [*self.options.get("layouts", ()), *more] if has_list else None
         has_mazes = more_mazes or any(one.strip(" ,") for one in self.options.get("mazes", ()))
@@ -83,7 +83,7 @@ class CourseFile:
 
 
 def name_key(name: str) -> str:
-    """Return a key by which `capsule_hunter` equals its name on a site, *Capsule hunter*."""
+    """Return a key for comparing names, by which `capsule_hunter` equals *Capsule hunter*."""
     return same_name_key(name.replace("_", " "))
 
 

@@ -89,7 +89,8 @@ def _claim(entry: Enrolment, user: User, by_staff: bool) -> None:
 def _move_grades(own: Enrolment, entry: Enrolment) -> None:
     """Give the roster entry the grades of the user's own enrolment, which is about to be deleted.
 
-    If both have a grade in a column, the user's own counts, unless it is a 0 for absence.
+    If both have a grade under the same grading, the user's own grade counts, unless it is a 0 for
+    absence.
     """
     taken = list(entry.grades.values_list("grading", flat=True))
     own.grades.filter(grading__in=taken, entry=None, value=0, base_reason=None).delete()
@@ -147,8 +148,8 @@ def add_back(*, person: Enrolment, team: Team | None, by: User) -> None:
 def mark_left(people: Sequence[Enrolment], teams: Mapping[int, int] | None = None) -> None:
     """Mark enrolments as having left the course. The people must already be out of their teams.
 
-    `teams` is the result of those moves. A roster entry that was never claimed is deleted instead,
-    if the site has no record about it.
+    `teams` maps their user IDs to their former teams' IDs. A roster entry that was never claimed is
+    deleted instead, if the site has no record about it.
     """
     rows = Enrolment.objects.filter(pk__in=[one.pk for one in people])
     rows.update(has_left=True, role=CourseRole.STUDENT)

@@ -115,7 +115,7 @@ def _delete(tournament: Tournament, actor: User, counts: str) -> None:
 
 
 def _notices_about(tournament: Tournament) -> list[int]:
-    """Return the primary keys of the notifications of its results, deadline and extensions."""
+    """Return the IDs of notifications about the tournament's results, deadline and extensions."""
     events = tournament.events.filter(job=None).values_list("pk", flat=True)
     about = (
         Q(tournament=tournament)

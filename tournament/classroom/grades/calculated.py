@@ -91,9 +91,10 @@ def lacks_basis(grading: Grading) -> bool:
 
 
 def catch_up(grading: Grading) -> bool:
-    """Update outdated stored grades if that is cheap, or else queue it. Return True if current.
+    """Return True if the stored grades are current, after updating them if that is cheap.
 
-    A tournament that is being played is never updated here, so that no page holds its lock.
+    Any other update is queued. A tournament that is being played is never updated here, so that no
+    page holds its lock.
     """
     if is_current(grading):
         return True
@@ -136,7 +137,7 @@ def is_current(grading: Grading) -> bool:
 def pending_gradings(course_id: int) -> set[int]:
     """Return the primary keys of a course's gradings that are waiting to be calculated.
 
-    Unlike `is_current`, it notices a change only after a few seconds.
+    Unlike `is_current`, this function notices a change only after a few seconds.
     """
     waiting = Recalculation.objects.exclude(state=WorkState.DONE).values("grading")
     gradings = Grading.objects.filter(Q(pk__in=waiting) | Q(calculated_from=""), course=course_id)

@@ -68,7 +68,7 @@ def source_tournaments(grading: Grading) -> list[Tournament]:
 def runs_revealed_by(
     grade: Grade, grading: Grading, sources: list[Tournament] | None = None
 ) -> list[int]:
-    """Return the primary keys of the tournaments whose results are part of a published grade."""
+    """Return the primary keys of the tournaments whose results are part of a released grade."""
     if grade.runs is not None:
         return list(grade.runs)
     # Earlier releases used every run that had started.

@@ -79,7 +79,7 @@ def describe(own: Sequence[Disqualification]) -> str:
 
 
 def as_seen(mark: Mark, own: Sequence[Disqualification]) -> Sanctions | None:
-    """Return the grade's sanctions, plus a record that staff knew of those in `own`."""
+    """Return the grade's sanctions, plus a note that staff saw the disqualifications `own`."""
     if mark.sanctions is None:
         return None
     others = (one for one in own if f"{DISQUALIFIED}{one.entry}" not in mark.sanctions)
@@ -95,7 +95,7 @@ def new_warning(course: int, grades: Mapping[int, Grade | Mark], grading: Gradin
     """Return `warning` without the cases that staff have accepted by releasing a grade.
 
     `grading` is None for the total. An override of a calculated grade is never accepted, because
-    staff may have entered it for other reasons. In a manual column, a changed mark is a new case.
+    staff may have entered it for other reasons. In a manual grading, a changed mark is a new case.
     """
     if not (found := _with_marks(course, grades)):
         return ""

@@ -47,7 +47,7 @@ def complete(grading: Grading, calculated: Iterable[Grade]) -> None:
 def _basis(old: Mark, now: Basis, runs: Collection[int]) -> Basis | None:
     """Return a basis that gives exactly the released result, or None.
 
-    If a run's marks have changed since the release, the recorded ones are used, if any.
+    If a run's marks have changed since the release, the marks recorded in `old` are used, if any.
     """
     facts = {run: one for run, one in now.runs.items() if run in runs}
     if old.run_marks is not None and (recorded := earlier_basis(old, now)):

@@ -54,7 +54,7 @@ def save(
     regrade_from: date | None = None,
     **fields: object,
 ) -> None:
-    """Create or update a grading. Grades that were already published do not change.
+    """Create or update a grading. Grades that were already released do not change.
 
     The runs of a series that have started keep their terms, except those on or after the day
     `regrade_from`. Without that day, `regrade` means all runs. A new maximum also applies to the
@@ -123,7 +123,7 @@ def started_runs(grading: Grading) -> QuerySet[Tournament]:
 
 @transaction.atomic
 def remove(*, grading: Grading, actor: User) -> None:
-    """Delete a grading and its published grades."""
+    """Delete a grading and its released grades."""
     course = lock(grading.course_id)
     message = f"Deleted the column “{grading}” and its grades."
     if grading.tournament:

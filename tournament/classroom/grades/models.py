@@ -1,4 +1,4 @@
-"""Models for gradings, their calculated and published grades, and overrides."""
+"""Models for gradings, their calculated and released grades, and overrides."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Grading(models.Model):
     A grading grades one tournament, or the best runs of a series, or nothing yet.
 
     Read its current marks from `scheme`, and those of a run from `terms_of`. The `for_*` fields and
-    `thresholds` are an earlier way to store them, which `stored_parts` describes.
+    `thresholds` are an earlier way to store marks, which `stored_parts` describes.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="gradings")
@@ -177,7 +177,7 @@ class Grading(models.Model):
 
     @property
     def digest_values(self) -> list[object]:
-        """The values of the `RULES` and the `SOURCE`, for digests.
+        """The fields that say how and what this grading grades, as input for change detection.
 
         Newer fields are left out unless they are set, so that earlier digests still match.
         """
@@ -193,11 +193,11 @@ class Grading(models.Model):
         return Scope(self.tournament_id, self.series_id, self.first_day, self.last_day)
 
     def covers(self, day: date) -> bool:
-        """Return True if this column would grade a run of its series on this day."""
+        """Return True if this grading would grade a run of its series on this day."""
         return grades(self.scope, RunKey(None, self.series_id, day))
 
     def is_for(self, run: Tournament) -> bool:
-        """Return True if this column grades the tournament, which may be unsaved."""
+        """Return True if this grading grades the tournament, which may be unsaved."""
         return grades(self.scope, RunKey.of(run))
 
     @property
@@ -206,7 +206,7 @@ class Grading(models.Model):
 
 
 class Grade(models.Model):
-    """One person's published grade under a grading. It changes only when published again."""
+    """One person's released grade under a grading. It changes only when released again."""
 
     grading = models.ForeignKey(Grading, on_delete=models.CASCADE, related_name="grades")
     person = models.ForeignKey("courses.Enrolment", on_delete=models.CASCADE, related_name="grades")

@@ -1,4 +1,4 @@
-"""Saving and removing overrides. An override reaches students when their grades are published.
+"""Saving and removing overrides. An override reaches students when their grades are released.
 
 `save` and `remove` raise Refusal if the course is archived.
 """
@@ -70,8 +70,8 @@ def save(
 ) -> None:
     """Create or replace the override of a student or team.
 
-    An excuse ignores `value`. Neither an excuse nor a grade in a manual column needs a comment.
-    A team's override keeps the members with whom it was first saved.
+    An excuse ignores `value`. Neither an excuse nor a grade in a manual grading needs a comment. A
+    team's override keeps the members with whom it was first saved.
 
     Raises EditConflict unless `seen` is the `version_of` the stored override.
     """

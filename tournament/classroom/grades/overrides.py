@@ -28,7 +28,7 @@ def of_grading(grading: Grading) -> Overrides:
 
 
 def published_overrides(grades: list[int]) -> QuerySet[Override]:
-    """Return the individual overrides that are part of the published grades with these keys."""
+    """Return the individual overrides that are part of the released grades with these keys."""
     return Override.objects.filter(
         person__grades__in=grades,
         grading=F("person__grades__grading"),

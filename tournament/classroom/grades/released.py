@@ -81,7 +81,7 @@ def of_grading(grading: Grading) -> Released:
 
 
 def totals(course: Course, *, missing_as_zero: bool) -> Released:
-    """Return the totals of the released columns. Raises Refusal if none of them has a weight."""
+    """Return the totals of the released gradings. Raises Refusal if none of them has a weight."""
     book, given, left_out = _totals(course, missing_as_zero)
     people = course.enrolments.select_related("user")
     grades = [total_grade(one, given[one.pk]) for one in people if one.pk in given]

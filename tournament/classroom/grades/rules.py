@@ -38,7 +38,7 @@ _Run = TypeVar("_Run")
 
 
 class Rule(NamedTuple):
-    """The fields of an `Override` that affect a grade. A manual column has one for each student."""
+    """The fields of an `Override` that affect a grade. A manual grading has one per student."""
 
     kind: str
     value: Decimal
@@ -50,7 +50,7 @@ class Rule(NamedTuple):
 
 @dataclass
 class Overrides:
-    """The overrides of one column, by the ID of the enrolment or team."""
+    """The overrides of one grading, by the ID of the enrolment or team."""
 
     people: dict[int, Rule] = field(default_factory=dict)
     teams: dict[int | None, Rule] = field(default_factory=dict)
@@ -96,7 +96,7 @@ class Mark(NamedTuple):
 class Decision(NamedTuple):
     """A student's released grade (`old`), and the one that a release would give (`new`).
 
-    None means no grade. `new` is the `recalculated` object, unless the released result is kept.
+    None means no grade. `new` is the same as `recalculated`, unless the released result is kept.
     """
 
     old: Mark | None
@@ -124,7 +124,7 @@ class Decision(NamedTuple):
 def late_penalty(
     most: Decimal, days: int, daily: Decimal, cap: Decimal | None
 ) -> tuple[Decimal, Decimal]:
-    """Return the penalty as a percentage of the column's maximum, and in marks."""
+    """Return the penalty as a percentage of the grading's maximum, and in marks."""
     percent = min(daily * days, cap) if cap else daily * days
     return percent, rounded(most * percent / 100)
 
@@ -162,7 +162,7 @@ def value_after(override: Rule, before: Decimal, most: Decimal) -> Decimal:
 
 
 def scaled_value(override: Override | Rule, most: Decimal) -> Decimal:
-    """Return the override's value in proportion to the column's current maximum.
+    """Return the override's value in proportion to the grading's current maximum.
 
     Unlike `rescaled`, this rounds a few exact halves down. Released grades depend on that.
     """
@@ -236,7 +236,7 @@ def new_sanctions(old: Mark, new: Mark) -> list[str]:
 
 
 def rescaled(value: Decimal, old_most: Decimal, most: Decimal) -> Decimal:
-    """Return marks in proportion to the column's current maximum."""
+    """Return marks in proportion to the grading's current maximum."""
     return rounded(value * most / old_most) if old_most else value
 
 

@@ -1,4 +1,4 @@
-"""Queries for published grades, and for how they differ from the currently calculated grades."""
+"""Queries for released grades, and for how they differ from the currently calculated grades."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ class TeamIssue:
 
 @dataclass
 class Group:
-    """The grades that are published together: those of a team, or of students without a team."""
+    """The grades that are released together: those of a team, or of students without a team."""
 
     key: str
     team: Team | None
@@ -95,7 +95,7 @@ def published(grading: Grading) -> list[Grade]:
 def preview_of(
     grading: Grading, grades: list[Grade] | None = None, *, with_users: bool = True
 ) -> Preview:
-    """Compare the published grades with `grades`, which default to the stored calculation.
+    """Compare the released grades with `grades`, which default to the stored calculation.
 
     A page that names only a few of the students turns off `with_users`, and loads those itself.
     """
@@ -146,7 +146,7 @@ def _linked_to(grading: Grading, team: Team) -> list[int]:
 
 
 def publication_blocker(grading: Grading) -> str:
-    """Return the reason why none of the grades can be published now, or "" if there is none."""
+    """Return the reason why none of the grades can be released now, or "" if there is none."""
     sources = graded_tournaments(grading)
     for tournament in sources:
         if tournament.state != TournamentState.FINISHED:
@@ -167,7 +167,7 @@ def hidden_runs_note(grading: Grading) -> str:
 def grade_warnings(
     course: int, grades: Sequence[Grade] | Mapping[int, Mark], grading: Grading | None = None
 ) -> list[str]:
-    """Return the warnings for staff who release, export or send a column's grades, or the total."""
+    """Return warnings for staff who release, export or send a grading's grades, or the total."""
     by_person = grades if isinstance(grades, Mapping) else {one.person_id: one for one in grades}
     found = [disqualifications.new_warning(course, by_person, grading)]
     provisional = [pk for pk, one in by_person.items() if one.is_provisional]
@@ -215,7 +215,7 @@ def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
 
 
 def grades_to_export(grading: Grading) -> list[Grade]:
-    """Return the published grades, or the current ones with overrides if none are published."""
+    """Return the released grades, or the current ones with overrides if none are released."""
     if grading.published_at:
         return published(grading)
     return preview_of(grading, calculated.read(grading)).grades
@@ -262,7 +262,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
 
 
 def own_grades(user: int, course: Course) -> list[Grade]:
-    """Return a student's published grades, except those that would reveal hidden results."""
+    """Return a student's released grades, except those that would reveal hidden results."""
     found = Grade.objects.filter(person__user=user, person__course=course).order_by("-grading")
     grades = list(found.select_related("grading__tournament", "entry__team", "entry__tournament"))
     withheld = _withheld(course.pk) if grades else {}

@@ -1,4 +1,4 @@
-"""Publishing the grades of a grading.
+"""Releasing the grades of a grading.
 
 Every function raises Refusal if the course is archived.
 """
@@ -38,7 +38,7 @@ class NoGrades(Refusal):
 
 
 class Publication(NamedTuple):
-    """The numbers of grades that one publication affected."""
+    """The numbers of grades that one release affected."""
 
     changed: int
     kept: int
@@ -63,12 +63,12 @@ def publish(
     """Store the current grades, and notify the students whose grade is new or has changed.
 
     `only` selects the grades by their `Change.keys`. The default is all grades that can be
-    published. A published grade that a recalculation would lower or remove is kept, unless `lower`
+    released. A released grade that a recalculation would lower or remove is kept, unless `lower`
     has one of its keys or `ALL`.
 
     `seen` is the hash of the grades that the instructor previewed: all of them, or those that
     `only` selects. Raises Refusal if the grades have changed since then, or if a selected grade
-    cannot be published yet.
+    cannot be released yet.
     """
     current = calculated.refresh(lock_grading(grading))
     grading = Grading.objects.get(pk=grading.pk)  # with the tournament as it is under its lock
@@ -137,7 +137,7 @@ def lock_grading(grading: Grading) -> Grading:
 def _selected_rows(
     grading: Grading, preview: Preview, only: Collection[str] | None, lower: Collection[str]
 ) -> list[Change]:
-    """Return the rows to publish, with the recalculated grade in those that are to be lowered."""
+    """Return the rows to release, with the recalculated grade in those that are to be lowered."""
     blocked = {
         group.key: issue
         for group in groups_of(preview, team_issues(grading))

@@ -15,8 +15,9 @@ from .models import Grading, Override
 def recipients(grading: Grading, team: Team, override: Override | None) -> list[Enrolment]:
     """Return the students who have the team's `override`, or who would get a new one.
 
-    A new one goes to those who last played for the team in the column's tournaments, or else to its
-    members. A student who already has another team's override in the column keeps that one.
+    A new override goes to the students who last played for the team in the grading's tournaments,
+    or else to its members. A student who already has another team's override in the grading keeps
+    that one.
     """
     played = _last_played_for(grading, team)
     students = Enrolment.objects.filter(course=grading.course_id).select_related("user")

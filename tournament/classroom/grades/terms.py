@@ -1,6 +1,6 @@
 """The terms of a run: the marks and the late penalty by which one tournament is graded.
 
-A column's fields hold its current terms. When they change, `Grading.earlier_terms` records the old
+A grading's fields hold its current terms. When they change, `Grading.earlier_terms` records the old
 ones for the runs that have started, so a run that is not listed there has the current terms.
 """
 
@@ -99,8 +99,9 @@ def differs_in_maximum(one: Scheme, other: Scheme) -> bool:
 def history_for_digest(earlier: list[Document] | None, current: Document) -> str:
     """Return text for a grading's digest that changes with `Grading.earlier_terms`.
 
-    It is "" if the only earlier terms are the unrounded thresholds that the upgrade to 0.18
-    recorded, so that older calculations stay current. Regrading those runs gives `ROUNDED`.
+    The text is "" if the only earlier terms are those that the upgrade to 0.18 recorded, with
+    unrounded thresholds, so that older calculations stay current. Without earlier terms, the text
+    is the constant `ROUNDED` if a threshold has decimals.
     """
     if not earlier:
         return ROUNDED if any(map(_has_decimals, current.get("parts", []))) else ""

@@ -36,7 +36,7 @@ class Visitor:
     course: Course
 
     def account(self) -> User | None:
-        """Return the linked account, unless it has been merged and is in no other course."""
+        """Return the linked account, or None if it was merged away and is in no other course."""
         user = owner_of(self.platform, self.member)
         is_merged = user and merges(self.course).filter(user=user).exists()
         if user and is_merged and not user.enrolments.filter(has_left=False).exists():
@@ -78,7 +78,7 @@ class Visitor:
         return is_unknown or self._has_namesake()
 
     def may_own(self, entry: Enrolment, user: User) -> bool:
-        """Return True if an invitation seems to be the visitor's. They must still accept it."""
+        """Return True if the roster entry seems to be the visitor's, who must still accept it."""
         is_listed = self.course.enrolments.filter(user=user, on_roster=True).exists()
         is_alike = likeness(self.member.name, entry.full_name) >= Likeness.MORE_WORDS
         has_address = bool(entry.email) and entry.email in (self.member.email, user.address)
@@ -168,7 +168,7 @@ class Visitor:
         return own
 
     def _may_claim(self, entry: Enrolment) -> bool:
-        """Return True for an unclaimed entry. A staff entry must be confirmed for this user."""
+        """Return True for an unclaimed entry. A staff entry needs staff with the same LTI ID."""
         is_confirmed = entry.lti_id == self.member.user_id and self.member.is_staff
         is_open = entry.user.is_placeholder and not entry.has_left
         return is_open and (entry.role == CourseRole.STUDENT or is_confirmed)

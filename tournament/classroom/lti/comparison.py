@@ -49,7 +49,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Comparison:
-    """One platform column's grades. `earlier` has the last transfer's, by enrolment ID."""
+    """A platform column's grades. `earlier` has the grades last sent, by enrolment ID."""
 
     section: Connection
     maximum: Decimal
@@ -84,7 +84,7 @@ class Comparison:
     def points_of(self, person: Enrolment) -> Decimal | None:
         """Return the student's points as the platform's course total counts them.
 
-        After a change of the column's maximum, Moodle does not rescale them.
+        After a change of the column's maximum, Moodle does not rescale the points.
         """
         result = self.results.get(person.lti_id)
         is_raw = (
@@ -93,7 +93,7 @@ class Comparison:
         return self.grade_of(person, result.maximum if result and is_raw else None)
 
     def rescaled(self, sent: SentGrade, number: Decimal | None) -> Decimal | None:
-        """Scale one of the numbers of an earlier grade to the column's present maximum."""
+        """Scale `number` from the maximum with which `sent` was sent to the present maximum."""
         return None if number is None else rounded(number * self.maximum / sent.transfer.maximum)
 
     def row(self, person: Enrolment) -> Row:

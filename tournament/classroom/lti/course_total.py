@@ -63,7 +63,7 @@ class Prediction(NamedTuple):
 
 
 def predict(plan: Plan) -> Prediction:
-    """Predict the totals once the unproblematic grades are sent. Gives none unless `is_known`."""
+    """Predict the totals after the unproblematic grades are sent, if every column was read."""
     if not is_known(plan):
         unused = (pair for part in plan.sections for pair in part.unused.items())
         return Prediction([], [column for column, found in unused if not found or found.results])

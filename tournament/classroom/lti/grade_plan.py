@@ -39,7 +39,7 @@ def choice_of(section: Connection, column: Column) -> str:
 
 @dataclass(frozen=True)
 class Selection:
-    """The grades to send: one column of the gradebook, or the total if `grading` is None."""
+    """The grades to send: one grading's grades, or the total if `grading` is None."""
 
     course: Course
     grading: Grading | None
@@ -66,7 +66,7 @@ class Selection:
     def overlaps(self, other: Grading | None) -> bool:
         """Return True if sending both would count grades twice in the platform's course total.
 
-        `other` is None for the total, which overlaps every column: platforms have no zero weight.
+        `other` is None for the total, which overlaps every grading: platforms have no zero weight.
         """
         return self.grading == other or None in (self.grading, other)
 
@@ -82,11 +82,11 @@ class OtherColumn:
 
 @dataclass(frozen=True)
 class SectionPlan:
-    """The planned transfer to one section. Of the `columns` on offer, one without a URL is new.
+    """The planned transfer to one section. A column in `columns` without a URL is new.
 
-    A platform reveals only this site's columns, and its course total counts them all. The `unused`
-    ones get no grades from this course: they belong to an earlier course, the link or a deleted
-    grading. Each maps to its grades, or to None if they were not read.
+    A platform reveals only this site's columns, and its course total counts them all. The columns
+    in `unused` get no grades from this course: they belong to an earlier course, the platform's
+    link to this site or a deleted grading. Each maps to its grades, or to None if unread.
     """
 
     columns: list[Column]

@@ -16,7 +16,7 @@ from .status import Progress, is_sent_in_total, progress
 
 
 def notify_if_incomplete(ending: Transfer) -> None:
-    """Notify instructors of unsent grades after the last section. They may have left the page."""
+    """Notify instructors, who may have left the page, of unsent grades once all transfers end."""
     course, key = ending.connection.course, ending.grading_id
     outcome = progress(course, [key]).get(key)
     if not outcome or ending.is_superseded:

@@ -1,7 +1,7 @@
 """The record of which student is in which section.
 
-Each launch and each reading of a member list updates it. It decides where a grade goes, also while
-a section's list cannot be read.
+Each launch and each reading of a member list updates the record. The record decides where a grade
+goes, even while a section's list cannot be read.
 """
 
 from __future__ import annotations
@@ -73,7 +73,7 @@ class Placement:
 
 @dataclass
 class MemberLists:
-    """The sections that could be read, and the error of each other one."""
+    """The member lists of the sections that could be read, and the other sections' errors."""
 
     members: dict[Connection, list[Member]] = field(default_factory=dict)
     failures: dict[Connection, str] = field(default_factory=dict)

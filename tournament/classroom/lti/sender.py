@@ -104,7 +104,8 @@ def _withdraw_overwritten(
 ) -> None:
     """Record that this transfer has overwritten other transfers' grades in its column.
 
-    A platform that lets no tool create columns has one for everything, even in the next term.
+    A platform that lets no tool create columns has a single column for all grades, even in the next
+    term.
     """
     same = Transfer.objects.filter(connection__in=sections, column_url=transfer.column_url)
     others = same.exclude(pk=transfer.pk)

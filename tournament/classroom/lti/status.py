@@ -95,7 +95,7 @@ class Progress:
 
 
 def transfers_of(course: Course) -> QuerySet[Transfer]:
-    """Return the latest transfer of each column to each section, whether connected or not."""
+    """Return the latest transfer of each grading to each section, whether connected or not."""
     return Transfer.objects.filter(connection__course=course, is_superseded=False).order_by("pk")
 
 
@@ -111,7 +111,7 @@ def counted_missing_as_zero(course: Course) -> bool:
 
 
 def is_sent_in_total(course: Course, grading: Grading, sent: Collection[int | None]) -> bool:
-    """Return True if the instructor has chosen the total, and never sent this column beside it."""
+    """Return True if the course sends its total, and this grading was never sent separately."""
     return course.grades_sent == GradesSent.TOTAL and grading.pk not in sent
 
 

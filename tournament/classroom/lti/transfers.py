@@ -61,7 +61,8 @@ def start(
 def _store_choice(selection: Selection) -> None:
     """Record whether the course sends its total or its separate gradings.
 
-    Sending a grading counts only if it has a weight and no connected section has the total.
+    Sending a grading changes the record only if the grading has a weight and no connected section
+    has the total.
     """
     course, grading = selection.course, selection.grading
     totals = status.transfers_of(course).filter(grading=None, connection__is_connected=True)

@@ -121,8 +121,10 @@ class Part:
 class Scheme:
     """A set of parts whose marks add up to a grade. `maximum` is None if the parts decide it.
 
-    Only stored schemes have a `confidence`. `is_exact` is set for runs that started before release
-    0.18, whose percentages are compared with thresholds unrounded.
+    If `maximum` is None, the maximum is the sum of the parts' marks without extra credit.
+    `confidence` is the statistical confidence, in percent, needed to count a baseline as beaten. If
+    it is None, winning the pairings is enough. `is_exact` is set for runs that started before
+    release 0.18, whose percentages are compared with thresholds unrounded.
     """
 
     parts: tuple[Part, ...] = ()

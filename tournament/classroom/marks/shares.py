@@ -93,7 +93,7 @@ def _of_matches(part: Part, tallies: list[Tally], stage: str) -> Share:
 
 
 def _of_opponents(scheme: Scheme, part: Part, tallies: list[Tally], stage: str) -> Share:
-    """Return the share counted by opponents beaten. One with only void matches gives 0 points."""
+    """Return the share counted by opponents beaten. An opponent with only void matches gives 0."""
     records, rate = list(map(_BY_MATCHES.record, tallies)), part.win_rate
     won = sum(scheme.reaches(_percent(one.won, one.played), rate) for one in records)
     lost = sum(scheme.reaches(_percent(one.lost, one.played), rate) for one in records)

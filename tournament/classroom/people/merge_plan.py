@@ -168,7 +168,7 @@ def _by_grading(rows: list[_Graded]) -> list[dict[int | None, _Graded]]:
 
 
 def _grades(kept: Enrolment, duplicate: Enrolment) -> Iterator[Item]:
-    """Yield an item for each published grade. A zero for absence gives way to any other grade."""
+    """Yield an item for each released grade. A zero for absence gives way to any other grade."""
     found = Grade.objects.filter(person__in=[kept, duplicate]).select_related("grading")
     for pair in _by_grading(list(found)):
         rows = tuple(pair.values())

@@ -190,7 +190,8 @@ def plan_import(
 def _has_dropped_out(absent: Enrolment, sync: Sync | None) -> bool:
     """Return True if a student who is missing from the roster has left the course.
 
-    In a sync, one whom no section has ever listed may be in a section that is not connected yet.
+    In a sync with a platform, a student whom no section has ever listed may be in a section that is
+    not connected yet.
     """
     if sync is None:
         return absent.on_roster

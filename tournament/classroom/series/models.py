@@ -92,11 +92,11 @@ class Series(models.Model):
         return datetime.combine(day, self.at, tzinfo=self.course.zone).astimezone(UTC)
 
     def publication_after(self, moment: datetime) -> datetime | None:
-        """Return the first time after `moment` at which the weekly rule publishes results."""
+        """Return the first time after `moment` at which the weekly rule releases results."""
         return next((one for one in self._publications_around(moment) if one > moment), None)
 
     def publication_until(self, moment: datetime) -> datetime | None:
-        """Return the last time, up to `moment`, at which the weekly rule publishes results."""
+        """Return the last time, up to `moment`, at which the weekly rule releases results."""
         return max(
             (one for one in self._publications_around(moment) if one <= moment), default=None
         )

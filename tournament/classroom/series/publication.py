@@ -1,4 +1,4 @@
-"""The visibility of a series' results, and their publication by a weekly rule.
+"""The visibility of a series' results, and their release by a weekly rule.
 
 Nothing in this module hides a result that is already public. Each run is updated in a transaction
 of its own, because the lock order allows no tournament to be locked after the stored totals.
@@ -60,9 +60,9 @@ def due() -> QuerySet[Series]:
 
 
 def publish_due_runs(series: Series) -> None:
-    """Publish the runs that finished before the latest time of the weekly rule, if it is due.
+    """Release the runs that finished before the latest time of the weekly rule, if it is due.
 
-    After downtime, this publishes exactly the runs that would have been published by now.
+    After downtime, this releases exactly the runs that would have been released by now.
     """
     now = timezone.now()
     while True:
@@ -86,8 +86,8 @@ def publish_due_runs(series: Series) -> None:
 def _waiting_runs(series: Series, until: datetime) -> QuerySet[Tournament]:
     """Return the runs with hidden results that finished by `until`, oldest first.
 
-    Staff's decisions about one run have priority. A run is skipped if it has its own publication
-    time, or if it was hidden again after the rule had published it.
+    Staff's decisions about one run have priority. A run is skipped if it has its own release time,
+    or if it was hidden again after the rule had released it.
     """
     return (
         series.nights.filter(

@@ -35,7 +35,7 @@ def match_runs(
 ) -> ScheduleChange:
     """Decide which of the new dates replace which runs.
 
-    `drafts` has the dates of the runs still open for submissions, and `over` those of the others.
+    `drafts` has the dates of the runs still open for submissions, and `over` the other runs' dates.
     """
     scheduled = set(before.days_from(now)) - over
     pending, upcoming = scheduled | drafts, set(after.days_from(now))
@@ -60,7 +60,8 @@ def _extra_dates(
 ) -> dict[date, date]:
     """Map removed extra dates, and nearby skipped dates, to the extra dates that replace them.
 
-    Nothing is matched if their numbers differ, because it is then unclear which replaces which.
+    Nothing is matched unless there are as many old dates as new ones, because it is otherwise
+    unclear which replaces which.
     """
     new = sorted(day for day in arriving if day.isoformat() in after.also)
     old = sorted(

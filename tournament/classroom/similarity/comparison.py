@@ -32,7 +32,7 @@ from .sources import (
 class Sample(NamedTuple):
     """Code that some teams use, and that is ignored because it was probably handed out.
 
-    `name` is a file that occurs in this many `uploads`, or a baseline if `uploads` is 0.
+    `name` names a file, and `uploads` counts the uploads with it. For a baseline, `uploads` is 0.
     """
 
     name: str

@@ -78,7 +78,7 @@ def _cut(agent: Agent) -> list[str]:
 
 
 def sources_of(course: int) -> QuerySet[ReferenceSource]:
-    """Return the reference sources. An included course counts while whoever added it teaches it."""
+    """Return the reference sources. A course counts only while the user who added it teaches it."""
     teaches = Exists(_teaching().filter(course=OuterRef("earlier"), user=OuterRef("added_by")))
     rows = ReferenceSource.objects.filter(Q(earlier=None) | Q(teaches), course=course)
     return rows.select_related("earlier")

@@ -140,8 +140,8 @@ def compare(
 ) -> Overlap:
     """Compare the teams' fingerprints, ignoring `given`, the code provided to everyone.
 
-    `references` is read once, and only the fingerprints that a team has are kept. `doubtful`
-    code counts as widespread, however few have it.
+    `references` is read once, and only the fingerprints that a team has are kept. `doubtful` code
+    counts as widespread, even if few teams have it.
     """
     holders: defaultdict[int, list[int]] = defaultdict(list)
     for team in sorted(teams):

@@ -21,7 +21,7 @@ MIN_OVERLAP = 0.8
 
 @dataclass(frozen=True)
 class Group:
-    """Code that many share. `teams` and `references` start with those that have most of it."""
+    """Widely shared code. `teams` and `references` are sorted by how much of it they have."""
 
     fingerprints: frozenset[int]
     teams: tuple[int, ...]

@@ -15,7 +15,7 @@ class StarterCode(models.Model):
 
     `key` and `fingerprints` are those of a `Group`. `first_line`, with its location, and the number
     of `teams` let staff recognise the code after its tournament has been deleted. For an uploaded
-    file, they are its name and 0.
+    file, `first_line` is the file's name and `teams` is 0.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")

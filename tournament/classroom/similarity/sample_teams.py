@@ -68,7 +68,7 @@ class Verdict(NamedTuple):
     """The code of the sample files, by the strength of the evidence that it was handed out.
 
     `doubtful` code may be a sample team or a solution that has spread, so staff must judge it.
-    `undecided` names the other files that two independent uploads have, by those uploads.
+    `undecided` names each other file that two independent uploads have, keyed by those uploads.
     """
 
     handed_out: list[SampleFile]
@@ -137,8 +137,8 @@ class SampleFiles:
     def _unedited(self) -> Iterator[tuple[str, dict[Upload, str]]]:
         """Yield the versions of each sample file that several uploads share.
 
-        If teams share any, only the most frequent counts. A tie goes to the shortest, because
-        students add their solutions to a sample team.
+        If teams share several versions, only the most frequent counts. A tie goes to the shortest,
+        because students add their solutions to a sample team.
         """
         for name, versions in sorted(self._versions.items()):
             ranks = {
@@ -152,7 +152,7 @@ class SampleFiles:
     def _in_most_teams(
         self, teams: Mapping[int, Collection[int]], known: set[int]
     ) -> Iterator[SampleFile]:
-        """Yield the code that several teams have in a sample file, and most teams in any file."""
+        """Yield code that is in several teams' sample files and that most teams have somewhere."""
         files = [
             (name, team, self._team_code[digest])
             for name, versions in sorted(self._versions.items())

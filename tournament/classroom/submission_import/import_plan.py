@@ -165,7 +165,7 @@ def plan_import(course: Course, download: Download, answers: Mapping[str, str]) 
 
 
 def choices_for(step: Step, state: CourseState, *more: Destination | None) -> dict[str, str]:
-    """Return the labels of a submission's likely destinations, and of `more`, by code."""
+    """Map the code of each likely destination, and of each one in `more`, to its label."""
     options = (*step.suggestion.options, *filter(None, more), NO_MEMBERS, SKIP)
     return {one.code: one.label for one in options if one.is_possible(state)}
 

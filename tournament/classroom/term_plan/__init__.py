@@ -1,1 +1,1 @@
-"""A course's plan, which the next course can copy: tournaments, marks, columns and weights."""
+"""A course's plan, which the next course can copy: tournaments, marks, gradings and weights."""

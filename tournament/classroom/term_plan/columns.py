@@ -1,4 +1,4 @@
-"""The copies of a course's gradebook columns."""
+"""The copies of a course's gradings."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class ColumnCopy:
         ]
 
     def unsaved(self, course: Course, baselines: Mapping[int, int]) -> Grading:
-        """Return the new course's column, without its tournament."""
+        """Return the new course's grading, without its tournament."""
         if self.original.is_manual:
             grading = Grading(course=course)
         else:

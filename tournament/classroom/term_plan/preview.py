@@ -39,8 +39,8 @@ class FirstDayNeeded(Refusal):
 class TermPlan:
     """A course's plan, ready to be copied. `began` is its first date in the former course, or None.
 
-    `baselines` has the name of each baseline that is copied, by its key. `columns` are those
-    without a tournament. `dropped` are those whose tournament is not copied.
+    `baselines` maps the ID of each copied baseline to its name. `columns` are the gradings without
+    a tournament. `dropped` are the gradings whose tournament is not copied.
     """
 
     former: Course
@@ -84,8 +84,8 @@ def preview_plan(
 ) -> TermPlan:
     """Return the plan, moved so that its first date is in the week that starts on `first_day`.
 
-    `zone` is the new course's, and `leave_out` has the `key_of` each tournament not to copy.
-    Raises FirstDayNeeded.
+    `zone` is the new course's time zone. `leave_out` has the keys (see `key_of`) of the tournaments
+    not to copy. Raises FirstDayNeeded.
     """
     shift, found = Shift(0, former.zone, zone or former.zone), _sources(former)
     starts = {one: first_date(one, shift) for one in found if key_of(one) not in leave_out}

@@ -25,7 +25,7 @@ from .tournaments import TournamentCopy, seed_key
 def create_course_with_plan(*, plan: TermPlan, owner: User, **fields: Any) -> Course:
     """Create the course after `plan.former` with all of the plan, or raise Refusal.
 
-    `fields` are arguments of `create_course`. The former course's tournaments and columns are not
+    `fields` are arguments of `create_course`. The former course's tournaments and gradings are not
     read again, so a concurrent edit cannot add anything that nobody has previewed.
     """
     if plan.problems:

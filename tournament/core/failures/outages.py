@@ -1,7 +1,7 @@
 """This process's record of what is not working, which logs each outage's beginning and end once.
 
-The *reporters* are the activities that meet an outage, such as "storing results". It ends when each
-of them has succeeded, or has not reported it for `MEMORY_SECONDS`.
+The *reporters* are the activities that meet an outage, such as "storing results". The outage ends
+when each reporter has succeeded, or has not reported it for `MEMORY_SECONDS`.
 """
 
 from __future__ import annotations
@@ -81,7 +81,7 @@ def attempt(reporter: str) -> Iterator[None]:
 
 
 def current(*, older_than: float = 0.0) -> list[Cause]:
-    """Return the causes of the current outages, except those that a longer message repeats."""
+    """Return the current outages' causes, omitting a message that is the start of another."""
     with _lock:
         _end("")
         found = {

@@ -7,8 +7,9 @@ partial file visible. Only the site's own system user can read the store.
 A file's modification time is the last time that it was stored. `delete` spares recent files,
 because the row that refers to such a file may not have been committed yet.
 
-The store never loses its folders. If it has none although it once had, its volume is not mounted.
-Reading and writing then raise OSError, because new files would be hidden once the volume is back.
+The store never loses its folders. If the folders are missing although the store was once used, its
+volume is not mounted. Reading and writing then raise OSError, because new files would be hidden
+once the volume is back.
 """
 
 from __future__ import annotations
@@ -54,7 +55,7 @@ def root() -> Path:
 
 
 def usage_marker() -> Path:
-    """Return the path of the marker, outside the store, which shows that it once had files."""
+    """Return the path of a file outside the store that shows that the store once had files."""
     return Path(settings.VAR, "store.used")
 
 

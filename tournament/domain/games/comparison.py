@@ -40,7 +40,7 @@ class GameFields:
         return [label for name, label in LABELS.items() if mine[name] != theirs[name]]
 
     def following(self, old: GameFields, new: GameFields) -> GameFields:
-        """Return a copy with the `new` game's values wherever this one had the `old` game's."""
+        """Return a copy in which each value that equals the `old` game's is the `new` game's."""
         limits = {
             name: new.limits[name] if value == old.limits[name] else value
             for name, value in self.limits.items()

@@ -36,7 +36,7 @@ class CommonDeadline(NamedTuple):
 class Grant(NamedTuple):
     """A one-off extension until `until`.
 
-    `excused_until` is the end of an earlier one without a penalty. It survives a revocation.
+    `excused_until` is the end of an earlier, penalty-free extension. It survives a revocation.
     """
 
     until: datetime | None = None
@@ -63,7 +63,7 @@ class Deadline(NamedTuple):
 
     @property
     def extra_until(self) -> datetime:
-        """The end of the team's own extra time, or `closes` without any or in a late window."""
+        """The end of the team's own extra time, or `closes` if it has none or in a late window."""
         return self.own_until if self.own_until and not self.is_late_window else self.closes
 
     def closes_before(self, window_end: datetime) -> bool:

@@ -46,7 +46,7 @@ def is_in_force(choice: LateChoice, own: Extension, active_version: int) -> bool
     """Return True if the submission chosen for extra time plays instead of the active one.
 
     The choice must be made after the common deadline, and its code uploaded by the end of the extra
-    time. An active version above `last_declined` overrides it.
+    time. An active version newer than `choice.last_declined` overrides the choice.
     """
     opens, until, agent = cutoff(own.tournament), own.own_until, choice.agent
     if not (opens and until and agent):

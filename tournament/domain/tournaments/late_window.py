@@ -136,9 +136,9 @@ def needs_approval(tournament: Tournament, own: Extension) -> bool:
 
 
 def choice_of(tournament: Tournament, team: int, own: Extension | None) -> LateChoice | None:
-    """Return the team's choice for the window.
+    """Return the team's choice for the late window, or None.
 
-    It has no effect while extra time or a moved deadline puts it outside the window.
+    A choice is ignored while extra time or a moved deadline puts its time outside the window.
     """
     choice = _stored_choice(tournament, team, is_for_extra_time=False)
     return choice if choice and is_in_window(tournament, own, choice.chosen_at) else None
@@ -183,7 +183,7 @@ def _bars_new_code(choice: LateChoice | None) -> bool:
 
 
 def _entry_of(tournament: Tournament, team: Team) -> Entrant:
-    """Return the team with its entered submission, or before the start with its on-time one."""
+    """Return the team with its entered submission or, before the start, its on-time submission."""
     if not tournament.started_at:
         return punctual_entrant(tournament, team.pk)
     if entry := tournament.entries.filter(team=team).select_related("agent").first():

@@ -82,7 +82,7 @@ class Kind(Enum):
 
 
 class Section(StrEnum):
-    """The part of the form that shows a setting. `Tournament.limits` stores those in `LIMITS`."""
+    """The form section of a setting. `Tournament.limits` stores the `LIMITS` settings."""
 
     MAIN = auto()
     KNOCKOUT = auto()

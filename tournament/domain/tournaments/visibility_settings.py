@@ -39,7 +39,7 @@ def visibility_fields(given: Mapping[str, Any], earlier: Mapping[str, Any]) -> d
 
 
 def results_setting(shown_until: datetime | None) -> Status:
-    """Return "public", "hidden" or "frozen", as staff chose. `Visibility.status` is the effect."""
+    """Return staff's choice of "public", "hidden" or "frozen". See also `Visibility.status`."""
     return "public" if shown_until is None else "hidden" if shown_until == HIDDEN else "frozen"
 
 

@@ -38,7 +38,7 @@ def pause_and_requeue(*, claim: Claim, reason: str) -> None:
 
 
 def holds_up_others(*, claim: Claim) -> bool:
-    """Return True unless the job's tournament is running and all running ones use its runtime."""
+    """Return True if the job's tournament is not running, or one with another runtime is."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
     tournament = running.filter(pk=claim.tournament_id).first()
     if tournament is None:

@@ -276,7 +276,7 @@ class Dispatcher:
             self._back_off(job, cause)
 
     def _handle_missing_backend(self, job: InFlightJob, cause: Cause) -> None:
-        """Back off, or pause the job's tournament if others with another runtime are running."""
+        """Pause the job's tournament if others use another runtime. Otherwise back off or stop."""
         if auto_pause.holds_up_others(claim=job.claim):
             auto_pause.pause_and_requeue(claim=job.claim, reason=cause.sentence)
             del self._jobs[job.claim.job_id]

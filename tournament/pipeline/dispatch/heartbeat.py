@@ -45,7 +45,7 @@ class Heartbeat:
             )
 
     def _lasting_outages(self) -> list[Outage]:
-        """Return the outages to publish, without new ones, which may be a single deadlock."""
+        """Return the outages to report. A new one is left out, as it may be a single deadlock."""
         found = [Outage(*cause) for cause in outages.current()]
         trouble = self._remote_trouble()
         if trouble and not any(one.kind in _EXPLAIN_WORKERS for one in found):

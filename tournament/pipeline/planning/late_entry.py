@@ -164,7 +164,7 @@ def _decline_existing_code(tournament: Tournament, entry: Entry) -> None:
 
 
 def _swap(tournament: Tournament, entry: Entry, earlier: ReplacedSubmission) -> str:
-    """Restore `earlier` and return a message. Only pairings that it never had are played."""
+    """Restore the submission `earlier` and return a message. Only missing pairings are played."""
     displaced = entry.agent.version
     _set_aside(entry, _submission_of(entry))
     entry.jobs_as_first.filter(first_replaced=earlier).update(first_replaced=None)

@@ -73,7 +73,8 @@ def _active_version(offer: Offer) -> int:
 def _restore_default(offer: Offer, active: Agent, arrival: datetime) -> bool:
     """Let the active submission enter again. Return False if nothing changes.
 
-    An unchecked one is stored as a choice, so that declined code stays out if its check fails.
+    An unchecked submission is stored as a choice, so that declined code stays out if its check
+    fails.
     """
     if offer.choice is None:
         return False

@@ -46,9 +46,9 @@ def level_changes(team: Team) -> dict[int, list[Change]]:
 def course_ladder(team: Team) -> list[dict[str, Any]]:
     """Return the course's baselines, weakest first, or [] if the built-in ladder applies.
 
-    It applies to baselines themselves, and if practice is off, which reserves the baselines for
-    tournaments. They are sorted by rating once all have one, and until then by their own level.
-    Ties follow the order of strength that staff have set.
+    The built-in ladder applies to baseline teams, and if practice is off, which reserves the
+    baselines for tournaments. Baselines are sorted by rating once all have one, and until then by
+    their own level. Ties follow the order of strength that staff have set.
     """
     if team.is_baseline or not team.course.practice_matches:
         return []

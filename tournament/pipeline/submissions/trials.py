@@ -28,7 +28,7 @@ def queue(*, agent: Agent) -> None:
 def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
     """Return the `waiting` trials that may play now.
 
-    Those of replaced submissions and of the demo's samples wait while tournaments have jobs.
+    Trials of replaced submissions and of the demo's samples wait while tournaments have jobs.
     """
     is_sample = Q(agent__uploaded_by__is_demo=True, agent__version=1)
     return waiting.exclude((is_sample | _is_replaced()) & Exists(_tournaments_with_jobs()))

@@ -82,7 +82,7 @@ class TrialRunner:
         return may_start or bool(self._attempts())
 
     def close(self) -> None:
-        """Stop all matches and release their rows, which process exit also frees if this fails."""
+        """Stop all matches and release the trials' rows. If that fails, exiting frees them."""
         self._for_each_trial(OpenTrial.withdraw_all)
         self._computers.close()
         with suppress(DatabaseError):
@@ -93,7 +93,7 @@ class TrialRunner:
         return [one for trial in self._trials.values() for one in trial.attempts.values()]
 
     def _read_queue(self) -> None:
-        """Load new trials and drop ended ones. No other process writes, so each is read once."""
+        """Load new trials and drop ended ones. Each loads once, as no other process writes it."""
         found = trials.playable({pk for pk, trial in self._trials.items() if trial.is_claimed})
         for pk, trial in list(self._trials.items()):
             if pk not in found or trial.row.is_over:  # Staff can queue a failed trial again.
@@ -128,7 +128,7 @@ class TrialRunner:
             self._offer([one for one in others if not one.attempt or one.attempt.is_in_lab])
 
     def _turns(self) -> list[_Turn]:
-        """Return the waiting matches in order. Within a tier, started ones are finished first."""
+        """Return the waiting matches in order. Within a `Tier`, started matches come first."""
         keyed = []
         for pk, trial in self._trials.items():
             usage = trial.usage()

@@ -70,7 +70,7 @@ def mark_complete(path: Path) -> None:
 
 
 def delete_old(own: Sequence[Path], new: Path, keep: int) -> None:
-    """Delete all but the newest `keep` backups up to `new`, sparing the last complete one.
+    """Delete old backups, except the newest `keep` (including `new`) and the last complete one.
 
     Backups dated after `new` stay and do not count, because either date may be wrong.
     """

@@ -45,7 +45,7 @@ _MIN_SHARE = 0.1
 
 
 class _Cause(Enum):
-    """The cause of a forfeit. A value completes the sentence that names the teams."""
+    """The cause of a forfeit. Each value is appended to "TEAMS forfeited on LAYOUTS"."""
 
     HIDDEN = ", probably because an opponent was hidden"
     NO_READINGS = ", because there were no distance readings"
@@ -76,7 +76,8 @@ def rules_notes(download: Download, options: Options, reports: Sequence[Report] 
     """Return a note if the teams seem to be written for other rules than those in use.
 
     The evidence is copies of the engine, or else crashes in the checks. Crashes are ignored if a
-    modified engine confirms the rules. An unmodified one may come from elsewhere, so proves little.
+    modified engine confirms the rules. An unmodified engine proves little, as it may come from
+    elsewhere.
     """
     own = download.own_engine or supplied_engine(options)
     finding, rules, rest = rules_notice(download.engines, options.rules, own) or ("", None, "")
@@ -105,8 +106,8 @@ def _crash_advice(reports: Sequence[Report], rules: Rules) -> str:
 def _failures(report: Report, first: str = "") -> list[tuple[str, _Cause]]:
     """Return the layout and the cause of each forfeit in a team's check.
 
-    A resumed run can have reports of earlier releases, which have no `failures`. They show only
-    whether the team forfeited on the `first` layout.
+    A resumed command can find reports from older software, which have no `failures`. Such a report
+    shows only whether the team forfeited on the `first` layout.
     """
     if "failures" in report:
         return [
@@ -135,10 +136,10 @@ def _closest(rules: Rules, change: Mapping[str, str]) -> str:
 
 
 def layout_notes(reports: Mapping[str, Report], tried: Sequence[str]) -> list[str]:
-    """Name every team that forfeited on one of the run's layouts, with the cause if it is known.
+    """Name every team that forfeited on one of the chosen layouts, with the cause if known.
 
-    `reports` are those of the accepted teams, and `tried` the run's layouts in their checks. A
-    check goes through the layouts in order, and its `board` is the first on which it passed.
+    `reports` are the accepted teams' check reports, and `tried` the chosen layouts that checks try.
+    A check tries layouts in order, and a report's `board` is the first on which the team passed.
     """
     groups: dict[tuple[_Cause, tuple[str, ...], bool], list[str]] = {}
     for team, report in reports.items():

@@ -33,8 +33,8 @@ def run_tasks(
 ) -> dict[int, str]:
     """Run the unfinished tasks among `rows`, and show a progress bar named `label`.
 
-    Return the error message of each task that failed, by primary key. The next run tries those
-    tasks again. Raises RunError after an error that would hit every task, such as a full disk.
+    Return the error message of each task that failed, by primary key. Repeating the command retries
+    those tasks. Raises RunError after an error that would hit every task, such as a full disk.
     """
     keys = list(rows.exclude(state=work.WorkState.DONE).order_by("pk").values_list("pk", flat=True))
     if not keys:

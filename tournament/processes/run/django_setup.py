@@ -19,7 +19,7 @@ LAB_TIMEOUT = 30
 
 
 def set_up_django(options: Options, folder: PrivateFolder) -> None:
-    """Load Django with the run's settings, and send log messages to the private folder.
+    """Load Django with the command's settings, and send log messages to the private folder.
 
     A site's environment variables, such as `DATABASE_URL`, are ignored. Only the runtime images are
     shared, because they are slow to build.

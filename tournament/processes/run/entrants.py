@@ -44,7 +44,7 @@ from tournament.processes.sandbox_images import prepare_numpy_image
 
 @dataclass(frozen=True)
 class Entrants:
-    """The checked submissions of a run.
+    """The submissions that the `run` command has checked.
 
     `skipped` explains each submission that does not play. `unchecked` counts those among them whose
     check failed for a reason other than their code.
@@ -132,7 +132,7 @@ def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) ->
 
 
 def tried_layouts() -> list[str]:
-    """Return the names of the run's layouts that a check tries, in its order."""
+    """Return the names of the chosen layouts that a check tries, in that order."""
     game = game_of(FIRST)
     played = game_layout_names(game)
     return [one.name for one in layouts_to_try(check_layouts(game)) if one.name in played]

@@ -98,7 +98,7 @@ def _ranks(tournament: Tournament) -> dict[int, int]:
 
 
 def mixed_images_note(tournament: Tournament) -> str:
-    """Return a message if the tournament has results from another image than a new run uses."""
+    """Return a message if some results come from another image than the tournament's own."""
     used = images_used(tournament)
     if used.keys() <= {tournament.image}:
         return ""

@@ -44,7 +44,7 @@ def play(tournament: Tournament, workers: int) -> None:
 
 
 def _played(tournament: Tournament) -> int:
-    """Return the number of finished jobs, without those that were copied from earlier runs."""
+    """Return the number of finished jobs, except those copied from earlier tournaments."""
     return tournament.jobs.filter(state=JobState.DONE, attempt__gt=0).count()
 
 

@@ -51,8 +51,8 @@ _HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
 class Options:
     """The parsed options. `settings` has those in `SETTING_OPTIONS`, not yet validated.
 
-    `saved_exclude` is the part of `exclude` that comes from the TOML file. `own_layouts` are those
-    of its layouts that are played, and `notes` name the parts of it that a run does not use.
+    `saved_exclude` is the part of `exclude` that comes from the TOML file. `own_layouts` are the
+    file's layouts that are played, and `notes` name the parts of the file that the command ignores.
     """
 
     submissions: Sequence[Path] = ()
@@ -238,7 +238,8 @@ def parse_options(arguments: Sequence[str], program: str) -> Options:
 def _combined(file: CourseFile, saved: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
     """Merge the TOML file's `saved` options with those `given` on the command line.
 
-    Lists are joined, except submissions, or this week's download would play with last week's.
+    Lists are joined. Only `submissions` is replaced, so that this week's download does not play
+    together with last week's.
     """
     own = file.own_layouts
     more = [name for one in given.get("layouts", ()) for name in spelt_as_own(one, own, _is_layout)]

@@ -79,7 +79,8 @@ class PrivateFolder:
 def claim_folders(out: Path, private: Path) -> Iterator[PrivateFolder]:
     """Check both output folders, then create and lock the private one. Both paths are absolute.
 
-    Raises RunError or FolderError if a folder holds other files or another run is using it.
+    Raises RunError or FolderError if a folder holds other files or another `run` command is using
+    it.
     """
     folder = PrivateFolder(private)
     if private.is_relative_to(out):

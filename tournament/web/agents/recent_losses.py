@@ -40,7 +40,7 @@ class RecentLosses:
 
 
 def recent_losses(active: Agent | None, pairings: Sequence[PairingResult]) -> RecentLosses | None:
-    """Return the active submission's losses, or else those of the last one to lose in `pairings`.
+    """Return the active submission's losses, or else those of the last submission that lost.
 
     `pairings` is the only source of tournament matches, and must have only public results.
     """

@@ -58,7 +58,7 @@ class ReportCard:
 
     @property
     def shows_replacement(self) -> bool:
-        """True if another submission replaces this one, unless an error's card already says so."""
+        """True if another submission replaces this one, and no error card already says so."""
         return self.replaced_by is not None and not self.failures
 
     @property

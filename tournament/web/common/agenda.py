@@ -61,7 +61,7 @@ class Agenda:
 
     @cached_property
     def releases(self) -> list[TodoItem]:
-        """A to-do item per due release. For speed, those after the first step skip `obstacle`."""
+        """A to-do item per due release. For speed, obstacles are checked up to the first step."""
         items: list[TodoItem] = []
         for one in self._due:
             items.append(_release_item(one, "" if first_step(items) else one.obstacle()))
@@ -78,7 +78,7 @@ class Agenda:
 
     @property
     def missing_grades(self) -> list[TodoItem]:
-        """The manual columns that are still empty when all tournaments are over."""
+        """The manual gradings that are still empty when all tournaments are over."""
         return [
             TodoItem("", reverse("grades:column", args=[one.pk]), link=f"Import {one} grades")
             for one in self.gradings

@@ -47,7 +47,7 @@ class NavItem:
 
 
 def navigation(request: HttpRequest) -> list[NavItem]:
-    """Return the navigation bar. Staff see *My team* and *Volunteer* only with a team or a host."""
+    """Return the navigation bar. Staff need a team for *My team*, and a host for *Volunteer*."""
     user, home = request.user, _home(request)
 
     def item(word: str, path: str, icon: str, *others: str, **more: Any) -> NavItem:

@@ -40,7 +40,7 @@ def course_settings(
 
 
 def new_course(posted: QueryDict, followed: Iterable[Course]) -> dict[str, Any]:
-    """Derive `access` from the two fields that it replaced. Such a post copies no plan."""
+    """Derive `access` from an old post's `anyone_joins` and `is_private`. It copies no plan."""
     anyone_joins, access = _is_ticked(posted, "anyone_joins"), None
     automatic = not anyone_joins or any(one.is_private for one in followed)
     is_private = {"": automatic, "on": True, "off": False}.get(posted.get("is_private", ""))

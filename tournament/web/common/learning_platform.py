@@ -40,7 +40,7 @@ def get_platform(request: HttpRequest) -> Platform:
 def sent_grades(
     request: HttpRequest, *keys: int | None, book: Gradebook | None = None
 ) -> dict[int | None, status.Progress]:
-    """Return how far these columns' grades, by default all sent ones, have reached the platform."""
+    """Return the progress of sending each grading in `keys`, by default every sent grading."""
     if not _all_sections(request):
         return {}
     return status.progress(course_of(request), keys or None, book)
@@ -53,7 +53,7 @@ def is_sent_in_total(request: HttpRequest, grading: Grading) -> bool:
 
 
 def send_url(request: HttpRequest, grading: Grading) -> str:
-    """Return the URL of the page that sends a column's grades, on their own or in the total."""
+    """Return the URL of the page that sends a grading's grades, on their own or in the total."""
     return reverse("grades:send", args=[] if is_sent_in_total(request, grading) else [grading.pk])
 
 

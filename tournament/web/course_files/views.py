@@ -25,7 +25,7 @@ from .importing import import_file
 @require_safe
 @requires(Resource.MANAGE)
 def download(request: HttpRequest) -> HttpResponse:
-    """Send the course file. With `?column=ID`, it has that grading's tournament and marks too."""
+    """Send the course file. `?column=ID` names a grading whose tournament and marks are added."""
     course, key = course_of(request), request.GET.get("column", "")
     gradings = course.gradings.filter(manual_maximum=None)
     is_number = key.isascii() and key.isdigit() and len(key) < 10

@@ -62,7 +62,7 @@ class PlanCard:
 
     @property
     def columns(self) -> list[tuple[str, str]]:
-        """The name of each column of the new gradebook, with its share of the total."""
+        """The name of each copied grading, with its share of the total."""
         gradings = sorted(
             (one.original for one in self.plan.copied_columns), key=lambda one: one.pk
         )

@@ -9,7 +9,7 @@ from tournament.domain.tournaments.models import Tournament
 
 @dataclass(frozen=True)
 class TournamentEffects:
-    """Text on what is deleted and kept. `has_contents` is true if a list of more precedes it."""
+    """Text on what is deleted and kept. With `has_contents`, it follows a list of deletions."""
 
     tournament: Tournament
     has_contents: bool

@@ -77,11 +77,11 @@ class ExtensionForm(forms.Form):
 
 
 class ExtraTimeForm(ExtensionForm):
-    """Extra time: for whom, for what and for how long.
+    """A form for who gets extra time, in which tournament, and how much.
 
-    `source` fixes the tournament. With `student`, the form has no `team` field: extra
-    time for every deadline is then the student's own, and any other is that of their team. With
-    `team`, the form is for that team in `source`, and replaces only the extra time that it showed.
+    `source` fixes the tournament. With `student`, the form has no `team` field. Extra time for
+    every deadline then goes to the student, and other extra time to their team. With `team`, the
+    form is for that team in `source`, and replaces only the extra time that the page showed.
     """
 
     use_required_attribute = False  # a reason is optional for every deadline
@@ -228,7 +228,7 @@ def _deadline(target: Target) -> datetime | None:
 
 
 def _target_key(target: Target) -> str:
-    """Return a tournament's value in the menu. A run's is the same before and after its draft."""
+    """Return a tournament's value in the menu. A run keeps its value when its draft is created."""
     if isinstance(target, FutureRun):
         return f"{target.series.pk}/{target.day}"
     return f"{target.series_id}/{target.night}" if target.night else str(target.pk)

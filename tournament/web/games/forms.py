@@ -161,7 +161,7 @@ class GameForm(forms.Form):
         return self._values | ({"library": library} if is_touched else {})
 
     def reject_if_outdated(self, game: CourseGame) -> None:
-        """Add an error unless the page showed `game`. The next attempt then succeeds."""
+        """Add an error if `game` changed after the page was opened. Saving again overwrites it."""
         if self.cleaned_data["seen"] not in ("", version_of(game)):
             self.data = self.data.copy()  # type: ignore[attr-defined]
             self.data["seen"] = version_of(game)  # type: ignore[index]

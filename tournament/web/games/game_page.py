@@ -67,7 +67,7 @@ class GamePage:
 
     @property
     def has_lost_file(self) -> bool:
-        """True if a valid file was sent with other invalid values. Browsers do not keep it."""
+        """True if a valid library must be chosen again, because other fields had errors."""
         return bool(self.form.errors and self.form.cleaned_data.get("library"))
 
     @property

@@ -1,4 +1,4 @@
-"""The form for a manual column: its name, its maximum, and grades to import."""
+"""The form for a manual grading: its name, its maximum, and grades to import."""
 
 from __future__ import annotations
 

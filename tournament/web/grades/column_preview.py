@@ -1,4 +1,4 @@
-"""The texts of the preview of an import into a manual column."""
+"""The texts of the preview of an import into a manual grading."""
 
 from __future__ import annotations
 

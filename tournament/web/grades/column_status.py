@@ -1,4 +1,4 @@
-"""The summary of a column's grades, above its own table or the season table."""
+"""The summary of a grading's grades, above its own table or the season table."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Views that add and edit a manual column of the gradebook."""
+"""Views that add and edit a manual grading."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpRespo
 def _save(
     request: SignedInRequest, form: ColumnForm, grading: Grading | None
 ) -> tuple[Grading, Plan | None]:
-    """Save the column and any import. Use a transaction, so an unconfirmed import undoes both."""
+    """Save the grading and any import. Call in a transaction: an unconfirmed import raises."""
     data = form.cleaned_data
     fields = {"name": data["name"], "maximum": data["maximum"], "actor": request.user}
     if grading:

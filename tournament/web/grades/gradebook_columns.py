@@ -48,8 +48,8 @@ class TotalColumn:
 class ColumnLinks:
     """Builds the links of all columns.
 
-    `platform` names the connected learning platform, if any. `in_total` has the columns that reach
-    it as part of the total.
+    `platform` names the connected learning platform, if any. `in_total` has the gradings that are
+    sent to it as part of the total.
     """
 
     def __init__(
@@ -106,7 +106,7 @@ class Column:
 
     @cached_property
     def share(self) -> str:
-        """The column's percentage of the total, or "" if it has no weight."""
+        """The grading's percentage of the total, or "" if it has no weight."""
         share = share_of(self.grading, self.book.gradings)
         return "" if share is None else format_number(share)
 
@@ -118,7 +118,7 @@ class Column:
 
     @property
     def is_waiting(self) -> bool:
-        """True if the column has a weight, but too few grades to count towards the total."""
+        """True if the grading has a weight, but too few grades to count towards the total."""
         return bool(self.cells and self.share) and self.grading.pk not in self.book.graded
 
     @property

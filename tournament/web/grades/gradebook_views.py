@@ -1,4 +1,4 @@
-"""Views for the gradebook and for the weights of its columns."""
+"""Views for the gradebook and for the gradings' weights."""
 
 from __future__ import annotations
 

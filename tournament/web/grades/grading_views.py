@@ -103,7 +103,7 @@ def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
 
 
 def _effect_to_confirm(form: GradingForm, since: date | None) -> Effect | None:
-    """Return the effect to preview: always for a regrade, and otherwise if a grade changes."""
+    """Return the effect to preview, or None if nothing is regraded and no grade changes."""
     if not (since or changes_maximum_of_runs(form.grading, form.settings)):
         return None
     effect = effect_of(form.grading, form.settings, since)

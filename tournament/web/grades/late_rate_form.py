@@ -64,7 +64,7 @@ class LateRateFields(forms.Form):
 
 
 class LateRateForm(LateRateFields):
-    """One column's late penalty, in the form for its tournament's settings.
+    """One grading's late penalty, in the form for its tournament's settings.
 
     Only a field that the user has changed is saved, so an old page undoes nobody's edit.
     """

@@ -156,7 +156,7 @@ class MarksForm(PartsForm, LateRateFields):
 
     @property
     def chosen_options(self) -> list[forms.BoundField]:
-        """The options for a new tournament. A rare one appears only if a course file has set it."""
+        """The option fields for a new tournament. Rare ones appear only if set by a course file."""
         offered = ("last_day", *_ADVANCED)
         names = [name for name in offered if name in self.fields and name not in RATE_FIELDS]
         usual = ("absent_get_zero", "is_shown_to_students")

@@ -53,9 +53,9 @@ class PreviewRow(NamedTuple):
 
 
 class MarksPreview:
-    """Sample grades from the graded tournament's results, or else earlier or made-up ones.
+    """Sample grades from the graded tournament's results, or from earlier or made-up results.
 
-    Marks for a rank depend on the number of teams, so they need results with the expected number.
+    Marks for a rank need results with the expected number of teams, because they depend on it.
     """
 
     def __init__(self, form: MarksForm) -> None:

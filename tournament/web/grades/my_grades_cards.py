@@ -24,7 +24,7 @@ class TotalCard:
 
 @dataclass(frozen=True)
 class GradeCard:
-    """One column's card. `has_total` is false if no column in the course has a weight."""
+    """One grading's card. `has_total` is false if no grading in the course has a weight."""
 
     item: Item
     has_total: bool

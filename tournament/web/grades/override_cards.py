@@ -44,7 +44,7 @@ class ChangeCard:
 
 @dataclass(frozen=True)
 class ReleaseOffer:
-    """The button that releases the page's grades. `blocker` applies to the whole column."""
+    """The button that releases the page's grades. `blocker` applies to the whole grading."""
 
     changes: Sequence[Change]
     blocker: str
@@ -77,14 +77,14 @@ class OverrideCard:
 
     @property
     def summary(self) -> str:
-        """The current override. In a manual column it is the grade, which the page shows anyway."""
+        """The current override. In a manual grading it is the grade, which is shown anyway."""
         if self.override is None or self.grading.is_manual:
             return ""
         return describe(self.override, self.grading.most)
 
     @property
     def earlier_maximum(self) -> Decimal | None:
-        """The maximum from which the override is scaled, if the column's has changed since."""
+        """The maximum from which the override is scaled, if the grading's has changed since."""
         override = self.override
         if override is None or override.kind == Override.Kind.EXCUSE:
             return None

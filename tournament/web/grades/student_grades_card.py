@@ -44,7 +44,7 @@ class StudentGrades:
 
 
 def student_grades(person: Enrolment) -> StudentGrades | None:
-    """Return the card with a student's grades, or None if the gradebook has no columns."""
+    """Return the card with a student's grades, or None if the course has no gradings."""
     book, row = row_of(person)
     url, lines = url_pattern("grades:override", arguments=2), []
     for grading in book.gradings:

@@ -1,4 +1,4 @@
-"""The *Grades* tab of a tournament, which is also the page of a column without one."""
+"""The page of a grading, which is the *Grades* tab if the grading has a tournament."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def _table(overview: Overview, number: str | None) -> dict[str, Any]:
-    """Return one page of grades. A grade's parts are left out if a single one repeats it."""
+    """Return one page of grades. A grade's parts are omitted if one part is the whole grade."""
     page = Paginator(overview.groups, PER_PAGE).get_page(number)
     changes = {row.person.pk: row for row in overview.rows(list(chain(*page)))}
     grades = []
@@ -67,7 +67,8 @@ def render_grades_tab(
 ) -> HttpResponse:
     """Render a template that extends `grades/tab.html`. `grading` may be unsaved.
 
-    A series edits its marks under *Settings*. A run has no such tab, so its column stands alone.
+    A series edits its marks under *Settings*. A run has no *Grades* tab, so its grading gets a
+    separate page.
     """
     manages, tournament = may(request, Resource.MANAGE), grading.tournament
     source = tournament or grading.series

@@ -1,4 +1,4 @@
-"""Form for the weights of all of a course's columns."""
+"""Form for the weights of all of a course's gradings."""
 
 from __future__ import annotations
 

@@ -64,7 +64,7 @@ def enter(request: HttpRequest) -> HttpResponse:
 @sign_in_reason("Sign in once to link your account. The link in your course then signs you in.")
 @launch_step
 def link(request: SignedInRequest) -> HttpResponse:
-    """Link the launch to the signed-in account after asking, as it may be someone else's."""
+    """Link the launch to the signed-in account. Ask first: the account may be someone else's."""
     launch, platform = waiting_launch(request)
     require(request.user, Resource.ACCOUNT)
     visitor = _visitor(launch, platform)

@@ -42,7 +42,7 @@ class CourseTotalCard:
 
     @cached_property
     def choices(self) -> list[Choice]:
-        """The choice between columns and the total, if there are both."""
+        """The links that choose between sending each grading and sending only the total, or []."""
         course, grading = self.plan.selection.course, self.plan.selection.grading
         part = grading or course.gradings.filter(weight__gt=0).exclude(published_at=None).first()
         if not (part and part.weight):
@@ -68,7 +68,7 @@ class CourseTotalCard:
 
     @property
     def example(self) -> str:
-        """A sentence about the student with the largest difference, or else the most points."""
+        """A sentence about the student whose totals differ most, or else with the most points."""
         if not is_known(self.plan):
             return "The result is not shown, because some of these columns could not be read now."
         totals = self.totals.items
@@ -96,7 +96,7 @@ class CourseTotalCard:
 
     @property
     def overlap_warning(self) -> tuple[str, str]:
-        """A warning and its reason, which the names of the `overlaps` complete."""
+        """A warning and the start of its reason, which ends with the overlapping columns' names."""
         others = (one.grading for part in self.plan.sections for one in part.overlaps)
         own = self.plan.selection.grading
         if any(one == own or (part := one or own) is None or part.weight for one in others):

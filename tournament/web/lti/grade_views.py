@@ -1,4 +1,4 @@
-"""Previewing and sending a column's grades, or the totals if the URL names no column."""
+"""Previewing and sending a grading's grades, or the totals if the URL names no grading."""
 
 from __future__ import annotations
 

@@ -90,7 +90,7 @@ class Destination:
 
 @dataclass(frozen=True)
 class TickList:
-    """Grades that are sent only if ticked. `value` is that of the box that ticks them all."""
+    """Grades that are sent only if ticked. `value` is the value of the "Send all" box."""
 
     every: list[Row]
     value: str
@@ -101,7 +101,7 @@ class TickList:
 
     @property
     def label(self) -> str:
-        """The label of that box, or "" if there is only one grade."""
+        """The label of the "Send all" box, or "" if there is only one grade."""
         count = count_students(self.every)
         if self.rows.omitted:
             return f"Send all {count}, of which the first {count_students(self.rows)} are listed"

@@ -60,7 +60,7 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def report_progress(request: SignedInRequest, slug: str) -> HttpResponse:
-    """Reveal results to students, or else `hide` them all again or `release` them all."""
+    """Reveal results to students. Posting `hide` or `release` hides or releases all results."""
     tournament = get_tournament(request, slug)
     if "release" in request.POST:
         return _release_results(request, tournament)

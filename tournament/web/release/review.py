@@ -54,7 +54,7 @@ def review_context(
 ) -> dict[str, Any]:
     """Return the *Release* page's context. `posted` has an earlier selection to show again.
 
-    `is_column` is true if the user came for this column, rather than for the tournament.
+    `is_column` is true if the user came for this grading, rather than for the tournament.
     """
     grading = grading and release.after_release(grading, [])
     offered = _choices(offer.runs, grading, is_column=is_column)

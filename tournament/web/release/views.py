@@ -1,4 +1,4 @@
-"""The *Release* page of a tournament, a repeating tournament or a column of the gradebook."""
+"""The *Release* page of a tournament, a repeating tournament or a grading."""
 
 from __future__ import annotations
 

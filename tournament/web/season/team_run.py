@@ -89,7 +89,7 @@ class TeamRun:
 
     @cached_property
     def marks(self) -> list[tuple[Grading, str, Explanation]]:
-        """The team's marks for this run in each column that grades it, for staff."""
+        """The team's marks for this run in each grading that grades it, for staff."""
         started, found = self.run.started, []
         if started and self.visitor.is_staff:
             for one in self.run.series.gradings.all():
@@ -104,7 +104,7 @@ class TeamRun:
 
     @property
     def shows_others(self) -> bool:
-        """True for the list of the pairings that are not part of the team's results."""
+        """True if the page lists the pairings that are not part of the team's results."""
         return self.query.get("show") == OTHERS
 
     @cached_property
@@ -179,7 +179,7 @@ class TeamRun:
 
     @cached_property
     def line(self) -> TeamRow | None:
-        """The entry with its students, for instructors."""
+        """The team's row with its entry and students. Only instructors get one."""
         if not (self.visitor.manages and self.run.started and self._result):
             return None
         (row,) = team_rows(self.run.started, [self.team])

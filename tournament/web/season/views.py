@@ -88,7 +88,7 @@ def _next_step(request: HttpRequest, series: Series, status: dict[str, Any]) -> 
 
 
 def _shown_column(gradings: list[Grading], runs: list[Run], wanted: str) -> Grading | None:
-    """Return the column that was asked for, or else the first that grades the latest run."""
+    """Return the grading that was asked for, or else the first that grades the latest run."""
     latest = max((run.day for run in runs if run.started), default=date.min)
     chosen = sorted(gradings, key=lambda one: (str(one.pk) != wanted, not one.covers(latest)))
     return chosen[0] if chosen and wanted != RANKS else None

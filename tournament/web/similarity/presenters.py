@@ -142,7 +142,7 @@ class Findings:
         }
 
     def has_page(self, first: int, second: Upload) -> bool:
-        """Return True for two teams or a listed match only, to keep other courses' code private."""
+        """Return True only for two teams or a listed match. Other courses' code stays private."""
         if isinstance(second, str):
             return any((one.team, one.reference) == (first, second) for one in self.result.matches)
         return self.entries.keys() >= {first, second}

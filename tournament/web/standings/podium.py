@@ -28,7 +28,7 @@ class Step(NamedTuple):
 
 @dataclass(frozen=True)
 class Podium:
-    """The best teams. `top` has all down to third place, but with ties not all may be shown."""
+    """The best teams. `top` has every team down to rank 3, but ties may not all be shown."""
 
     top: list[Step]
     title: str

@@ -19,7 +19,7 @@ _RANK_LATE_TEAMS_BY_AVERAGE = (System.ROUND_ROBIN, System.GROUPS)
 class StandingsRow:
     """A row of the standings. `record` replaces the hidden columns on a narrow screen.
 
-    `url` is the team's page. Either `site_row` or `report_row` fills the fields with a default.
+    `url` is the team's page. The optional fields are filled in by `site_row` or `report_row`.
     """
 
     line: StandingsLine

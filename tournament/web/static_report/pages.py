@@ -49,7 +49,7 @@ def exported_tables(tournament: Tournament) -> dict[str, str]:
 
 
 class Pages:
-    """Renderer of a report's pages. `previous_ranks` maps team IDs to ranks in the previous run."""
+    """Renderer of a report's pages. `previous_ranks` maps team IDs to earlier ranks."""
 
     def __init__(
         self, contents: Contents, links: MatchFiles, previous_ranks: Mapping[int, int] | None

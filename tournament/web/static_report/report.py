@@ -34,8 +34,8 @@ def write_report(
 ) -> None:
     """Write the tournament's report to `folder`, or update the report that is already there.
 
-    `previous_ranks` maps team IDs to their ranks in the previous run. Only GIFs that have already
-    been rendered are included. Raises `FolderError` if the folder contains something else.
+    `previous_ranks` maps team IDs to their ranks in the previous tournament. Only GIFs that have
+    already been rendered are included. Raises `FolderError` if the folder contains something else.
     """
     check_folder(folder)
     with snapshot():

@@ -171,14 +171,14 @@ class TournamentForm(ReleaseFields):
 
     @cached_property
     def gradings(self) -> list[Grading]:
-        """The columns that grade the edited tournament. A run is also graded with its series."""
+        """The edited tournament's gradings and, for a run, the gradings of its series."""
         edited = self._edited()
         series = self.tournament.series if self.tournament else None
         return [one for source in (edited, series) if source for one in source.gradings.all()]
 
     @cached_property
     def rate_forms(self) -> list[LateRateForm]:
-        """The late penalties of the edited tournament's own columns, which `save_rates` saves."""
+        """The late penalties of the edited tournament's own gradings, which `save_rates` saves."""
         edited, data = self._edited(), self.data if self.is_bound else None
         own = [one for one in self.gradings if (one.tournament or one.series) == edited]
         return [LateRateForm(data, grading=one) for one in own if is_edited_with_window(one)]

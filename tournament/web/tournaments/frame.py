@@ -153,7 +153,7 @@ def _release_button(source: Source, gradings: list[Grading]) -> dict[str, Any]:
 
 
 def _projector_button(tournament: Tournament) -> dict[str, Any]:
-    """Return the projector button's context. For a hidden knockout, it comes before the release."""
+    """Return the projector button's context. A hidden knockout is projected before its release."""
     if tournament.state != TournamentState.FINISHED:
         return {}
     button = {"projector_url": reverse("tournaments:projector", args=[tournament.slug])}

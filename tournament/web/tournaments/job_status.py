@@ -40,7 +40,7 @@ class JobStatus:
 
     @property
     def shows_hosts(self) -> bool:
-        """True if the hosts are listed here. Once matches exist, they are listed beside those."""
+        """True if the notes list the hosts. Once matches exist, hosts are listed beside them."""
         return self.attempts is not None and not self.has_matches
 
     @property

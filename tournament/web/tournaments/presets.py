@@ -70,7 +70,7 @@ OFFERED = (
 
 
 def _only_season(course: Course) -> str:
-    """Return the only series as the seed source, or "". A guess could change who gets marks."""
+    """Return the seed source if the course has one series, or "". A guess could change marks."""
     leagues = list(course.series.values_list("pk", flat=True))
     return season_key(leagues[0]) if len(leagues) == 1 else ""
 

@@ -11,7 +11,8 @@ from .steps import Step, steps_between
 def causes_of(row: Change) -> list[Step]:
     """Return the steps from a student's released grade to the new one.
 
-    If the released grade is kept, they lead to the lower grade that a recalculation would give.
+    If the released grade is kept, the steps lead to the lower grade that a recalculation would
+    give.
     """
     old, column = row.old, row.column
     new = row.recalculated if row.is_kept else row.new

@@ -1,4 +1,4 @@
-"""One column's current grades, for a page that explains only a few of them.
+"""One grading's current grades, for a page that explains only a few of them.
 
 A full preview loads every explanation, which is too slow for a large course.
 """
@@ -21,7 +21,7 @@ from .preview import Change
 
 
 class Overview:
-    """The numbers of a column's stored calculation, compared with its released grades."""
+    """The numbers of a grading's stored calculation, compared with its released grades."""
 
     def __init__(self, grading: Grading) -> None:
         self.grading, self._overrides = grading, overrides.of_grading(grading)

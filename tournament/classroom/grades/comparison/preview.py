@@ -36,7 +36,7 @@ class Column:
 
 
 class Change:
-    """One student's `Decision`. `team` is the team that the grade is published with.
+    """One student's `Decision`. `team` is the team that the grade is released with.
 
     `has_own_override` is True if the student, rather than the team, has an override.
     """
@@ -57,7 +57,7 @@ class Change:
 
     @property
     def group(self) -> str:
-        """The key under which the publishing form offers this grade."""
+        """The key under which the release form offers this grade."""
         return f"team-{self.team.pk}" if self.team else NO_TEAM
 
     @property
@@ -79,7 +79,7 @@ class Change:
 
     @property
     def has_moved(self) -> bool:
-        """True if the student is now graded with another team than in the published grade."""
+        """True if the student is now graded with another team than in the released grade."""
         old, new = self.old, self.recalculated
         return bool(old and new and old.team and old.team != new.team)
 
@@ -113,7 +113,7 @@ class Change:
 
 @dataclass(frozen=True)
 class Preview:
-    """The grades that publishing would store now, compared with the published grades.
+    """The grades that a release would store now, compared with the released grades.
 
     `rows` has every student who has or would have a grade. If `is_pending`, the rows are based on
     outdated grades, which are being recalculated.

@@ -1,4 +1,4 @@
-"""The effect of grading a column's earlier runs by its new terms, before anything is saved."""
+"""The effect of applying a grading's new terms to its earlier runs, before anything is saved."""
 
 from __future__ import annotations
 

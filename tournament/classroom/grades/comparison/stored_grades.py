@@ -27,7 +27,7 @@ _NO_DETAILS: tuple[Any, ...] = ("", None, "", None, None, "", None)
 def released(
     gradings: Iterable[Grading], people: Collection[int] | None = None, *, explains: bool = False
 ) -> Marks:
-    """Load released grades. Only `explains` loads their large explanations, entries and runs."""
+    """Load released grades. Their explanations, entries and runs are loaded only if `explains`."""
     rows = Grade.objects.filter(grading__in=[one.pk for one in gradings])
     if people is not None:
         rows = rows.filter(person__in=people)

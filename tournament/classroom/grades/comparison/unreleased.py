@@ -1,7 +1,7 @@
 """Deciding whether a grading's released grades are out of date.
 
-They are compared with the grades that a release would store. Nothing records what has happened in
-between, so a change that is undone leaves nothing to release.
+The released grades are compared with the grades that a release would store. Nothing records what
+has happened in between, so a change that is undone leaves nothing to release.
 """
 
 from __future__ import annotations

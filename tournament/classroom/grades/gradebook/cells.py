@@ -20,9 +20,9 @@ KEPT, EXCUSED = "kept above the recalculated grade", "excused"
 
 
 class Cell(NamedTuple):
-    """A student's published grade, or else their calculated grade after overrides.
+    """A student's released grade, or else their calculated grade after overrides.
 
-    If `is_outdated`, `upcoming` is the grade that publishing would give, or None for no grade.
+    If `is_outdated`, `upcoming` is the grade that a release would give, or None for no grade.
     """
 
     value: Decimal

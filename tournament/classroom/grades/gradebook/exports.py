@@ -55,8 +55,8 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
 def total_source(course: Course, *, missing_as_zero: bool) -> Source:
     """Return the students' totals for export. Raises Refusal if the gradebook has no total.
 
-    Also raises Refusal while unpublished grades that the total needs are being recalculated.
-    A student with a missing grade is left out unless `missing_as_zero` is true.
+    Also raises Refusal while unreleased grades that the total needs are being recalculated. A
+    student with a missing grade is left out unless `missing_as_zero` is true.
     """
     book, rows = load_gradebook(course)
     if book.total_obstacle:
@@ -116,7 +116,7 @@ def load_gradebook(course: Course) -> tuple[Gradebook, list[Row]]:
 
 
 def _stale_gradings(book: Gradebook, rows: list[Row]) -> list[Grading]:
-    """Return the gradings with unpublished grades that no longer match the results."""
+    """Return the gradings with unreleased grades that no longer match the results."""
     stale = []
     for grading in book.gradings:
         cells = [row.cells[grading.pk] for row in rows if grading.pk in row.cells]

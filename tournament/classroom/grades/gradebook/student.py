@@ -15,7 +15,7 @@ from .totals import PERCENT, Total, percent_of, total_of, weight_sum
 
 @dataclass(frozen=True)
 class Item:
-    """A grading in which the student has a published grade, or that is shown to students."""
+    """A grading in which the student has a released grade, or that is shown to students."""
 
     grading: Grading
     grade: Grade | None
@@ -27,7 +27,7 @@ class Item:
 class Report:
     """A student's grades and total. `total` is None if no grading has a weight.
 
-    The total has the student's published grades only. Weighted gradings without such a grade are
+    The total has the student's released grades only. Weighted gradings without such a grade are
     listed in `total.pending` if they are shown to students, and summed in `unnamed_share` if not.
     """
 
@@ -37,7 +37,7 @@ class Report:
 
     @property
     def open_share(self) -> Decimal:
-        """The share of the gradings in which the student has no published grade."""
+        """The share of the gradings in which the student has no released grade."""
         return PERCENT - self.total.most if self.total else Decimal()
 
 

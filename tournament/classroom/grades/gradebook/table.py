@@ -1,4 +1,4 @@
-"""The gradebook's rows, and which of its columns count towards the total."""
+"""The gradebook's rows, and which gradings count towards the total."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """The weighted total of one student's grades, and its explanation.
 
-Weights are relative. A column's share of the total is its weight divided by the sum of the weights
-of all columns from which the student is not excused.
+Weights are relative. A grading's share of the total is its weight divided by the sum of the weights
+of all gradings from which the student is not excused.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class ExcusableMarks(Marks, Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One column's part of a total. `share` is in percent. `points` is None without a grade."""
+    """One grading's part of a total. `share` is in percent. `points` is None without a grade."""
 
     grading: Grading
     share: Decimal
@@ -48,9 +48,9 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Total:
-    """A student's points in the weighted columns, out of `most`.
+    """A student's points in the weighted gradings, out of `most`.
 
-    `parts` has the columns that count so far, and `pending` those that are not graded yet. If
+    `parts` has the gradings that count so far, and `pending` those that are not graded yet. If
     `parts` is empty, nothing counts for this student, and `value` is not a grade.
     """
 
@@ -66,7 +66,7 @@ class Total:
 
     @property
     def missing(self) -> list[Grading]:
-        """The columns that count so far and in which this student has no grade."""
+        """The gradings that count so far and in which this student has no grade."""
         return [part.grading for part in self.parts if part.grade is None]
 
     @property
@@ -93,7 +93,7 @@ class Total:
 
 
 class Weighting:
-    """The shares of the columns, which are the same for all students with the same excuses."""
+    """The shares of the gradings, which are the same for all students with the same excuses."""
 
     def __init__(self, counted: Sequence[Grading], whole: Decimal) -> None:
         self.whole = whole
@@ -128,9 +128,9 @@ class Weighting:
         }
 
     def _sum(self, exact: Iterable[Decimal]) -> Decimal:
-        """Sum the rounded parts, as a student would.
+        """Add up the parts after rounding each of them, as a student would.
 
-        If the shares are inexact, as thirds are, round the sum instead, to avoid a total of 99.99.
+        If the shares are inexact, as thirds are, only the sum is rounded, to avoid 99.99.
         """
         if self._has_exact_shares:
             return sum(map(rounded, exact), _ZERO)
@@ -146,9 +146,9 @@ def percent_of(weight: Decimal, whole: Decimal) -> Decimal:
 
 
 def share_of(grading: Grading, gradings: Iterable[Grading]) -> Decimal | None:
-    """Return a column's share of the total in percent, or None if it is not in the total.
+    """Return a grading's share of the total in percent, or None if it is not in the total.
 
-    `gradings` are all columns of the course, including `grading`.
+    `gradings` are all gradings of the course, including `grading`.
     """
     return percent_of(grading.weight, weight_sum(gradings)) if grading.weight else None
 
@@ -161,7 +161,7 @@ def total_of(
 ) -> Total:
     """Return the total of one student's `grades`, which are keyed by grading ID.
 
-    `gradings` are all columns of the course. `counted` are those that count so far.
+    `gradings` are all gradings of the course. `counted` are those that count so far.
     """
     excused = [one for one in gradings if one.weight and is_excused(grades, one)]
     whole = weight_sum(gradings) - weight_sum(excused)

@@ -1,4 +1,4 @@
-"""Saving the relative weights with which columns count towards the term's total."""
+"""Saving the relative weights with which gradings count towards the term's total."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ _EQUAL = Decimal(1)
 
 
 def default_weight(course: Course | int) -> Decimal | None:
-    """Return the weight of a new column: 1 while all columns have weight 1.
+    """Return the weight of a new grading: 1 while all gradings have weight 1.
 
-    Otherwise staff have chosen the weights, so the column is left out until they give it one.
+    Otherwise staff have chosen the weights, so the grading is left out until they give it one.
     """
     weights = Grading.objects.filter(course=course).values_list("weight", flat=True)
     return _EQUAL if all(weight == _EQUAL for weight in weights) else None

@@ -113,7 +113,7 @@ def advice(baseline: Team, gradings: list[Grading]) -> str:
 
 
 def _needs(part: Part) -> list[tuple[int, ...]]:
-    """Return groups of baseline IDs. One of each group must play, and () means any baseline."""
+    """Return groups of baseline IDs. The part needs one baseline from each, and () means any."""
     is_against_any = part.measure in SHARES and part.against is Against.BASELINES
     own = [part.baselines] if part.baselines or is_against_any else []
     return own + ([part.condition[:1]] if part.condition else [])

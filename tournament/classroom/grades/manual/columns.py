@@ -107,9 +107,10 @@ def _comment_column(
 
 
 def _about(layout: MarksTable, marks: int, subjects: dict[int, str | None]) -> int | None:
-    """Find the column that is about the marks, preferably to their right.
+    """Return the column whose heading refers to the `marks` column, preferably on its right.
 
-    `subjects` says what each heading refers to. The marks' title wins over "", meaning nothing.
+    `subjects` maps columns to the title that their heading mentions. A heading that mentions no
+    title ("") is the second choice.
     """
     for wanted in (layout.titles(marks), {""}):
         if found := [at for at, subject in subjects.items() if subject in wanted]:

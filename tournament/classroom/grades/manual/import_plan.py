@@ -91,7 +91,7 @@ class Plan:
         return repr_digest((column, awards, self.unknown))
 
     def needs_review(self, answers: Mapping[str, object]) -> bool:
-        """Return True if saving would guess, replace or omit anything that is not in `answers`."""
+        """Return True if saving would replace a grade, or guess or omit anything unconfirmed."""
         is_answered = {one.name: one.answer == answers.get(one.name) for one in self.questions}
         return bool(
             self.doubts

@@ -21,7 +21,7 @@ def out_of(
 ) -> Decimal | None:
     """Return the scale of the numbers without a unit, or None until the instructor has chosen it.
 
-    `maximum` is that of the gradebook's column. It applies if nothing suggests another scale.
+    `maximum` is the grading's maximum. It applies if nothing suggests another scale.
     """
     rows = [cells for _, cells in layout.body if not is_total(next(filter(None, cells)))]
     scores = [one for cells in rows if (one := parse_score(cells[columns.marks]))]

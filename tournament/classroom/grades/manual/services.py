@@ -1,4 +1,4 @@
-"""Creating and changing manual columns, and importing their grades.
+"""Creating and changing manual gradings, and importing their grades.
 
 Every function raises Refusal if the course is archived.
 """
@@ -60,9 +60,9 @@ def create(*, course: Course, name: str, maximum: Decimal, actor: User) -> Gradi
 def update(
     *, grading: Grading, name: str, maximum: Decimal, actor: User, seen: str = ""
 ) -> Grading:
-    """Change a column's name and maximum, and return it. The marks stay as they were entered.
+    """Change a grading's name and maximum, and return it. The marks stay as they were entered.
 
-    Raises EditConflict if `seen` is given and is not the `version_of` the stored column.
+    Raises EditConflict if `seen` is given and is not the `version_of` the stored grading.
     """
     grading = _lock(grading)
     old_name, old_maximum = grading.name, grading.most
@@ -104,8 +104,8 @@ def import_grades(
 ) -> Plan:
     """Save all of a sheet's grades, or raise Unresolved and save none.
 
-    `confirmed` is the `digest` of the plan that the instructor has seen. Only a plan that needs no
-    review is saved without it, and only if the caller has not asked for a preview.
+    `confirmed` is the `digest` of the plan that the instructor has seen. It is required if the plan
+    needs review or `previews` is true.
     """
     grading = _lock(grading)
     plan = plan_import(grading, sheet, answers)

@@ -61,7 +61,7 @@ class MarksFile:
 def read_file(data: bytes, name: str = "") -> MarksFile:
     """Read a text file or a workbook. Raises Refusal if it is not a table.
 
-    `name` is that of the gradebook's column, which helps to find a workbook's sheet.
+    `name` is the grading's name, which helps to find a workbook's sheet.
     """
     try:
         found, unread = (

@@ -82,7 +82,7 @@ class StudentFinder:
 
     @cached_property
     def _teams(self) -> dict[tuple[int, str], list[Team]]:
-        """The teams by their name (0), their former name (1) and their name's `team_key` (2)."""
+        """The teams by (0, name key), by (1, former name key) and by (2, `team_key`)."""
         found: defaultdict[tuple[int, str], list[Team]] = defaultdict(list)
         for team in Team.objects.filter(course=self._course_id, is_baseline=False):
             for key in enumerate([team.name_key, team.former_key, team_key(team.name)]):

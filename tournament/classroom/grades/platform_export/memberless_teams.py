@@ -17,7 +17,7 @@ _NOBODY = 0
 def memberless_grades(grading: Grading) -> dict[int, Grade]:
     """Return unsaved grades without a person, by the team's ID. Teams' overrides are applied.
 
-    Only people's grades are published, so these grades always come from the current results. A
+    Only people's grades are released, so these grades always come from the current results. A
     grading for a series grades people across runs, and therefore has no such grades.
     """
     tournament = grading.tournament

@@ -40,7 +40,7 @@ def comparisons(sources: list[Tournament]) -> list[Comparison]:
 
 
 def _fit(tournaments: list[Tournament]) -> list[Comparison]:
-    """Return the comparisons. A late submission's pairings affect no other team's comparison."""
+    """Compute `comparisons`. A late submission's pairings affect no other team's comparison."""
     parts = [pair_counts.split_pairs(one) for one in tournaments]
     if tournaments[0].system == System.BASELINES:
         every = (pairs for regular, extra in parts for pairs in (regular, *extra.values()))

@@ -73,9 +73,9 @@ def team_marks(
 ) -> list[TeamMarks]:
     """Return the marks of every entry of the first tournament in `sources`, best team first.
 
-    They follow that tournament's terms, and are scaled to the column's maximum.
-    The other tournaments only add results to the comparison with the baselines. `days_late` is
-    keyed by the primary key of an entry. `lines` are the standings, if the caller has them.
+    The marks follow that tournament's terms, and are scaled to the grading's maximum. The other
+    tournaments only add results to the comparison with the baselines. `days_late` is keyed by the
+    primary key of an entry. `lines` are the standings, if the caller has them.
     """
     terms, lines = grading.terms_of(sources[0].pk), lines or standings(sources[0].in_full())
     scheme, most = terms.scheme, grading.most

@@ -182,7 +182,7 @@ class Tournament(models.Model):
 
     @property
     def main_url(self) -> str:
-        """The page on which staff work with this tournament. For a run, that is its season."""
+        """The URL of the staff's page for this tournament. For a run, it is the season page."""
         if self.series_id:
             return reverse("series:season", args=[self.series_id])
         return self.get_absolute_url()
@@ -248,7 +248,7 @@ class Tournament(models.Model):
 
     @property
     def follows_weekly_rule(self) -> bool:
-        """True if the weekly rule of the tournament's series will publish its hidden results."""
+        """True if the weekly rule of the tournament's series will release its hidden results."""
         series = self.series
         due = series.next_publication_at if series else None
         if series is None or due is None or self.state == TournamentState.CANCELLED:

@@ -93,7 +93,7 @@ def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Age
 
 @require_POST
 def choose_late(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Enter a submission late in the posted tournament `use`, or keep the entry in `keep`."""
+    """Enter a submission late in the tournament posted as `use`. With `keep`, keep the entry."""
     agent, user = get_submission_for(request, pk, Resource.UPLOAD), request.user
     with flash_result(request):
         if slug := request.POST.get("keep"):

@@ -137,8 +137,8 @@ def _refuse_old_client(settings: PlaySettings) -> None:
     """Change the settings so that an old client saves them, but then refuses to play with them.
 
     After an error response, it would silently keep playing with the settings that it saved before.
-    It compares `rules_version` only in the sandbox. Elsewhere, `play` refuses unknown `rules`, and
-    `check` at least prints the course's name.
+    An old client compares `rules_version` only in the sandbox. Elsewhere, `play` refuses unknown
+    `rules`, and `check` at least prints the course's name.
     """
     settings.rules = "this course's own game"
     settings.rules_version += " with this course's own game"

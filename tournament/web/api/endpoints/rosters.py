@@ -131,7 +131,7 @@ def _review_form(body: RosterText) -> ReviewForm:
 
 
 def _checked_plan(course: Course, form: ReviewForm, body: RosterText) -> Plan:
-    """A page offers only valid answers, so the plan would replace any other with the default."""
+    """Return the plan. Reject invalid answers, which the plan would replace with defaults."""
     plan = form.plan(course)
     wrong = [one for one in plan.questions if body.answers.get(one.name, one.answer) != one.answer]
     if wrong:

@@ -220,6 +220,6 @@ def _rating_row(line: LeaderboardLine) -> Row:
 
 
 def _renamed(row: Row) -> Row:
-    """`points` was released as an integer, which generated clients rely on."""
+    """Return the row with the API's keys. `points` stays an integer for generated clients."""
     renamed = {_KEYS_BY_COLUMN.get(column, column): value for column, value in row.items()}
     return renamed | {"points": round(row["points"]), "exact_points": row["points"]}

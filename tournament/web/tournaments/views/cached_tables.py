@@ -34,8 +34,8 @@ if TYPE_CHECKING:
 def standings_table(tournament: Tournament, user: Person | None) -> str:
     """Return the standings, or a knockout's bracket.
 
-    After the end, the standings name the members that `user` may see. They name nobody without a
-    user, or for staff, who have the tab for teams.
+    After the tournament ends, the standings name the members that `user` may see. Nobody is named
+    if `user` is None or on the staff, who see the members on the teams tab.
     """
 
     if tournament.is_knockout:

@@ -201,7 +201,7 @@ def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
 def _table_context(
     request: HttpRequest, tournament: Tournament, table: TableChoice
 ) -> dict[str, Any]:
-    """Return a tab's table. Spectators get it, the header and the banner from the live feed."""
+    """Return a tab's table. A spectator's table, header and banner come from the live feed."""
     parts = None
     if tournament.has_feed and not may(request, Resource.STAFF):
         expect_polls(request)
