@@ -88,7 +88,8 @@ def load_gifs(contents: Contents) -> dict[int, tuple[str, str]]:
 def load_ratings(contents: Contents) -> dict[int, TeamRating]:
     """Return unsaved ratings from this tournament's matches alone, keyed by entry ID.
 
-    There are no ratings while results are hidden.
+    There are no ratings while results are hidden. A replaced submission's matches still affect its
+    opponents' ratings, but it gets no rating of its own.
     """
     if contents.tournament.cutoff:
         return {}
@@ -103,6 +104,7 @@ def load_ratings(contents: Contents) -> dict[int, TeamRating]:
     return {
         entries[agent].pk: TeamRating(mean=mean, error=error, link=0.0, matches=matches[agent])
         for agent, (mean, error) in fitted.strengths.items()
+        if agent in entries
     }
 
 

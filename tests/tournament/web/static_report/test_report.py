@@ -12,6 +12,7 @@ from zipfile import ZipFile
 import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
+from django.db.models import Q
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
@@ -31,6 +32,7 @@ from tournament.core.files import store
 from tournament.domain.agents.models import Check, Team
 from tournament.domain.tournaments.models import HIDDEN, Fault, Match, Participant, Tournament
 from tournament.results.standings.selectors import standings
+from tournament.web.static_report.contents import load_contents, load_ratings
 from tournament.web.static_report.folder import is_report
 from tournament.web.static_report.private_files import write_private_files
 from tournament.web.static_report.report import write_report
@@ -113,6 +115,23 @@ def test_every_format_with_removals_annulments_rulings_and_lost_files(system, ou
     assert {f"teams/{team.slug}.html" for team in Team.objects.all()} <= set(
         links_of(out / "index.html").urls
     )
+
+
+def test_a_team_whose_submission_was_replaced_is_rated_by_the_new_one(cup, out, tmp_path):
+    entry = cup.entries.get(number=1)
+    replaced = entry.replaced.create(agent=entry.agent)
+    cup.entries.filter(pk=entry.pk).update(agent=add_agent(entry.team))
+    late, *earlier = (job.pk for job in cup.jobs.filter(Q(first=entry) | Q(second=entry)))
+    entry.jobs_as_first.filter(pk__in=earlier).update(first_replaced=replaced)
+    entry.jobs_as_second.filter(pk__in=earlier).update(second_replaced=replaced)
+    cup.jobs.filter(pk=late).update(extra=True)
+    change(cup)
+    write_report(cup, out)
+    write_private_files(cup, tmp_path / "private")
+    assert broken_links(out) == []
+    ratings = load_ratings(load_contents(cup))
+    assert set(ratings) == set(cup.entries.values_list("pk", flat=True))
+    assert 0 < ratings[entry.pk].matches <= 3
 
 
 def test_baselines_are_the_only_columns_if_teams_play_only_them(cup, out, client):
