@@ -4,8 +4,8 @@
     python -m tests.seed_site teams (USER NAME TEAM)...
     python -m tests.seed_site upload USER TEAM
     python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS [BACKEND]]]
-    python -m tests.seed_site add-scheme NAME
-    python -m tests.seed_site remove-scheme NAME
+    python -m tests.seed_site add-grading NAME
+    python -m tests.seed_site remove-grading NAME
 
 - `people` creates the users ada (an instructor), bob, eve and kim, all with `PASSWORD`.
 - `teams` creates the team NAME for USER and uploads TEAM, a sample team or a folder. With the
@@ -13,8 +13,8 @@
 - `upload` uploads TEAM as a new submission of USER's team.
 - `start` starts a tournament between all submissions that are ready. WHO selects where it is
   computed: `server`, `trusted`, `volunteers` or `deadline`.
-- `add-scheme` creates an unpublished grading for the tournament NAME, with a weight of 100.
-  `remove-scheme` deletes it.
+- `add-grading` creates an unpublished grading for the tournament NAME, with a weight of 100.
+  `remove-grading` deletes it.
 """
 
 from __future__ import annotations
@@ -127,7 +127,7 @@ def start(
     start_tournament(tournament=draft, actor=ada)
 
 
-def add_scheme(name: str) -> None:
+def add_grading(name: str) -> None:
     from tournament.classroom.grades import calculated
     from tournament.classroom.grades.models import Grading
     from tournament.domain.tournaments.models import Tournament
@@ -140,7 +140,7 @@ def add_scheme(name: str) -> None:
         calculated.refresh(grading)
 
 
-def remove_scheme(name: str) -> None:
+def remove_grading(name: str) -> None:
     from tournament.classroom.grades.models import Grading
 
     Grading.objects.filter(name=name).delete()
@@ -154,7 +154,7 @@ if __name__ == "__main__":
         "teams": teams,
         "upload": upload,
         "start": start,
-        "add-scheme": add_scheme,
-        "remove-scheme": remove_scheme,
+        "add-grading": add_grading,
+        "remove-grading": remove_grading,
     }
     commands[sys.argv[1]](*sys.argv[2:])

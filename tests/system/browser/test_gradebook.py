@@ -23,7 +23,7 @@ def page(fresh_page: Page, site: Site) -> Iterator[Page]:
     fresh_page.get_by_role("button", name="Add column").click()
     expect(fresh_page.locator(".is-editable")).to_be_visible()
     yield fresh_page
-    site.run("-m", "tests.seed_site", "remove-scheme", "Report")
+    site.run("-m", "tests.seed_site", "remove-grading", "Report")
 
 
 def test_grades_are_typed_into_the_gradebook(page: Page, open_page: OpenPage) -> None:

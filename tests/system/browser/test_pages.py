@@ -133,12 +133,12 @@ def test_a_page_is_responsive_accessible_and_small(open_page: OpenPage, name: st
 @pytest.fixture(scope="module")
 def scheme_keys(site: Site) -> Iterator[dict[str, int]]:
     """Add a grading to the shared site. Yield its primary key and that of a graded team."""
-    site.run("-m", "tests.seed_site", "add-scheme", "Warm-up cup")
+    site.run("-m", "tests.seed_site", "add-grading", "Warm-up cup")
     yield {
         "scheme": site.value("SELECT MAX(id) FROM grades_grading"),
         "team": site.value("SELECT id FROM agents_team WHERE slug = 'night-owls'"),
     }
-    site.run("-m", "tests.seed_site", "remove-scheme", "Warm-up cup")
+    site.run("-m", "tests.seed_site", "remove-grading", "Warm-up cup")
 
 
 @pytest.mark.parametrize("name", GRADE_PAGES)

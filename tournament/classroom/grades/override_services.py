@@ -22,7 +22,7 @@ from tournament.domain.courses.models import CourseRole, Enrolment
 from . import team_members
 from .comparison import unreleased
 from .comparison.decision_text import describe
-from .gradebook.entries import Entry, parse_entry
+from .gradebook.cell_values import CellValue, parse_cell
 from .models import Grading, Override, OverrideEvent, OverrideMember
 from .overrides import EXCUSED
 from .rules import ZERO
@@ -123,8 +123,8 @@ def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: U
     """
     grading = lock_grading(grading)
     old = _check_unchanged(grading, person, seen)
-    entry = parse_entry(text, grading.most, is_extra_credit=bool(old and old.is_extra_credit))
-    if entry is None:
+    cell = parse_cell(text, grading.most, is_extra_credit=bool(old and old.is_extra_credit))
+    if cell is None:
         if old is None:
             origin = "the team's grade" if grading.is_manual else "the results"
             raise Refusal(
@@ -136,27 +136,27 @@ def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: U
     save(
         grading=grading,
         target=person,
-        kind=entry.kind,
-        value=entry.value,
-        comment=old.comment if old and old.kind == entry.kind else "",
+        kind=cell.kind,
+        value=cell.value,
+        comment=old.comment if old and old.kind == cell.kind else "",
         actor=actor,
         seen=seen,
-        is_extra_credit=entry.value > grading.most,
+        is_extra_credit=cell.value > grading.most,
         needs_comment=False,
     )
 
 
 def replace_many(
-    grading: Grading, entries: Mapping[Enrolment, tuple[Entry, str]], actor: User
+    grading: Grading, cells: Mapping[Enrolment, tuple[CellValue, str]], actor: User
 ) -> None:
-    """Save checked entries and their comments as individual overrides.
+    """Save checked cells and their comments as individual overrides.
 
     The caller must hold `lock_grading`. Only the replacement of an override gets its own entry in
     the activity log.
     """
     existing, new = {one.person_id: one for one in grading.overrides.exclude(person=None)}, []
-    for person, (entry, comment) in entries.items():
-        fields = {"maximum": grading.most, "actor": actor, "comment": comment, **entry._asdict()}
+    for person, (cell, comment) in cells.items():
+        fields = {"maximum": grading.most, "actor": actor, "comment": comment, **cell._asdict()}
         if old := existing.get(person.pk):
             override = Override(pk=old.pk, grading=grading, person=person, **fields)
             override.save()
@@ -166,7 +166,7 @@ def replace_many(
         else:
             new.append(Override(grading=grading, person=person, **fields))
     Override.objects.bulk_create(new, batch_size=200)
-    if entries:
+    if cells:
         unreleased.update_status(grading)
 
 

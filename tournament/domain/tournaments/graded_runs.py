@@ -66,13 +66,15 @@ class Season(NamedTuple):
     scopes: Sequence[Scope]
 
     @staticmethod
-    def columns(series: int) -> Q:
+    def grading_filter(series: int) -> Q:
         """Return a filter for the gradings of a series and of its single runs."""
         return Q(series=series) | Q(tournament__series=series)
 
     @classmethod
     def load(cls, series: int) -> Season:
-        gradings = apps.get_model("grades.Grading").objects.filter(cls.columns(series)).order_by()
+        gradings = (
+            apps.get_model("grades.Grading").objects.filter(cls.grading_filter(series)).order_by()
+        )
         return cls(series, list(map(Scope._make, gradings.values_list(*Scope._fields))))
 
     def counts(self, run: RunKey) -> bool:

@@ -62,5 +62,5 @@ def _save(request: SignedInRequest, form: GameForm) -> GameChange | None:
 def _page(request: HttpRequest, form: GameForm, status: int = 200) -> HttpResponse:
     card = RechecksCard(RecheckStatus.of(course_of(request)))
     gradings = course_of(request).gradings.filter(manual_maximum=None).only("name", "course")
-    context = {"form": form, "page": GamePage(form), "card": card, "columns": gradings}
+    context = {"form": form, "page": GamePage(form), "card": card, "gradings": gradings}
     return render(request, "games/settings.html", context, status=status)

@@ -9,7 +9,7 @@ from django.core.files.uploadedfile import UploadedFile
 from django.http import QueryDict
 from django.utils.datastructures import MultiValueDict
 
-from tournament.classroom.grades.gradebook.entries import MAX_MARKS
+from tournament.classroom.grades.gradebook.cell_values import MAX_MARKS
 from tournament.classroom.grades.manual import services, sheet
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.tables.table_reader import MAX_BYTES

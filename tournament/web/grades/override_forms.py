@@ -7,7 +7,7 @@ from typing import Any, cast
 
 from django import forms
 
-from tournament.classroom.grades.gradebook.entries import MAX_MARKS
+from tournament.classroom.grades.gradebook.cell_values import MAX_MARKS
 from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
 from tournament.classroom.grades.override_services import (
     is_comment_required,

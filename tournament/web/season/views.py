@@ -50,11 +50,13 @@ def table(request: HttpRequest, pk: int) -> HttpResponse:
     series, visitor = _series(pk), _visitor(request)
     runs, user = runs_of(series), request.user.pk
     has_results = any(run.started for run in runs)
-    columns = list(Grading.objects.filter(Season.columns(series.pk))) if visitor.is_staff else None
-    gradings = [one for one in columns or () if one.series_id]
+    every = (
+        list(Grading.objects.filter(Season.grading_filter(series.pk))) if visitor.is_staff else None
+    )
+    gradings = [one for one in every or () if one.series_id]
     grading = _shown_column(gradings, runs, request.GET.get("column", ""))
     context: dict[str, Any] = {"skipped": skipped_days(series) if visitor.manages else []}
-    season = Season.load(pk) if columns is None else Season(pk, [one.scope for one in columns])
+    season = Season.load(pk) if every is None else Season(pk, [one.scope for one in every])
     last: GradeTotals | RankTotals
     if grading:
         grading.loaded_sources = source_tournaments(grading)

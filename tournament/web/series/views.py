@@ -74,7 +74,7 @@ def _settings_tab(request: HttpRequest, series: Series, form: SeriesForm) -> Htt
     context["has_results"] = series.nights.exclude(started_at=None).exists()
     gradings = list(series.gradings.select_related("series"))
     rules = describe_all(gradings)
-    context["columns"] = [(one, rules[one.pk]) for one in gradings]
+    context["gradings"] = [(one, rules[one.pk]) for one in gradings]
     response = render_tab(request, series, "settings", "series/settings.html", **context)
     response.status_code = 422 if context["layout"].form_with_errors else 200
     return response

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from django.utils.text import Truncator, capfirst
 
-from tournament.classroom.grades.gradebook.entries import is_entry
+from tournament.classroom.grades.gradebook.cell_values import is_cell_value
 from tournament.classroom.tables.headings import PERSONAL, Meaning
 from tournament.classroom.tables.import_questions import Questions, examples
 
@@ -28,7 +28,7 @@ class Columns(NamedTuple):
 def marks_candidates(layout: MarksTable) -> list[int]:
     free = layout.columns(Meaning.NOTHING)
     titled = [at for at in free if layout.is_titled(at)]
-    with_marks = [at for at in free if any(map(is_entry, layout.cells(at)))]
+    with_marks = [at for at in free if any(map(is_cell_value, layout.cells(at)))]
     # Sakai puts the comments on "Report" under "* Report".
     return [at for at in titled if at in with_marks] or titled[:1] or with_marks
 
@@ -72,7 +72,9 @@ def _ask_for_marks(layout: MarksTable, candidates: list[int], questions: Questio
 def _maximum_column(layout: MarksTable, marks: int, others: list[int]) -> int | None:
     """Find the marks' maximum. A bare "Max" belongs to the nearest number column on its left."""
     subjects = {at: headings.maximum_subject(layout.header[at]) for at in others}
-    rivals = [at for at in others if subjects[at] is None and any(map(is_entry, layout.cells(at)))]
+    rivals = [
+        at for at in others if subjects[at] is None and any(map(is_cell_value, layout.cells(at)))
+    ]
     for at in others:
         owner = max((one for one in [marks, *rivals] if one < at), default=marks)
         if subjects[at] == "" and owner != marks:
@@ -92,7 +94,7 @@ def _comment_column(
     default = platform.feedback(marks) if platform else None
     if default not in others:
         default = _about(layout, marks, subjects)
-    texts = [at for at in others if at == default or not all(map(is_entry, layout.cells(at)))]
+    texts = [at for at in others if at == default or not all(map(is_cell_value, layout.cells(at)))]
     if not texts:
         return None
     answer = questions.ask(

@@ -11,7 +11,12 @@ from typing import NamedTuple
 from django.utils.text import Truncator, capfirst
 
 from tournament.classroom.grades import overrides
-from tournament.classroom.grades.gradebook.entries import EXCUSE, Entry, is_entry, parse_entry
+from tournament.classroom.grades.gradebook.cell_values import (
+    EXCUSE,
+    CellValue,
+    is_cell_value,
+    parse_cell,
+)
 from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
 from tournament.classroom.grades.rules import decide
 from tournament.classroom.tables.headings import PERSONAL
@@ -39,9 +44,9 @@ class Award(NamedTuple):
     line: int
     recipient: Recipient
     text: str  # as in the table
-    new: Entry
+    new: CellValue
     comment: str
-    old: Entry | None = None
+    old: CellValue | None = None
     old_comment: str = ""
 
     @property
@@ -164,7 +169,7 @@ def _describe_columns(plan: Plan, layout: MarksTable, columns: Columns, out_of: 
     plan.doubts += filter(None, [layout.doubt])
     for line, cells in layout.above:
         text = f"Line {line} is above the header: {_shorten(', '.join(filter(None, cells)))}"
-        (plan.other_omissions if any(map(is_entry, cells)) else plan.notes).append(text)
+        (plan.other_omissions if any(map(is_cell_value, cells)) else plan.notes).append(text)
 
 
 def _read_rows(
@@ -188,10 +193,10 @@ def _read_rows(
             recipients, unknown = reader.read(cells)
             plan.unknown += [f"Line {line}: {_shorten(who)} {why}." for who, why in unknown]
             if recipients:
-                entry = parse_entry(text, plan.grading.most, out_of=out_of, rounds=True)
+                cell = parse_cell(text, plan.grading.most, out_of=out_of, rounds=True)
                 _check_comment(plan, line, comment)
                 for one in recipients:
-                    _add(plan, Award(line, one, text, entry or EXCUSE, comment))
+                    _add(plan, Award(line, one, text, cell or EXCUSE, comment))
         except Refusal as refusal:
             plan.problems.append(f"Line {line}: {refusal}")
     plan.doubts += sorted(reader.doubts)
@@ -243,7 +248,7 @@ def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:
     for person, award in plan.awards.items():
         if mark := current.get(person.pk):
             kind, old_comment = stored.get(person.pk, ("", ""))
-            old = EXCUSE if mark.is_excused else Entry(Override.Kind.SET, mark.value)
+            old = EXCUSE if mark.is_excused else CellValue(Override.Kind.SET, mark.value)
             is_kept = kind == award.new.kind or old == award.new
             comment = award.comment or (old_comment if is_kept else "")
             plan.awards[person] = award._replace(old=old, old_comment=old_comment, comment=comment)

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 
-from tournament.classroom.grades.gradebook.entries import is_entry
+from tournament.classroom.grades.gradebook.cell_values import is_cell_value
 from tournament.classroom.grades.platform_export.platforms import sheet_of
 from tournament.classroom.grades.platform_export.platforms.moodle_gradebook import MoodleGradebook
 from tournament.classroom.grades.platform_export.sheet import Sheet
@@ -119,7 +119,7 @@ def _body_start(rows: Rows, finder: StudentFinder, name: str) -> tuple[int, bool
     headers, starts = [], []
     for at, (_, cells) in enumerate(rows):
         texts = [text for text in cells if text]
-        has_marks = any(map(is_entry, texts))
+        has_marks = any(map(is_cell_value, texts))
         is_listed = any(
             test(one, finder) for one in texts for test in (_is_identifier, _is_name, _is_team)
         )
@@ -145,7 +145,7 @@ def _is_heading(text: str, name: str) -> bool:
 
 def _is_maximum_row(cells: list[str], finder: StudentFinder) -> bool:
     label, *rest = [text for text in cells if text]
-    if "@" in label or headings.maximum_subject(label) != "" or not any(map(is_entry, rest)):
+    if "@" in label or headings.maximum_subject(label) != "" or not any(map(is_cell_value, rest)):
         return False
     # "Max" is also a given name.
     texts = [label, *rest, *(f"{label} {text}" for text in rest)]

@@ -12,7 +12,7 @@ from django.db import transaction
 
 from tournament.classroom.grades import calculated, override_services
 from tournament.classroom.grades.comparison import unreleased
-from tournament.classroom.grades.gradebook.entries import MAX_MARKS
+from tournament.classroom.grades.gradebook.cell_values import MAX_MARKS
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.services import lock_grading

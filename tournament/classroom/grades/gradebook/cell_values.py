@@ -18,7 +18,7 @@ MAX_MARKS = 9999
 _EXCUSES = (EXCUSED.lower(), "excused")
 
 
-class Entry(NamedTuple):
+class CellValue(NamedTuple):
     kind: str
     value: Decimal
 
@@ -26,21 +26,21 @@ class Entry(NamedTuple):
         return "Excused" if self.kind == Override.Kind.EXCUSE else format_number(self.value)
 
 
-EXCUSE = Entry(Override.Kind.EXCUSE, ZERO)
+EXCUSE = CellValue(Override.Kind.EXCUSE, ZERO)
 
 
-def is_entry(text: str) -> bool:
+def is_cell_value(text: str) -> bool:
     return text.lower() in _EXCUSES or parse_score(text) is not None
 
 
-def parse_entry(
+def parse_cell(
     text: str,
     maximum: Decimal,
     *,
     out_of: Decimal | None = None,
     is_extra_credit: bool = False,
     rounds: bool = False,
-) -> Entry | None:
+) -> CellValue | None:
     """Return the marks or the excuse in a cell, or None if it is empty. Raises Refusal.
 
     `85%` and `17/20` are proportions of `maximum`, and so is a plain number if `out_of` is given.
@@ -65,4 +65,4 @@ def parse_entry(
         raise Refusal(f"{text} is above the maximum of {format_number(out_of or maximum)}.")
     if value != rounded(value) and not (rounds or score.out_of):
         raise Refusal(f"{text} has more than two decimal places.")
-    return Entry(Override.Kind.SET, rounded(value))
+    return CellValue(Override.Kind.SET, rounded(value))
