@@ -1,8 +1,8 @@
 """Shortest-path distances between all cells of a layout, computed on demand.
 
 One breadth-first search serves eight cells. It works on integers that have a byte for each cell of
-the maze, in which bit n belongs to the search from the nth of those cells. A step of all eight
-searches is then a few operations on whole integers, and so is counting the steps.
+the maze. Bit n of each byte belongs to the search from the nth start cell. Advancing all eight
+searches and counting their steps then takes a few integer operations.
 
 Computed distances are cached for the life of the process.
 """
@@ -116,7 +116,7 @@ class MazeDistances(dict[Cell, Row]):
         return (total >> bit).to_bytes(self._size, "little")
 
     def complete(self) -> MazeDistances:
-        """Compute all missing rows and return `self`. Never reorder them: agents see the order."""
+        """Compute all missing rows and return `self`. Agents see the row order, so keep it."""
         for cell in sorted(self.floor, key=lambda cell: sum(cell) % 2):
             self[cell]
         return self

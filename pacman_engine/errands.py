@@ -1,8 +1,8 @@
 """Tasks that the site runs on machines with no access to its database or files.
 
 Arguments and results are plain JSON. Anyone who can reach the task queue's message broker can
-submit those that lab machines offer, which therefore run agents only in the sandbox, and read only
-the files sent with the task. Task names in broker queues contain this module's path.
+submit the tasks that lab machines offer. Those tasks therefore run agents only in the sandbox, and
+read only the files sent with them. Task names in broker queues contain this module's path.
 """
 
 from __future__ import annotations
@@ -115,9 +115,9 @@ def trial_on_server(
     *,
     progress: Callable[[float], None],
 ) -> dict[str, Any]:
-    """Like `trial`, with any backend, so lab machines must never offer it.
+    """Like `trial`, but accepts any backend, so lab machines must never offer this task.
 
-    The match stands still while `pause_file` exists.
+    The match is paused while `pause_file` exists.
     """
     from pacman_engine.teams.backends import safety_timer
     from pacman_engine.trials.matches import play

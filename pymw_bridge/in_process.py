@@ -104,7 +104,7 @@ class _OutputCapture:
 
 
 class _PerThreadStream(io.TextIOBase):
-    """A stream that captures its creator's thread's output, and passes the rest to `others`."""
+    """Captures the output of the thread that created it. Other threads write to `others`."""
 
     def __init__(self, tail: RingBuffer, descriptor: int, others: TextIO) -> None:
         self._thread = threading.get_ident()

@@ -113,7 +113,10 @@ class Worker(NamedTuple):
 
 @dataclass
 class Workers:
-    """The Celery worker that is running a task or has finished it, and those that failed at it."""
+    """The Celery workers that have run a task.
+
+    `current` is running the task or has finished it. `failed` lists the workers on which it failed.
+    """
 
     current: Worker | None = None
     failed: list[Worker] = field(default_factory=list)

@@ -36,7 +36,7 @@ class BackgroundCall(Generic[T]):
     ) -> T | None:
         """Return the function's result, or None if it is still running after `timeout` seconds.
 
-        The seconds are this process's CPU time, unless another `timer` is given.
+        `timeout` counts this process's CPU time, unless another `timer` is given.
 
         `watch` is called in this thread about twice a second. Exceptions from `watch` and from the
         function propagate.

@@ -69,7 +69,7 @@ def may_depend_on_layout(fault: TeamFault | None) -> bool:
 def some_layouts_failed_warning(boards: Sequence[str], fault: Mapping[str, Any]) -> str:
     """Return the warning for a team that passed the check but failed on `boards`.
 
-    `fault` is from the first of these layouts.
+    `fault` is the team's fault on the first of `boards`.
     """
     return (
         f"Your team would forfeit on {_join_names(boards)}, although it passed on another layout. "

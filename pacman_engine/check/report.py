@@ -162,7 +162,6 @@ class FirstSteps:
 
 
 def _initial_results() -> dict[str, Any]:
-    """Return the initial values of the report fields that the steps of a check fill in."""
     return {
         "board": "",
         "steps": [_step(name) for name in STEPS],

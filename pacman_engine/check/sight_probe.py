@@ -1,6 +1,6 @@
 """An experiment that tells whether a hidden opponent caused a crash on None.
 
-The error message cannot tell: a missing capsule and a hidden opponent are the same None.
+The error message is not enough, because a missing capsule and a hidden opponent both give None.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class Failures:
         self._report.write(failures=[*self._report["failures"], failure])
 
     def explain(self, is_stopped: Callable[[], bool]) -> None:
-        """Record which crashes a hidden opponent caused. Equal crashes share one probe."""
+        """Record which crashes a hidden opponent caused. Identical crashes share one re-run."""
         answers: dict[tuple[object, ...], bool | None] = {}
         failures = deepcopy(self._report["failures"])
         for index, (site, probe) in self._probes.items():

@@ -203,8 +203,8 @@ class _Check:
     ) -> bool | None:
         """Re-run a crashed match with all opponents visible, and return `needs_sight`'s answer.
 
-        The match continues past the recorded moves, in case the crash merely comes later. The later
-        the original crash (after `seconds`), the longer the re-run may last.
+        The match continues past the recorded moves, in case the crash merely comes later. Its time
+        limit grows with `seconds`, the time until the original crash.
         """
         own = opener(self.backend, self.archive, self.image)
         others = {"self": own, "baseline": opener(self.backend, self.baseline, self.image)}
@@ -232,7 +232,7 @@ class _Check:
         self.report.write(verdict="ready", plays_in=[self.backend])
 
     def with_location(self, report: Report, location: Location | None) -> Report:
-        """Return a copy of the finished report in which the timeout names its line."""
+        """Return a copy of the finished report with `location` added to its timeout fault."""
         if location is None:
             return report
         report = deepcopy(report)

@@ -1,4 +1,4 @@
-"""Keeping the abbreviations of an option when a later option starts with the same letters."""
+"""Keeps an option's abbreviations valid when a newer option starts with the same letters."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from typing import Any
 def add_option(
     parser: argparse._ActionsContainer, option: str, *, shortest: str = "", **details: Any
 ) -> None:
-    """Like `add_argument`, but `shortest` and every longer prefix mean this option.
+    """Call `add_argument`, and reserve the prefixes from `shortest` upwards for this option.
 
-    argparse accepts only a prefix that no other option has, so a new option can break a script.
+    argparse rejects ambiguous prefixes, so a new option could otherwise break a user's script.
     """
     prefixes = [option[:end] for end in range(len(shortest or option), len(option))]
     action = parser.add_argument(option, *prefixes, **details)

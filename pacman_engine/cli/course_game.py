@@ -1,4 +1,4 @@
-"""Keeping the saved copy of a course's game current, and describing that game."""
+"""Updates and describes the locally saved copy of a course's game settings."""
 
 from __future__ import annotations
 

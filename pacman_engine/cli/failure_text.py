@@ -1,4 +1,4 @@
-"""The layout of an agent's error and of a check's steps, for local runs and the site's reports."""
+"""Formats an agent's error and a check's steps, for local runs and for reports from the site."""
 
 from __future__ import annotations
 

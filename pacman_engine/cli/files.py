@@ -35,7 +35,7 @@ def write_json(name: str, document: Any) -> None:
 
 
 def read_replay(name: str) -> Replay:
-    """Raises `ReplayError`, naming the file, if it is invalid, or `OSError` if unreadable."""
+    """Read a replay file. Raises `ReplayError` with the file's name if invalid, or `OSError`."""
     with open(name, "rb") as file:
         data = file.read(MAX_BYTES + 1)
     if b'"actions_md5"' in data:  # play --json and play --replay are easily mixed up

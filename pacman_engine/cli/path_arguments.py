@@ -9,9 +9,9 @@ from typing import Any
 
 
 def typed_path(text: str) -> str:
-    r"""Return the path that the user meant. A name, ID or URL in its place stays as it is.
+    r"""Expand `~` and remove a stray quote from a path. Names, IDs and URLs are unchanged.
 
-    PowerShell completes a folder as `'.\my team\'`, and its version 5 passes that on as
+    PowerShell completes a folder as `'.\my team\'`, which PowerShell 5 then passes to a program as
     `.\my team"`. No file name on Windows contains a double quote.
     """
     if sys.platform == "win32":

@@ -1,4 +1,4 @@
-"""The `--version` option, which prints what a report of a problem needs."""
+"""The `--version` option, which prints the versions that a bug report needs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _RELEASE_FILE = Path(__file__).parents[2] / "tournament" / "__init__.py"
 
 
 class ShowVersion(argparse.Action):
-    """Unlike argparse's own action, this reads the version only when it is asked for."""
+    """Prints the version. Unlike argparse's own action, it reads the version lazily."""
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> None:
         (release,) = re.findall(r'^__version__ = "(.+)"', _RELEASE_FILE.read_text("utf-8"), re.M)

@@ -35,8 +35,9 @@ _INVALID = (KeyError, TypeError, ValueError, RecursionError)
 class CourseSettings:
     """The settings with which a course's site plays matches.
 
-    `layouts` has every layout by name, and `game_layouts` names those of the game. `library`,
-    `image` and `numpy_image` are SHA-256 digests, or empty if the site has no such file.
+    `layouts` has every layout by name, and `game_layouts` names the layouts that the course's game
+    uses. `library`, `image` and `numpy_image` are SHA-256 digests, or empty if the site has no such
+    file.
     """
 
     site_url: str
@@ -99,7 +100,8 @@ def save_course_settings(connection: Connection, course: str) -> CourseSettings:
 def claim_refresh(course: CourseSettings) -> bool:
     """Return True if the settings are due for a refresh, and record the attempt.
 
-    That happens at most once in `MAX_AGE` seconds, so offline play rarely waits for the network.
+    A refresh is due at most once in `MAX_AGE` seconds, so offline play rarely waits for the
+    network.
     """
     path = _path(course.site_url, course.slug)
     try:
@@ -140,7 +142,7 @@ def _path(site_url: str, course: str) -> Path:
 
 
 def _key(text: str) -> str:
-    """Return a part of a file name for a text, which may come from a server."""
+    """Hash a text, which may come from a server, so that it is safe in a file name."""
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:16]
 
 

@@ -63,7 +63,7 @@ def download_library(connection: Connection, course: str, sha256: str) -> Librar
 
 
 def download_from_any_course(connection: Connection, sha256: str) -> Library:
-    """Download the library of a replay, which does not name its course. Raises `ClientError`."""
+    """Try each course for the library, because replays name no course. Raises `ClientError`."""
     for course in connection.items("/courses"):
         try:
             return download_library(connection, course["slug"], sha256)
@@ -76,7 +76,7 @@ def download_from_any_course(connection: Connection, sha256: str) -> Library:
 
 
 def copy_folder(site_url: str, course: str) -> Path:
-    """Return the folder of the readable copy. It never changes, because editors refer to it."""
+    """Return the folder for a library's readable copy. Editors refer to it, so it never changes."""
     key = hashlib.sha256(f"{site_url} {course}".encode(errors="replace")).hexdigest()[:8]
     return _folder() / f"{re.sub('[^a-zA-Z0-9]+', '-', course)[:40]}-{key}"
 

@@ -24,7 +24,7 @@ _MAX_FILE_BYTES = 10_000
 
 @dataclass(frozen=True)
 class Login:
-    """`course` is a course's slug, or None if the user has not chosen one."""
+    """A site's URL and a token. `course` is a slug, or None if the user has chosen no course."""
 
     site_url: str
     token: str = field(repr=False)
@@ -77,7 +77,7 @@ def current_login() -> Login | None:
 
 
 def require_login() -> Login:
-    """Return the current login, or raise ClientError with the step that is missing."""
+    """Return the current login, or raise a ClientError that says how to log in."""
     if login := current_login():
         return login
     if variable(SITE_VARIABLE):

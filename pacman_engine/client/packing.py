@@ -22,8 +22,8 @@ class Package:
     def upload(self, max_bytes: int) -> tuple[str, bytes]:
         """Return the name and content of a file from which the site builds the same archive.
 
-        A zip file is packed again, so that its skipped files stay on this computer. It is sent as
-        it is only if it needs its compression to fit the limit.
+        A zip file is packed again, so that its skipped files stay on this computer. The original
+        zip is sent only if the repacked, uncompressed zip exceeds `max_bytes`.
         """
         content = self.archive.to_zip()
         fits = self.path.is_file() and self.path.stat().st_size <= max_bytes
@@ -44,7 +44,7 @@ class Package:
 def pack(team: str, main: str) -> Package:
     """Read the team in a folder or file. Raise ArchiveError or ClientError if it cannot be sent.
 
-    The name of a built-in team is not accepted, so that a missing folder is never replaced by one.
+    Built-in teams' names are rejected, so that a missing folder never submits a built-in team.
     """
     path = Path(team)
     if not team or not path.exists():

@@ -62,7 +62,7 @@ def python_command(*arguments: str) -> str:
 
 
 def _program(folder: Path, *names: str) -> str:
-    """Return a command for a program in `folder`: one of `names` if on `PATH`, or else a path."""
+    """Return the first of `names` that `PATH` finds in `folder`, or else the program's path."""
     for name in names:
         found = shutil.which(name)
         # On Windows, `which` also looks in the working directory, but PowerShell does not.

@@ -100,7 +100,7 @@ def fetch_match(reference: MatchReference, *, with_logs: bool = False) -> SiteMa
 
 
 def connect_to(site_url: str | None) -> Connection:
-    """Return a connection to the match's site, with a token only if that is the login's site."""
+    """Connect to a match's site. The token is used only if the user is logged in to that site."""
     from pacman_engine.client.connection import Connection  # slow, and a file needs none
 
     login = current_login()

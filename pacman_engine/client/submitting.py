@@ -23,7 +23,7 @@ _NOT_STORED = ("quota-reached", "check-running", "invalid-archive", "too-large",
 
 
 class Submitter:
-    """One submission on its way to a course. The attributes record what is known about it.
+    """Uploads one submission to a course and tracks its status.
 
     `submission` is set once the site has confirmed the upload. Until then, `may_have_arrived` says
     whether the site could have stored it. `timeout` limits the total wait for checks, in seconds.
@@ -106,12 +106,12 @@ class Submitter:
 
     @property
     def awaits_trial(self) -> bool:
-        """True while the trial matches run without an error. False if the site has no levels."""
+        """True if the trial matches are running with no error so far, and the site has levels."""
         trial = self.check and not self.check["error"] and self.check["trial"]
         return bool(trial and "level" in trial and not (trial["is_finished"] or trial["errors"]))
 
     def check_again(self, submission: dict[str, Any]) -> None:
-        """Instead of uploading, requeue an earlier submission's check after a server error."""
+        """Requeue an earlier submission whose check hit a server error, instead of uploading."""
         self.submission, self.is_repeat = submission, True
         try:
             self._retrying(

@@ -69,6 +69,5 @@ def _checksum(text: str) -> str:
 
 
 def _base62(number: int, length: int) -> str:
-    """Return the last `length` digits of the number in base 62."""
     base = len(_ALPHABET)
     return "".join(_ALPHABET[number // base**place % base] for place in reversed(range(length)))

@@ -71,7 +71,7 @@ def send(
 
 
 def _proxy_for(site: str) -> str:
-    """Return the configured proxy, or "". A proxy could read plain HTTP, so that never uses one."""
+    """Return the configured proxy, or "". Plain HTTP gets none, because a proxy could read it."""
     if site.startswith("http://") or is_local(site):
         return ""
     proxy = urllib.request.getproxies().get("https", "")

@@ -3,10 +3,10 @@
 A request is a JSON object whose `do` key is one of the names in `_HANDLERS`. Team archives are
 passed as files. Responses and progress updates are also JSON. If a file is not a valid team, the
 response has a `refused` message. If a team that should play has a syntax error, the response also
-has that `fault`.
+describes the error as `fault`.
 
 A request that starts new matches has the course's `game`, as `Game.document` writes it. If the game
-or the replay names a library, that is in the file `library`.
+or the replay names a library, the library is passed as the file `library`.
 """
 
 from __future__ import annotations
@@ -77,8 +77,8 @@ def _reject_syntax_error(fault: Document | None, version: str = "", is_open: boo
     """Raise `_InvalidSource` if `fault` is Python's failure to compile one of the team's files.
 
     Python compiles a file when the team imports it, so unused files are ignored, as on the server.
-    `version` names the team in the message. If that version is not open in the editor, the fault
-    gets no traceback, because the page would mark the line in different code.
+    `version` names the team in the message. If `is_open` is false (the editor shows another
+    version), the fault gets no traceback, because the page would mark the line in different code.
     """
     if not fault or not fault["traceback"]:
         return

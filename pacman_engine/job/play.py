@@ -127,7 +127,7 @@ def _are_string_options(options: Mapping[Any, Any]) -> bool:
 def _openers(spec: Mapping[str, Any]) -> list[Opener]:
     """Return one function per team, which starts that team's code.
 
-    Raises `JobError` if this machine lacks that runtime.
+    Raises `JobError` if this machine lacks the spec's runtime.
     """
     try:
         image = image_for(spec["backend"], spec["engine_version"], spec["runtime"])

@@ -41,10 +41,10 @@ def read_layout(data: bytes | str, name: str = "") -> Layout:
 
 
 def read_like_original(data: bytes) -> tuple[Layout, list[str]]:
-    """Return an existing layout file's layout, and the characters that were read as empty cells.
+    """Parse a layout, treating unknown characters as floor. Return it and those characters.
 
-    The original contest ignores every character that it does not know. If the layout is invalid
-    even then, the `LayoutError` is that of `read_layout`, which names such a character.
+    The original contest ignores unknown characters too. If the layout is still invalid,
+    `read_layout` raises a `LayoutError` that names the unknown character, if any.
     """
     text = "\n".join(line.strip() for line in layout_text(data).splitlines())
     try:

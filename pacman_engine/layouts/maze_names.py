@@ -1,6 +1,7 @@
 """The names of generated mazes, which are `RANDOM`, a seed and optionally a dialect.
 
-`RANDOM53` comes from this engine's generator, and `RANDOM53-py3-60` from one of the original's.
+`RANDOM53` comes from this engine's generator, and `RANDOM53-py3-60` from a version (dialect) of the
+original contest's generator.
 """
 
 from __future__ import annotations
@@ -71,7 +72,7 @@ def is_maze(name: str) -> bool:
 
 
 def any_maze_dialect(name: str, default: str = BUILT_IN) -> str | None:
-    """Return the dialect if the name has no seed, and so stands for any maze. Otherwise None."""
+    """Return the dialect of a maze name without a seed, such as `RANDOM`. Otherwise None."""
     digits, dialect = _split(name) if is_maze(name) else (name, "")
     return (dialect or default) if is_maze(name) and not digits else None
 

@@ -105,7 +105,7 @@ class _Square:
 
 
 class _Board:
-    """The whole maze. Items are placed in the left half from column `left`, and rotated."""
+    """The whole maze. Items go in the left half, from column `left`, with a rotated copy."""
 
     def __init__(self, square: Grid, draws: _Draws, left: int) -> None:
         self._side, self._draws, self._left = len(square), draws, left

@@ -27,7 +27,7 @@ class Game:
     library: Library | None = None
 
     def document(self) -> dict[str, Any]:
-        """Return the game for JSON. The key `library` is a SHA-256, and is absent without one."""
+        """Return the game for JSON. The key `library`, a SHA-256, is omitted if there is none."""
         return {
             "rules": self.rules.name,
             "length": self.length,
@@ -58,7 +58,7 @@ DEFAULT_GAME = Game()
 
 
 def require_library(sha256: str, library: Library | None) -> None:
-    """Raise `WrongLibrary` unless `library` has this SHA-256. An empty one stands for None."""
+    """Raise `WrongLibrary` unless `library` has this SHA-256. "" means no library."""
     given = sha256_of(library)
     if given != sha256:
         needed = f"the course library {sha256[:12]}" if sha256 else "no course library"

@@ -61,8 +61,7 @@ class RecordedMatch:
     """The arguments for `play_match` with which the team on `side` plays `replay` again.
 
     `open_team` starts the team's code, and `open_substitute` starts the team that replaces the
-    recorded opponent. `engine_version` is the version that both run in. An instance can play only
-    one match.
+    recorded opponent. `engine_version` applies to both teams. An instance can play only one match.
     """
 
     def __init__(
@@ -97,8 +96,8 @@ class RecordedMatch:
 def with_recorded_moves(open_team: Opener, replay: Replay) -> Opener:
     """Return a factory for a team that runs on every turn, but makes the moves of `replay`.
 
-    Its own choices count only after the last recorded move. It therefore reaches the same position
-    even under rules that would make it choose differently.
+    The team's own choices count only after the last recorded move. The match therefore reaches the
+    recorded position even under rules that would change those choices.
     """
     recording = _Recording(replay)
     return _WrappingOpener(open_team, lambda setup: _OverriddenTeam(open_team(setup), recording))
@@ -142,7 +141,7 @@ def error_status(recorded: Replay, played: Replay, side: Side) -> ErrorStatus:
 
 
 def describe_repetition(recorded: Replay, played: Replay, side: Side) -> str:
-    """Say whether the team's error is gone, and where the finished match left the recorded one."""
+    """Say whether the team's error is gone, and where `played` diverged from `recorded`."""
     status = error_status(recorded, played, side)
     before, after = (_fault_of(replay, side) for replay in (recorded, played))
     verdict = _VERDICTS[status].format(before=before, after=after)

@@ -99,7 +99,7 @@ def _attach_evidence(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay
 
 
 def fuel_note(recorded: Mapping[str, str]) -> str:
-    """Return why a re-run cannot repeat the fuel counts of this runtime, or "" if it can."""
+    """Return why a re-run cannot repeat the `recorded` runtime's fuel counts, or "" if it can."""
     theirs, ours = recorded["wasmtime"], with_own_fuel_table(recorded)["wasmtime"]
     if theirs == ours:
         return ""

@@ -65,10 +65,11 @@ def _failing_seconds(log: LogDoc) -> float:
 
 @dataclass(frozen=True)
 class TeamTimeouts:
-    """The search for the lines at which the team in `archive` timed out.
+    """Finds the source lines at which the team in `archive` timed out.
 
     `image` is the match's runtime image, or None if the match was played with another backend.
-    `options` are the arguments for the team's `createTeam`, and `library` is the match's.
+    `options` are the arguments for the team's `createTeam`, and `library` is the course library
+    that the match used.
     """
 
     archive: TeamArchive
@@ -172,7 +173,7 @@ def _calls(team: WasmTeam, setup: TeamSetup, replay: Replay, log: LogDoc) -> Ite
 
 
 def _first_repeated_move(turns: int, log: LogDoc) -> int:
-    """Return 0, or a later move if repeating all moves would exceed `MAX_MOVES_SECONDS`."""
+    """Return the first move to repeat, so that the repeated moves fit into `MAX_MOVES_SECONDS`."""
     seconds = log["seconds"]["total"] - _failing_seconds(log)
     if seconds <= MAX_MOVES_SECONDS:
         return 0

@@ -139,7 +139,7 @@ class _Animation:
         self._writer.add_packed((x + left, y + top, width, height), data, self._delay)
 
     def _pack(self, changed: list[Change]) -> tuple[Box, bytes]:
-        """Return the changed pixels' box, relative to the first changed cell, and their data."""
+        """Return the changed box, relative to the first changed cell, and its compressed pixels."""
         size = self._renderer.cell
         olds = [self._renderer.patch(c.cell, draw_cell(size, c.before)) for c in changed]
         patch = crop_to_change(join(olds), join(self._cells(changed)))
@@ -156,6 +156,5 @@ class _Animation:
 
 
 def _are_adjacent(changed: list[Change]) -> bool:
-    """Return True if the change covers one cell or two adjacent cells."""
     (x, y), (x2, y2) = changed[0].cell, changed[-1].cell
     return len(changed) <= 2 and abs(x - x2) + abs(y - y2) <= 1

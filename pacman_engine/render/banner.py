@@ -78,6 +78,5 @@ def _background(winner: Side | None, width: int) -> Image.Image:
 
 
 def _stamp(plate: Image.Image, mask: Image.Image, position: tuple[int, int], ink: Ink) -> None:
-    """Draw the shape of `mask` in the colour `ink` onto the banner, at the pixel `position`."""
     indices = mask.tobytes().translate(ramp(ink, Ink.SURFACE))
     plate.paste(Image.frombytes("L", mask.size, indices), position)

@@ -140,9 +140,9 @@ def _credit_food(state: State, agent: int) -> None:
 
 
 def _score_food(state: State, agent: int) -> None:
-    """Score a dot at once. The game ends only if exactly the minimum is left in the enemy's half.
+    """Score a piece of food at once. The game ends only if exactly `min_food` is left to eat.
 
-    Under the legacy rules, the dot may have come from the agent's own half.
+    Under the legacy rules, the food may have come from the agent's own half.
     """
     is_red = is_red_agent(agent)
     state.score_change += 1 if is_red else -1

@@ -1,6 +1,6 @@
 """The options and presets of the rules, and the names that specs and replays store.
 
-A name is a preset, optionally followed by changes: `full-sight` or `modern,kill_points=3`. It
+A name is a preset, optionally followed by changes: `full-sight` or `modern,kill_points=3`. The name
 determines the rules completely, so a preset's options must never change.
 """
 
@@ -78,7 +78,8 @@ class Rules:
       a move, not only by the last.
     - `registers_team` (modern): agents receive the indices of their team before the game.
 
-    The last five fields are the `OPTIONS` of the same names. `sight_range` holds the sixth.
+    The last five fields hold the options of the same names (see `OPTIONS`). The option `sight` is
+    stored as `sight_range`.
     """
 
     name: str
@@ -119,7 +120,7 @@ class Rules:
 
     @property
     def changes(self) -> dict[str, Value]:
-        """The options that differ from their defaults. Older releases cannot play with any."""
+        """The options that differ from their defaults. Older releases support only the defaults."""
         return _changes(self.options)
 
     @property

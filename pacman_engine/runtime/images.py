@@ -68,7 +68,7 @@ def recipe() -> Recipe:
 
 @cache
 def _source_stamp() -> str:
-    """Return a hash of the size and times of every file in the two packages."""
+    """Return a hash of the size and times of every file in `pacman_engine` and `pymw_bridge`."""
     files = (line for name in ("pacman_engine", "pymw_bridge") for line in _stamps(_ROOT / name))
     return hashlib.sha256(os.fsencode("\n".join(files))).hexdigest()
 

@@ -50,7 +50,8 @@ def runtime_of(backend: str, image: str) -> dict[str, str]:
 def with_own_fuel_table(runtime: Mapping[str, str]) -> dict[str, str]:
     """Return the runtime in which this engine re-runs a match that was played in `runtime`.
 
-    The image stays, but a fuel table belongs to the installed wasmtime and cannot be chosen.
+    The image is the same, but the fuel table (instruction costs) is always the installed
+    wasmtime's.
     """
     return {"image": runtime["image"], "wasmtime": runtime["wasmtime"] and WASMTIME}
 

@@ -63,7 +63,7 @@ class Library:
         return {f"{name}/{INSTALLED}": b"" for name in large}
 
     def beside(self, own: Mapping[str, bytes], main: str) -> dict[str, bytes]:
-        """Return a team's `own` files, plus the library's files in the folder of its `main` file.
+        """Return a team's `own` files, with the library's files added next to its `main` file.
 
         Folders of the same name are merged. Otherwise the team wins a name clash: its `plans.py`,
         next to `main` or at the top level, hides the library's package `plans`.
@@ -93,5 +93,5 @@ def _parents(path: str) -> Iterator[str]:
 
 
 def sha256_of(library: Library | None) -> str:
-    """Return the form in which documents name a library, which is "" for none."""
+    """Return the library's SHA-256, or "" for None, as documents store it."""
     return library.sha256 if library else ""

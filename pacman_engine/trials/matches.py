@@ -166,7 +166,7 @@ class _TrialMatch:
         }
 
     def _fault(self, side: Side, fault: Document) -> Document:
-        """Return a copy of `fault` with `own_move` set by `own_move_number`."""
+        """Return a copy of `fault` with `own_move`, its move number among the agent's own moves."""
         return {**fault, "own_move": own_move_number(fault, self._own[side].account.calls)}
 
     def _warnings(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:

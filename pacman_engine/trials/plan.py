@@ -1,7 +1,7 @@
-"""The choice of a team's trial matches, and the document that holds them and the level.
+"""Plans a team's trial matches, and maintains the document that stores them and the level.
 
-Matches are planned in rounds. Those of one round can be played in any order or at once, and the
-next round is planned only from complete ones. The final level therefore depends on the team's
+Matches are planned in rounds. A round's matches can be played in any order or in parallel. The next
+round is planned only after they have all finished. The final level therefore depends on the team's
 moves, but neither on its speed nor on the computers that played. A match keeps its place in the
 list, because its number is part of its URL.
 
@@ -49,8 +49,8 @@ class Change(StrEnum):
 class Level:
     """The number of opponents that a team beats. The field names are stored keys.
 
-    `next_opponent` is the weakest one that it does not beat, and None until the level is final.
-    `is_minimum` is true if the trial ended before the answer was clear.
+    `next_opponent` is the weakest opponent that the team does not beat, or None until the level is
+    final. `is_minimum` is true if the trial ended before the level was clear.
     """
 
     beats: int
@@ -77,12 +77,12 @@ def new_trial(
 ) -> Document:
     """Return a trial's document, with its first round planned.
 
-    Each item of `ladder` has a unique `opponent` and a `label`, and is copied into its matches.
-    The default is the built-in ladder. `game` is a `Game`'s document, kept for all matches.
-    `seed` precedes the seeds of all matches.
+    Each item of `ladder` has a unique `opponent` and a `label`, and is copied into that opponent's
+    matches. The default is the built-in ladder. `game` is a `Game.document()` for all matches, and
+    `seed` is a prefix for their seeds.
 
-    The first matches are against the strongest opponents that a team of `expected_level` beats.
-    That changes only the order.
+    `expected_level` changes only the order: the first matches are against the strongest opponents
+    that a team of that level beats.
     """
     fields = [_layout_fields(layout) for layout in layouts[:MAX_LAYOUTS]]
     builtin = dict.fromkeys((*FIRST_LAYOUTS, *layout_names()))
@@ -123,9 +123,9 @@ def most_matches_left(trial: Mapping[str, Any]) -> int:
 
 
 def with_result(trial: Mapping[str, Any], played: Document) -> Document:
-    """Return the trial with `played` in place of the waiting match with its seed.
+    """Return the trial with `played` in place of the waiting match that has the same seed.
 
-    The trial has a new level, and a new round if that was the last match of one.
+    The level is recomputed. If `played` completes a round, the next round is added.
     """
     matches = [played if one["seed"] == played["seed"] else one for one in trial["matches"]]
     updated = {**trial, "matches": matches}
@@ -139,7 +139,10 @@ def with_result(trial: Mapping[str, Any], played: Document) -> Document:
 
 
 def most_warned_match(trial: Mapping[str, Any]) -> Document | None:
-    """Return the match whose warnings represent the trial, because most matches repeat them."""
+    """Return the fault-free match with the most warnings, or None if there is none.
+
+    One match represents the whole trial, because most matches repeat the same warnings.
+    """
     warned = [one for one in trial.get("matches", []) if one["warnings"] and not one["fault"]]
     return max(warned, key=lambda one: (len(one["warnings"]), one["seconds"]), default=None)
 
@@ -155,7 +158,7 @@ def next_tip(trial: Mapping[str, Any], record: Record) -> str:
 def changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[Change]:
     """Return the reasons why the levels of two trials cannot be compared.
 
-    Only the `CONDITIONS` of each are needed. The order of a ladder does not affect a level.
+    Each trial needs only the keys in `CONDITIONS`. The order of a ladder does not affect a level.
     """
 
     def conditions(trial: Mapping[str, Any]) -> dict[Change, object]:
@@ -192,7 +195,7 @@ def _next_round(trial: Mapping[str, Any]) -> list[Document]:
 
 
 def _first_round(counts: Sequence[int], steps: Sequence[int], start: int) -> list[int]:
-    """Return each opponent's ladder index once per colour, going down from `start`, then up."""
+    """Return the opponents' ladder indices, once per colour, from `start` down and then up."""
     order = sorted(steps, key=lambda step: start - step if step <= start else step)
     passes = 2 if 2 * len(counts) <= MAX_MATCHES else 1
     return [step for index in range(passes) for step in order if counts[step] <= index]

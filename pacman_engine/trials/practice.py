@@ -98,7 +98,7 @@ def practise_against_recording(
 class _LiveMatch:
     """A practice match that sends updates to `show` and collects warnings about the student's team.
 
-    The student's team must take part as `player`. `own_sides` are those that run its code.
+    The match must use `self.player` for that team. `own_sides` are the sides that run its code.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""A team's record against each opponent of its trial, as the grid shows it."""
+"""A team's wins, draws and losses against each opponent in its trial matches."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ Match = Mapping[str, Any]
 
 
 class Verdict(StrEnum):
-    """The result against one opponent. `EVEN` is no losing record, but does not raise the level."""
+    """The result against one opponent.
+
+    `EVEN` means that the record is not a losing one, but the level does not count the opponent.
+    """
 
     NOT_PLAYED = "not played"
     NOT_BEATEN = "not beaten"
@@ -38,8 +41,8 @@ def letter_of(match: Match) -> str:
 class Record:
     """The matches that a team has played against one opponent.
 
-    `is_counted` says whether the level counts the opponent. It is None in trials of releases up to
-    0.18.0, in which each record had its own verdict.
+    `is_counted` says whether the level counts the opponent as beaten. It is None in trials of
+    releases up to 0.18.0, in which each record had its own verdict.
     """
 
     opponent: str
@@ -93,7 +96,7 @@ class Record:
 
     @property
     def was_cut_short(self) -> bool:
-        """True if a match did not finish. Only earlier releases `STOPPED` matches to save time."""
+        """True if a match was abandoned, or was stopped to save time by an earlier release."""
         return any(match["end"] in (GIVEN_UP, STOPPED) for match in self.matches)
 
 

@@ -48,7 +48,7 @@ def _layout(name: str, text: str) -> Layout:
 
 
 def _layout_fields(trial: Mapping[str, Any], step: int, index: int) -> Document:
-    """Choose a match's layout: an ordinary one for an opponent's first match, then all in turn."""
+    """Choose an ordinary layout for an opponent's first match, then cycle through all layouts."""
     layouts: list[Document] = sorted(trial["layouts"], key=_is_unusual)
     count, opponents = len(layouts), len(trial["ladder"])
     first = min(opponents, sum(not _is_unusual(one) for one in layouts) or count)

@@ -33,7 +33,7 @@ OWN_NAME = "Your team"
 
 @dataclass(frozen=True)
 class Player:
-    """A team in one match. `open` replaces the backend's usual way of starting it."""
+    """A team in one match. If set, `open` starts the team instead of the backend's opener."""
 
     name: str
     archive: TeamArchive
@@ -100,7 +100,10 @@ class StandaloneMatch:
         return play_match(self.spec, red, blue, limits=self.limits, **callbacks)
 
     def timed_out(self, record: MatchRecord, sides: Iterable[Side] = Side) -> list[Side]:
-        """Return the `sides` with a timeout for `locate_timeouts`, which can take a minute."""
+        """Return the `sides` that timed out and that `locate_timeouts` would examine.
+
+        Locating a timeout can take a minute.
+        """
         forfeited = [side for side in sides if record.logs[side]["fault"]]
         if self.backend != METERED_BACKEND or not forfeited:
             return []

@@ -1,9 +1,9 @@
 """One estimate of a team's strength from all its trial matches, and the level that follows from it.
 
-Each match has a *value* from -1 to 1. The estimate is a straight line through the mean values
-against the opponents, which stand at equal distances from the weakest to the strongest. Its height
-is the team's strength. Its slope is fitted too, so a ladder in the wrong order costs only
-precision. The level is the number of opponents that the team can be expected to beat.
+Each match has a *value* from -1 to 1. The opponents are spaced evenly from weakest to strongest,
+and a straight line is fitted to the team's mean value against each. The line's height is the team's
+strength. The slope is fitted too, so a ladder in the wrong order costs only precision. The level is
+the number of opponents that the team can be expected to beat.
 
 The constants were chosen on recorded matches of the ladder's teams and of mixtures of their agents.
 `benchmarks/level_accuracy.py` measures them with other teams, and must be run after any change.

@@ -62,7 +62,6 @@ class FileCache:
         return self._images.get(sha256)
 
     def _evict_unused(self) -> None:
-        """Delete data files that have not been used for `_MAX_IDLE_SECONDS`."""
         for path in self._folder.iterdir():
             lock = self._locks.get(path.name)  # A partially written file has no lock.
             if lock is not None and lock.acquire(blocking=False):

@@ -1,7 +1,7 @@
-"""Downloading and compiling a runtime image on a worker, apart from any task.
+"""Downloading and compiling a runtime image on a worker, outside any task.
 
-This takes minutes on a slow machine. As part of a task, it would count against the task's time
-limit, and cancelling the task would discard it.
+This takes minutes on a slow machine. Inside a task, the work would count against the task's time
+limit and be lost if the task was cancelled.
 """
 
 from __future__ import annotations
@@ -36,8 +36,8 @@ def compile_image(sha256: str, path: str) -> None:
 class ImagePreparation:
     """Downloads one runtime image at a time, and compiles it as a task of the local master `pymw`.
 
-    If that fails, or the machine code cannot be cached, this step is skipped for a while. Tasks
-    then compile the image themselves, or report the error to their master.
+    If either step fails, or the machine code cannot be cached, that image is not retried for a
+    while. Tasks then compile the image themselves, or report the error to their master.
     """
 
     def __init__(self, cache: FileCache, pymw: Master) -> None:

@@ -185,7 +185,10 @@ class TaskServer:
         return self._health is not None and self._health.is_failing(worker)
 
     def give_up_without_progress(self, task: Task, seconds: float) -> str:
-        """Blame the worker if the task made no progress for `seconds`. Return the reason, or ""."""
+        """Blame the task's worker if the task has made no progress for `seconds`.
+
+        Return the reason for giving up, or "" if the worker is not blamed.
+        """
         with self._lock:
             pending = self._pending.get(task)
             attempt = self._attempts.get(pending.attempt) if pending else None

@@ -1,8 +1,8 @@
 """A master's record of the workers whose tasks fail, and of how long each must back off ("rest").
 
 One failure does not show whether the worker or the task is at fault. The worker always backs off,
-because a broken one fails quickly and would otherwise take most tasks. It is reported only if the
-error can have no other cause, or once the same task has succeeded elsewhere.
+because a broken worker fails quickly and would otherwise take most tasks. A worker is reported as
+faulty only if the error can have no other cause, or once the same task has succeeded elsewhere.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ class WorkerHealth:
         self._record(task, cause or f"{error.exc_type}: {error.message}", is_proven=bool(cause))
 
     def reject(self, task: _Task, reason: str) -> None:
-        """Count a wrong result, or the lack of one, against the task's present worker."""
+        """Count a wrong or missing result against the task's current worker."""
         self._record(task, reason, is_proven=False)
 
     def accept(self, *tasks: _Task) -> None:
@@ -117,7 +117,7 @@ class WorkerHealth:
     def _clear(self, worker: str, host: str) -> None:
         """Forget the failures of a worker that has succeeded, unless it is still backing off.
 
-        Also forget old failures on its host. Those workers are gone, or they would have failed
+        Also forget old failures on its host. Their workers must be gone, or they would have failed
         again.
         """
         earliest = time.monotonic() - MAX_REST

@@ -55,8 +55,8 @@ class _CheckingPickler(LockPickler):
 def dumps_with_locks(content: Any, values: Iterable[Any]) -> bytes:
     """Pickle content that plain `pickle` rejects because it contains locks.
 
-    `values` are the arguments, or the result, in `content`. Raises TypeError if one of them is
-    itself a lock or an event: the caller means to share it, and a copy would silently not do that.
+    `values` are the task's arguments or result inside `content`. Raises TypeError if a value is
+    itself a lock or an event, because the caller wants to share it and a copy is not shared.
     """
     for value in values:
         if isinstance(value, _SYNCHRONISERS):

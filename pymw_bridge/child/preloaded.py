@@ -72,7 +72,6 @@ class Preloaded:
 
 
 def _contains_module(entry: str, names: set[str]) -> bool:
-    """Return True if the `sys.path` entry contains a module with one of these names."""
     try:
         candidates = names & {file.partition(".")[0] for file in os.listdir(entry)}
     except FileNotFoundError:

@@ -61,7 +61,7 @@ def dump_result(value: Any) -> bytes:
 
 
 def spill(body: bytes, path: str) -> bytes | str:
-    """Return `body` if it fits into a datagram, or else write it to `path` and return that."""
+    """Return `body` if it fits into a datagram. Otherwise write it to `path` and return `path`."""
     if len(body) <= SPILL_ABOVE:
         return body
     _write(body, path)

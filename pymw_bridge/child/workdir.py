@@ -17,8 +17,8 @@ DIRECTORY_REMOVED = "directory-removed"
 def ensure_directory(path: str | os.PathLike[str]) -> None:
     """Create a private temporary directory unless it exists. Call this before every use.
 
-    Systems remove old entries from `/tmp`. Another user could then take the name, and the files in
-    the directory are unpickled, so a directory that is not this user's raises PermissionError.
+    Systems remove old entries from `/tmp`, and another user could then take the name. Files in the
+    directory are unpickled, so PermissionError is raised unless this user owns it.
     """
     try:
         found = os.lstat(path)

@@ -211,8 +211,6 @@ class PyMW_Master:
 
 
 class _LegacyMaster(Master):
-    """A `Master` that creates `PyMW_Task` objects."""
-
     task_class = PyMW_Task
 
 

@@ -81,7 +81,8 @@ class CeleryInterface(RemoteInterface):
         """Return the reason why a task is stuck, or "" if it is not stuck.
 
         A waiting task is stuck if no worker has been active for `patience` seconds, or if every
-        worker is failing. With `health`, so is a running one that makes no progress for that long.
+        worker is failing. If `health` is set, a running task is stuck after `patience` seconds
+        without progress.
         """
         if not self._tasks.is_waiting(task):
             up_since = self._transport.up_since  # No progress arrives while the broker is away.
@@ -133,7 +134,8 @@ class CeleryInterface(RemoteInterface):
     def _check_for_workers(self) -> None:
         """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long.
 
-        "All workers fail" is raised even with an empty queue, as a fallback may have emptied it.
+        The "all workers fail" error persists with an empty queue, which a fallback may have
+        emptied.
         """
         if super().trouble == _ALL_FAILING and self._tasks.has_only_failing_workers():
             raise _NoWorkers(_ALL_FAILING)

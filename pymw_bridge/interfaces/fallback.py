@@ -66,7 +66,7 @@ class FallbackInterface:
 
     @property
     def second(self) -> ProxyMaster:
-        """The master of the second interface, for a task that must not run on the first."""
+        """The second interface's master, for tasks that must skip the first interface."""
         return self._second
 
     @property

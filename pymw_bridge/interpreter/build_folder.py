@@ -16,7 +16,8 @@ def write_inputs(recipe: Recipe, packages: Path | None, folder: Path) -> list[st
     """Fill `folder`, and return the names of the subfolders that form the module search path.
 
     componentize-py links the libraries of a folder in the file system's order, which determines
-    their addresses. Each library therefore gets a folder of its own, and its full module name.
+    their addresses. Each library therefore gets its own folder, and is named after its full module
+    name.
     """
     files = {name: _stripped(recipe, name) for name in recipe.files}
     libraries = {

@@ -86,7 +86,6 @@ def _is_in_home(path: Path) -> bool:
 
 
 def _fingerprint(settings: str) -> str:
-    """Return a hash of the machine, its processor and the settings."""
     parts = [settings, platform.system(), platform.machine(), _read(_MACHINE_ID), _flags()]
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
 

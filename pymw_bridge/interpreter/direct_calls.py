@@ -2,8 +2,8 @@
 
 wasmtime's Python package looks up a function's types on every call, which takes longer than a move
 of a simple agent. A guest is called once per move, and calls its host for each line that it prints
-and each reading of the clock. wasmtime has checked the types against the image's own declarations
-only, so each function here checks the kinds of its values.
+and each reading of the clock. wasmtime checks types only against the image's own declarations, so
+each function here checks the types of the values that it gets.
 """
 
 from __future__ import annotations
@@ -80,9 +80,9 @@ class TextFunction:
 
 
 class DirectImports:
-    """Links host functions of two signatures. It must outlive every guest that can call them.
+    """Links host functions into a guest. The instance must outlive every guest that calls them.
 
-    An exception from a function is passed to `failed`, and the guest traps.
+    Only two signatures are supported. A function's exception goes to `failed`, and the guest traps.
     """
 
     def __init__(self, failed: Callable[[Exception], None]) -> None:
@@ -120,7 +120,10 @@ class DirectImports:
         self._add(instance, name, callback)
 
     def _add(self, instance: LinkerInstance, name: str, function: Callable[..., int]) -> None:
-        """Link a callback taking three pointers, then (address, count) of inputs and results."""
+        """Link a C callback. It gets three pointers, then an address and count per value array.
+
+        The first array holds the inputs, and the second holds the results.
+        """
         from wasmtime import WasmtimeError, _ffi
 
         self._callbacks.append(_Callback(function))

@@ -41,8 +41,8 @@ class _GuestThread:
     def is_overdue(self) -> bool:
         """Return True if the current guest call has used up its CPU time.
 
-        Timing starts at the first check, as most calls end sooner. A new `deadline` list marks a
-        new call.
+        Timing starts when this method first sees the call, because most calls end before that. Each
+        call is identified by its own `deadline` list.
         """
         deadline = self.deadline  # Read it once, because the guest thread may clear it.
         if deadline is None:

@@ -1,7 +1,7 @@
 """Labels: short descriptions embedded in runtime images, readable without running the image.
 
 A label is a WebAssembly custom section at the end of the file, so the image's SHA-256 covers it.
-The section before it marks the images that have `fastpaths/append_fix.wat`.
+Another section, just before the label, marks images that include `fastpaths/append_fix.wat`.
 """
 
 from __future__ import annotations

@@ -22,7 +22,8 @@ def follow_parent() -> None:
 def run_worker(pipe: Any) -> None:
     """Call `follow_parent`, then receive a function through `pipe` and call it with that pipe.
 
-    Receiving the function imports its modules, which can take seconds, so it comes last.
+    Receiving the function imports its modules, which can take seconds, so `follow_parent` runs
+    first.
     """
     follow_parent()
     pipe.recv()(pipe)

@@ -215,7 +215,6 @@ def _load(image: Image, process: int) -> tuple[Engine, Component]:
 
 
 def _cached_component(engine: Engine, image: Image) -> Component | None:
-    """Return the image's machine code from the cache, or None if the cache cannot provide it."""
     from wasmtime import WasmtimeError
     from wasmtime.component import Component
 

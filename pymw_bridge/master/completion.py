@@ -132,7 +132,7 @@ class Completion:
         self._resolve(task, value=value)
 
     def _resolve(self, task: Task, error: BaseException | None = None, value: Any = None) -> None:
-        """Resolve the future. The task's state is already final, so no other thread can."""
+        """Resolve the future. No other thread can do so, because the task's state is final."""
         task.completion_order = next(self._numbers)
         if task.times.finished is None:
             task.times.finished = time.time()
@@ -175,7 +175,6 @@ def _state_after(error: BaseException | None, storing: bool) -> TaskState:
 
 
 def _as_task_error(task: Task, error: BaseException) -> TaskError:
-    """Return the error as a TaskError that refers to the task, wrapping the error if necessary."""
     if isinstance(error, TaskError):
         error.task = task
         return error

@@ -1,4 +1,4 @@
-"""Keys from a task's code, input and data files, by which a later run finds its saved result."""
+"""Derives a key from a task's code, input and data files, so a later run finds its saved result."""
 
 from __future__ import annotations
 

@@ -91,7 +91,6 @@ class _FunctionCopier:
 def _closure_functions(
     function: types.FunctionType, module_globals: dict[str, Any]
 ) -> list[types.FunctionType]:
-    """Return the functions in `function`'s closure that use `module_globals` as their globals."""
     return _functions_in(_cell_values(function.__closure__ or ()), module_globals)
 
 

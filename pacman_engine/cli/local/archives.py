@@ -72,7 +72,6 @@ def _with_either_line_end(team: TeamArchive) -> Iterator[TeamArchive]:
 
 
 def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
-    """Return the team with this SHA-256 from any zip file in `folder`, or None."""
     for path in zips_in(folder, sha256):
         team = _team_in(path, sha256)
         if team is not None:

@@ -78,7 +78,7 @@ class BoardText:
         return " " + self._gap
 
     def _agents(self, state: State, numbers: list[int]) -> str:
-        """Return one agent's symbol and index in a wide cell, or the indices of two agents."""
+        """Return the text of a cell with agents. Only a lone agent in a wide cell gets a symbol."""
         first = numbers[0]
         if not self._wide:
             return self._agent(state, first, str(first))

@@ -85,7 +85,7 @@ def course_of_login() -> CourseSettings | None:
 
 
 def chosen_game(options: argparse.Namespace, course: CourseSettings | None) -> Game:
-    """Return the course's game, with the parts that the options replace."""
+    """Return the course's game settings, overridden by any command-line options."""
     usual = course or DEFAULT_GAME
     rules = options.rules or (course_rules(course) if course else DEFAULT_GAME.rules)
     limits = DEFAULT_GAME.limits if options.default_limits else usual.limits
@@ -99,7 +99,7 @@ def chosen_library(options: argparse.Namespace, course: CourseSettings | None) -
 
 
 def game_arguments(options: argparse.Namespace) -> list[str]:
-    """Return the options with which `play` plays the same game as this command."""
+    """Return the arguments that make `play` use the same game settings as `options`."""
     given = {
         "--rules": options.rules and options.rules.name,
         "--length": options.length,
@@ -152,7 +152,7 @@ def image_for_teams(
 def _course_image(
     course: CourseSettings, teams: Sequence[TeamArchive], library: Library | None
 ) -> str:
-    """Return the SHA-256 of the site's plain image, or "" to use this computer's image."""
+    """Return the SHA-256 of the site's image without numpy, or "" to use this computer's image."""
     if not course.image:
         log("Note: The site has no runtime image, so times may differ from those on the site.")
     elif any(imports(team, "numpy", library) for team in teams):

@@ -62,7 +62,7 @@ _NO_SANDBOX = (
 
 @with_json_errors
 def run(options: argparse.Namespace) -> int:
-    """Play the match again, and say first whether the team's error is gone."""
+    """Re-run the match, and start the report with whether the team's error is gone."""
     check_writable(options.save)
     recorded = load_match(options.replay, with_logs=True)
     replay = recorded.replay
@@ -150,7 +150,11 @@ def _document(
 
 
 def _side_of(team: TeamArchive, match: LoadedMatch) -> Side:
-    """Return the user's side on the site, or the only one that ran this code or forfeited."""
+    """Return the user's side, or raise `UsageError` if it is unclear.
+
+    Prefer the side that the site reports, then the only side that ran this code, then the only side
+    that forfeited.
+    """
     replay, own = match.replay, match.on_site.own_sides if match.on_site else []
     archives = replay.get("evidence", {}).get("archives", ())
     same_code = [

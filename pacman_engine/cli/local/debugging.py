@@ -28,9 +28,10 @@ _OUT_OF_REACH = "Note: To stop at breakpoints in your team, add --sandbox none."
 
 @contextlib.contextmanager
 def debug_session(sandbox: str) -> Iterator[DebugSession]:
-    """Yield the session for a command's teams, in which `breakpoint()` stops.
+    """Yield the `DebugSession` for a command's teams, and handle `breakpoint()` meanwhile.
 
-    It opens pdb on the real terminal, unless an editor or `PYTHONBREAKPOINT` handles it.
+    `breakpoint()` opens pdb on the real terminal, unless an editor or `PYTHONBREAKPOINT` takes
+    over.
     """
     session = DebugSession(partial(_note, sys.stderr, _NO_LIMITS))
     if sandbox == "none":

@@ -33,7 +33,8 @@ _DEBUG_MATCH = {
 def add_editor_files(folder: Path, team: TeamArchive, library: Library | None) -> list[str]:
     """Create the editor files that `folder` lacks, and return their relative paths.
 
-    Only the library's copy is ever overwritten. No new file shadows one of the team's modules.
+    Only the copy of the course's library is ever overwritten. No new file shadows one of the team's
+    modules.
     """
     files = {
         module.replace(".", "/") + ".py": shim_text(module.rpartition(".")[2])
@@ -66,7 +67,10 @@ def _copy_library(library: Library, copy: Path) -> bool:
 
 
 def _api_modules(team: TeamArchive) -> list[str]:
-    """Return the API modules that the team imports, and the usual ones in the same style."""
+    """Return the API modules that the team imports, plus the commonly used ones.
+
+    The added modules get the `contest.` prefix if the team uses that prefix.
+    """
     imported: set[str] = set()
     for source in (data for path, data in team.files.items() if path.endswith(".py")):
         for parent, names in _IMPORT.findall(without_literals(source_text(source))):

@@ -105,7 +105,7 @@ def _play(series: GamesSeries, options: argparse.Namespace) -> Generator[Played,
 
 @contextmanager
 def _uninterrupted() -> Iterator[None]:
-    """Delay Ctrl-C, the usual way to end a training, so that it cannot leave half a file."""
+    """Delay Ctrl-C, which usually ends a training run, so that no file is left half written."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
@@ -141,7 +141,7 @@ def _print_written_files(series: GamesSeries, *, kept: bool) -> None:
 
 
 class _Report:
-    """The totals of a series and the few matches that deserve a look, in constant memory."""
+    """Collects a series' totals and its few notable matches, in constant memory."""
 
     def __init__(self, series: GamesSeries, options: argparse.Namespace) -> None:
         self._series, self._options = series, options

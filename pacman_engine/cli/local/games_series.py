@@ -103,7 +103,10 @@ class GamesSeries:
             )
 
     def record_files(self, number: int, played: Played) -> None:
-        """Note or save a match's files. If both teams share a folder, team 0's files prevail."""
+        """Record the files written in a match, and save them if `--keep-files` is set.
+
+        If both teams share a folder, team 0's files take precedence.
+        """
         pairs = list(zip(self._teams_of(number), played.written, strict=True))
         for team, files in reversed(pairs):
             if files and team.folder:
@@ -139,7 +142,7 @@ class GamesSeries:
         return dict(self.written.get(team.folder.resolve(), {}))
 
     def _seed(self, number: int) -> str:
-        """Return a separate seed per match, or a team playing itself would repeat each match."""
+        """Return a distinct seed per match, so that a team playing itself does not repeat one."""
         return f"{self.plan.seed}-{number + 1}"
 
     def _layout(self, number: int) -> Layout:

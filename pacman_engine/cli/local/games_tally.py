@@ -20,7 +20,7 @@ _HEADINGS = ("", "Matches", "Won", "Drawn", "Lost", "Win rate", "Margin", "Mean 
 
 @dataclass
 class Totals:
-    """The sums of some matches. `errors` counts the team's forfeits, and not its opponents'."""
+    """Totals for a group of matches. `errors` counts only the team's own forfeits."""
 
     games: int = 0
     wins: int = 0
@@ -48,8 +48,8 @@ class Totals:
     def margin(self) -> float:
         """The distance from the win rate to the farther end of its 95% Wilson interval.
 
-        The normal approximation of `compare` is too narrow near 0% and 100%, where many win rates
-        are.
+        Many win rates are near 0% or 100%, where the normal approximation that `compare` uses is
+        too narrow.
         """
         rate, shift = self.win_rate, _Z**2 / self.games
         spread = sqrt(shift * rate * (1 - rate) + shift**2 / 4)
@@ -70,7 +70,7 @@ class Totals:
 
 
 class Tally:
-    """The totals of a series by opponent, layout and colour, and by stage if the team trains."""
+    """A series' totals by opponent, layout and colour, and over time if the team is training."""
 
     def __init__(
         self, opponents: Sequence[str], layouts: Sequence[str], games: int, *, trains: bool

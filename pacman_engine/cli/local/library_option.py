@@ -39,8 +39,9 @@ def match_library(
 ) -> Library | None:
     """Return the library that a replay's evidence names, or None if it names none.
 
-    It is the `given` one, or comes from the zips in `folder`, the cache or a site. For a replay
-    file, that is the site of the login, unless `may_log_in` is false.
+    `given` is the value of `--library`. Without it, the zips in `folder` and the cache are
+    searched, and then the library is downloaded from the match's site. A replay file uses the site
+    where the user is logged in, but only if `may_log_in` is true.
     """
     sha256 = library_of(match.replay)
     if given is not None:

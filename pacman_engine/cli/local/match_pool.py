@@ -1,7 +1,7 @@
 """A process pool that plays many matches in parallel and returns the results in order.
 
-A series usually ends by killing its processes. `ProcessPoolExecutor` takes that for a failure, and
-on Windows its threads then print tracebacks, so each process has a plain pipe instead.
+A series usually ends by killing its processes. `ProcessPoolExecutor` treats that as a failure and
+prints tracebacks on Windows, so this pool uses a plain pipe per process instead.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ def _results(
 
 @contextmanager
 def _pool(player: MatchPlayer) -> Iterator[Callable[[], Pipe]]:
-    """Yield a function that starts a process. On exit, kill them all and delete their files."""
+    """Yield a function that starts a worker. On exit, kill all workers and delete their files."""
     spawning = multiprocessing.get_context("spawn")
     temporary = tempfile.TemporaryDirectory(prefix="pacman-pool-", ignore_cleanup_errors=True)
     with temporary as folder, _worker_environment(), ExitStack() as clean_up:

@@ -20,7 +20,7 @@ _RESULT_KEYS = ("red", "blue", "layout_name", "seed", "score", "end", "faults", 
 
 @dataclass(frozen=True)
 class LoadedMatch:
-    """A replay with its logs. `on_site` is None for a file."""
+    """A replay with its logs. `on_site` is None if the replay came from a file."""
 
     replay: Replay
     logs: Logs

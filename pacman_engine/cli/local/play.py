@@ -175,7 +175,6 @@ def check_seed(seed: str | None, max_length: int = MAX_NAME_LENGTH) -> None:
 
 
 def _is_valid_name(value: str) -> bool:
-    """Return True if `value` is 1 to `MAX_NAME_LENGTH` valid, printable characters."""
     return 0 < len(value) <= MAX_NAME_LENGTH and value.translate(_JOINERS).isprintable()
 
 
@@ -189,7 +188,10 @@ def random_dialect(text: str, course: CourseSettings | None) -> str | None:
 
 
 def random_maze(number: int, dialect: str) -> Layout:
-    """Return the maze for a `number` below `RANDOM_MAZE_SEEDS`. Original dialects count from 1."""
+    """Return maze `number`, which must be below `RANDOM_MAZE_SEEDS`.
+
+    The original generator's seeds start at 1, so its dialects use the seed `number + 1`.
+    """
     return Maze(number + (dialect != BUILT_IN), dialect).layout()
 
 

@@ -1,6 +1,7 @@
 """The course's rules and library for a team that a test, script or notebook imports.
 
-The team's files are imported before `first_turn` is called, so the editor files also call this.
+A team's files are imported before `first_turn` runs, so the API shims in the team's folder also
+call this module.
 """
 
 from __future__ import annotations

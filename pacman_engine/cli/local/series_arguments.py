@@ -1,4 +1,4 @@
-"""Arguments of the commands that play a series of matches, and of `play` for repeating one."""
+"""Parses the arguments for a series of matches, and builds the command that repeats one match."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def split_values(flag: str, texts: Sequence[str]) -> list[str]:
 
 
 def layout_argument(text: str, layout: Layout) -> str:
-    """Return the `--layout` value that always gives `layout`, which was found for `text`."""
+    """Return a `--layout` value that always gives `layout`. `text` is what the user typed."""
     return text if os.path.isfile(text) else layout.name
 
 

@@ -1,4 +1,4 @@
-"""The `check` command's trial matches, and the level or the errors that they show."""
+"""Plays the `check` command's trial matches, and prints the team's level or errors."""
 
 from __future__ import annotations
 

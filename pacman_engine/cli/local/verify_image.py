@@ -27,7 +27,7 @@ _FILE_NAME = re.compile(r"[^:]*\.(json|wasm)", re.IGNORECASE)
 
 
 def run(options: argparse.Namespace) -> int:
-    """Return 0 if the rebuilt image is the one that the target names, and otherwise 1."""
+    """Rebuild the runtime image. Return 0 if it matches the image of `options.target`, else 1."""
     source, named = _named_image(options.target, options.numpy)
     try:
         if options.numpy:

@@ -19,7 +19,7 @@ _UNFINISHED = ("waiting", "running")
 
 
 class CheckPrinter:
-    """Prints why a check is waiting. A terminal also shows the step that is running."""
+    """Prints why a check is waiting and, on a terminal, which step is running."""
 
     def __init__(self) -> None:
         self._progress = Progress("Checking", delay=0.0)
@@ -57,7 +57,7 @@ def result_lines(
     course: Mapping[str, Any],
     team: Sequence[str],
 ) -> list[str]:
-    """Return the report of a finished check. `team` has the arguments that name the local code."""
+    """Format a finished check. `team` is the command-line arguments that name the local code."""
     lines = [""]
     if error := check["error"]:
         lines += [*error_lines(error, f"{_title(error)}.", team), ""]

@@ -138,7 +138,7 @@ def open_session(options: argparse.Namespace) -> Iterator[Session]:
 
 @contextmanager
 def advising(advice: str) -> Iterator[None]:
-    """Show the upgrade `advice` after the block, or in an error that an old version may explain."""
+    """Print the upgrade `advice` after the block, or add it to an error that it may explain."""
     try:
         yield
     except ClientError as error:
@@ -151,7 +151,7 @@ def advising(advice: str) -> Iterator[None]:
 
 
 def _connect(login: Login) -> Connection:
-    """Connect to the login's site. If the token does not fit its URL, look for the right URL."""
+    """Connect to the login's site. If the URL is unsafe for the token, ask the site for its URL."""
     try:
         return login.connect()
     except ClientError as error:

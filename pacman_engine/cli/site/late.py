@@ -1,4 +1,4 @@
-"""`submit --late`, which chooses a submission after a deadline, and shows its price first."""
+"""`submit --late`, which shows the late penalty and then enters a submission after a deadline."""
 
 from __future__ import annotations
 

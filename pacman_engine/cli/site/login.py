@@ -92,7 +92,8 @@ def _site_url(given: str | None, saved: Login | None) -> SiteUrl:
 def _authenticate(site: Site, saved: Login | None) -> tuple[Connection, dict[str, Any]]:
     """Get a token that the site accepts. Return a connection with it, and the user's account.
 
-    `saved` is a login whose token is tried before the prompt, to switch courses without a new one.
+    The token of the `saved` login is tried before prompting, so switching courses needs no new
+    token.
     """
     if token := variable(TOKEN_VARIABLE):
         say(f"Using the token in {TOKEN_VARIABLE}.")

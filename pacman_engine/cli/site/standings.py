@@ -40,7 +40,7 @@ def _leaderboard(session: Session) -> Outcome:
 
 
 def _rating(row: Row) -> str:
-    """Format a team's rating, adding "from vN" if it is not the active submission's own."""
+    """Format a team's rating, adding "from vN" if another submission, vN, earned it."""
     rating = format_rating(row["rating"], row["margin"])
     is_inherited = row["rated_version"] not in (None, row["version"])
     return f"{rating} from v{row['rated_version']}" if is_inherited else rating

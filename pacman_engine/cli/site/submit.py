@@ -152,7 +152,7 @@ def _result(
 
 
 def _wait_for_trial(submitter: Submitter, submission_id: int) -> None:
-    """Follow the trial matches. Nothing that happens here changes the exit code."""
+    """Show the trial matches' progress. Errors and Ctrl-C do not change the exit code."""
     progress = Progress("Trial matches", delay=0.0, bar=True)
     try:
         say(f"\nWaiting up to {MAX_TRIAL_SECONDS} s for the trial matches. Ctrl+C skips the wait.")

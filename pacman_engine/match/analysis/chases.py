@@ -19,7 +19,8 @@ _MIN_CELLS = 6  # a ghost that stays on fewer is blocking the invader
 class Chase(NamedTuple):
     """A period, from frame `first` to `last`, in which `ghost` stayed close behind `invader`.
 
-    `scored` is the food that the invader scored meanwhile, or on that trip if food is carried home.
+    `scored` is the food that the invader scored during the chase. If the rules require carrying
+    food home, it is the food scored on that trip.
     """
 
     ghost: int

@@ -1,4 +1,4 @@
-"""The patterns that can cost a side a match, and a finding of one of them."""
+"""The patterns of bad play that can lose a match, and `Finding`, an occurrence of a pattern."""
 
 from __future__ import annotations
 

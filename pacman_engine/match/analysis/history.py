@@ -55,7 +55,7 @@ class History:
         return self.states[frame].score * (1 if side is Side.RED else -1)
 
     def has_scared_ghost(self, side: Side, frame: int) -> bool:
-        """Return True if an agent is scared in its own half. Being scared never harms a Pacman."""
+        """Return True if `side` has a scared ghost. Being scared never harms a Pacman."""
         own = (self.states[frame].agents[agent] for agent in agents_of(side))
         return any(one.scared and not one.is_pacman for one in own)
 

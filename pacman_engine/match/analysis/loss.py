@@ -72,8 +72,8 @@ class Loss:
     def is_ghost_in_the_way(self, frame: int, agent: int) -> bool:
         """Return True if a near ghost can cut off the agent's way to a likely target.
 
-        The replay does not show the agent's target. The nearest food, most of the other food, and
-        the nearest way home with a load are the likely ones.
+        The replay does not show the real target. Likely targets are the nearest food, the majority
+        of all food, and the nearest way home if the agent carries food.
         """
         own, state = self.at(frame, agent), self.history.states[frame]
         dangerous = (one.cell for one in self.ghosts(frame) if not one.scared)

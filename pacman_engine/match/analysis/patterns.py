@@ -35,7 +35,10 @@ _STAYED_HOME = "Neither agent entered the opponent's half"
 
 
 def detect(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -> list[Finding]:
-    """Return a finding for each clear pattern of bad play, without tips, which are slow to pick."""
+    """Return a finding for each clear pattern of bad play.
+
+    The findings have no tips yet, because choosing a tip is slow.
+    """
     own = [stalls[agent] for agent in agents_of(side)]
     return [
         *_stuck(history, side, own),
@@ -73,12 +76,12 @@ def _lost_on_kill_points(history: History, side: Side) -> bool:
 
 
 def _food_missed(history: History, side: Side) -> float:
-    """Return the food that the side did not score, the most that bad attacking can have cost."""
+    """Return the food that the side did not score, which caps the cost of bad attacking."""
     return history.layout.total_food / 2 - total(history.scored_by(side))
 
 
 def _time_cost(history: History, side: Side, turns: float) -> float:
-    """Convert turns into points, at the opponent's pace or at least an ordinary attacker's."""
+    """Convert lost turns into points, at the faster of the opponent's and a typical pace."""
     pace = max(_POINTS_PER_TURN, total(history.scored_by(side.other)) * AGENTS / history.moves)
     return min(turns * pace, _food_missed(history, side))
 

@@ -13,7 +13,7 @@ M = TypeVar("M")
 class Recurring(NamedTuple, Generic[M]):
     """A pattern of bad play across matches: the number of `matches` that show it, and an example.
 
-    `example` is the costliest finding with the most frequent tip, so that its cause is typical.
+    `example` is the costliest of the findings that have the most frequent tip, so it is typical.
     """
 
     matches: int

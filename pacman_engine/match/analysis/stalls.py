@@ -113,7 +113,7 @@ def _close_enemies(states: Sequence[State], agent: int) -> list[int]:
 
 
 def _can_eat(states: Sequence[State], enemy: int, agent: int) -> bool:
-    """Return True if the enemy was mostly an unscared ghost, or a Pacman facing a scared agent."""
+    """Return True if the enemy could eat the agent on contact in at least half of `states`."""
     pairs = ((one.agents[enemy], one.agents[agent]) for one in states)
     threats = sum(bool(own.scared) if other.is_pacman else not other.scared for other, own in pairs)
     return 2 * threats >= len(states)

@@ -18,7 +18,7 @@ from pacman_engine.teams.faults import Side
 class Analysis(NamedTuple):
     """A match's statistics, stalls and findings. `rows` and `stalls` list red's agents first.
 
-    The winner has no finding, and a forfeited match has none at all.
+    The winner has no finding, and after a forfeit neither side has one.
     """
 
     columns: Sequence[Column]

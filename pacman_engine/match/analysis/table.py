@@ -32,7 +32,7 @@ class Totals(NamedTuple):
 
 
 class Row(NamedTuple):
-    """An agent's statistics in one match. `moves` lists the frames that each column counts."""
+    """An agent's statistics in one match. `moves` maps each column to the frames that it counts."""
 
     agent: int
     totals: Totals
@@ -60,7 +60,7 @@ def columns(carries_food: bool) -> tuple[Column, ...]:
 
 
 def percentage(part: int, whole: int) -> str:
-    """Return a share, rounded down so that 100% means all."""
+    """Format a share as a percentage, rounded down so that 100% is exact."""
     return f"{100 * part // max(1, whole)}%"
 
 

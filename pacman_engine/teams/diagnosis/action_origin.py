@@ -1,7 +1,8 @@
 """The line of a team's code that returned an illegal action.
 
-The method has already returned, and tracing it would cost every move fuel. The line is therefore
-deduced from the source: it is the only `return` that fits the action, or else the method's `def`.
+The agent's method has already returned, and tracing it would cost fuel on every move. The line is
+therefore deduced from the source: it is the only `return` that fits the action, or else the
+method's `def`.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ _SCOPES = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 
 
 def action_origin(adapter: AgentAdapter, action: str, folder: str) -> list[Frame]:
-    """Return the line as a traceback, which is empty if the team did not write the method."""
+    """Return the line that returned `action` as a traceback, or [] if it is not the team's code."""
     for name in ("getAction", "chooseAction"):
         method = class_attribute(type(adapter.agent), adapter.spelling.name_of(name))
         if type(method) is not FunctionType:

@@ -20,7 +20,10 @@ _DRIVE = re.compile(r"[A-Za-z]:")
 
 
 def capitals_hint(fault: TeamFault) -> Hint | None:
-    """Return the hint, or None. Like the loader, accept backslashes and extra leading folders."""
+    """Return a hint if a missing path matches a team's file except for case, or else None.
+
+    As in the loader, the path may have backslashes and extra leading folders.
+    """
     found = _MISSING_PATH.match(fault.message)
     path = (found["quoted"] or found["from_numpy"]) if found else ""
     if not path or _DRIVE.match(path):

@@ -135,7 +135,6 @@ def _memory(fault: TeamFault) -> Hint | None:
 
 
 def _pickle_hint(fault: TeamFault) -> Hint | None:
-    """Return a hint if a pickle file is damaged or refers to a missing module or class."""
     last = next((frame["code"] for frame in reversed(fault.traceback) if frame["own"]), "")
     if "\r" in fault.module or (fault.error == "ValueError" and "pickle.load" in last):
         return DAMAGED_PICKLE

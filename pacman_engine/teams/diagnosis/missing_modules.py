@@ -103,7 +103,7 @@ def _native_advice(module: str, fault: TeamFault) -> str:
 
 
 def _library_advice(module: str, fault: TeamFault) -> str:
-    """Return advice if the module should be part of the library, or the library imported it."""
+    """Return advice if the module belongs to the course's library, or the library imported it."""
     package = module.partition(".")[0]
     if package in fault.library_modules:
         return f"Check the spelling against the files of {package} in the course library."

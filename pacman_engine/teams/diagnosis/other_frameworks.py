@@ -32,7 +32,6 @@ def other_framework_hint(fault: TeamFault) -> Hint | None:
 
 
 def _packages(fault: TeamFault) -> Iterator[str]:
-    """Yield the names of packages that may have caused the fault."""
     if fault.error == "ModuleNotFoundError":
         for module in (fault.module, *(each["module"] for each in fault.missing)):
             yield module.partition(".")[0]

@@ -20,8 +20,9 @@ _STATEMENT = re.compile(r"[\w@]")
 class Outline:
     """A file without its comments and strings.
 
-    The names in `classes`, and the names and code in `functions`, are `folded`. A function's code
-    includes its nested functions. `constants` has the source of each top-level constant's value.
+    The names in `classes`, and the names and code in `functions`, are normalised with `folded`. A
+    function's code includes its nested functions. `constants` has the source of each top-level
+    constant's value.
     """
 
     classes: set[str]
@@ -30,7 +31,7 @@ class Outline:
 
 
 def folded(text: str) -> str:
-    """Make camelCase and snake_case spellings equal."""
+    """Lower-case `text` and remove underscores, so that camelCase and snake_case names match."""
     return text.lower().replace("_", "")
 
 

@@ -51,11 +51,12 @@ _USES_RANDOM = re.compile(r"\brand(?:om|int|range)\b")
 
 @dataclass(frozen=True)
 class EngineCopy:
-    """The rules of one engine. The fields are stored with a staged import.
+    """The rules of a contest engine in a submission. The fields are stored with a staged import.
 
-    `rules` is a name with the base `classic`, because the signs cannot tell the two bases apart.
-    It is empty if the rules are not supported, and `problem` then says why. `is_partial` is true
-    without `captureAgents.py`, which may give agents full sight whatever `capture.py` says.
+    `rules` is a rule set's name. Its base is always `classic`, because the source does not reveal
+    the base. If the rules are not supported, `rules` is empty and `problem` says why. `is_partial`
+    is true if `captureAgents.py` is missing. That file can give agents full sight whatever
+    `capture.py` says.
     """
 
     rules: str = ""
@@ -75,7 +76,7 @@ class _Unsupported(Exception):
 
 
 def find_engine(files: Iterable[Member]) -> EngineCopy | None:
-    """Return the engine among a submission's files. Of several, prefer the one beside the team."""
+    """Return the engine copy in a submission, if any. Prefer a copy next to `myTeam.py`."""
     found: dict[str, dict[str, Member]] = {}
     for file in files:
         folder, _, name = file.path.rpartition("/")
@@ -100,7 +101,7 @@ def _read(file: Member | None) -> bytes:
 
 
 def recognise(capture: bytes, capture_agents: bytes = b"") -> EngineCopy | None:
-    """Return the rules of the engine with these two files, or None if `capture` is no engine."""
+    """Return the rules that these two files implement, or None if `capture` is not an engine."""
     engine, agents = outline_of(capture), outline_of(capture_agents)
     has_constants = len(_PLAIN & engine.constants.keys()) > 1
     if not ("capturerules" in engine.classes or ("gamestate" in engine.classes and has_constants)):
@@ -174,7 +175,10 @@ def _points(values: Mapping[str, float], name: str) -> int:
 
 
 def _view(observation: str, values: Mapping[str, float]) -> dict[str, Value]:
-    """Infer the options `sight` and `distances` from `makeObservation`. Ignore unused ranges."""
+    """Infer the options `sight` and `distances` from the source of `makeObservation`.
+
+    The constants for sight and noise ranges are checked only if the engine uses them.
+    """
     sees_all = not _HIDES.search(observation) or values.get("SIGHT_RANGE", 0) >= _FULL_SIGHT_FROM
     if not sees_all:
         _require(values, "SIGHT_RANGE", SIGHT_RANGE)

@@ -1,4 +1,4 @@
-"""The one message that tells an instructor about other rules in a class's submissions."""
+"""The message that tells an instructor when submitted engines differ from the course's rules."""
 
 from __future__ import annotations
 
@@ -13,9 +13,10 @@ from pacman_engine.teams.engine_copies.signs import EngineCopy
 
 
 class RulesNotice(NamedTuple):
-    """A message for the instructor: `finding`, then advice on the `suggestion`, then `rest`.
+    """A message for the instructor, in three parts.
 
-    `finding` describes the most common differing engine, and `rest` the others, if there are any.
+    `finding` describes the most common differing engine, and `rest` any other engines. `suggestion`
+    is the rules to switch to, if any.
     """
 
     finding: str
@@ -29,9 +30,9 @@ def rules_notice(
     """Summarise the submitted engines whose rules differ from `in_use`, or return None.
 
     `engines` has one item per submission. Unchanged engines are not reported, because a course can
-    change its rules without handing out a new engine. Rules are not suggested if more engines have
-    `in_use` or the standard rules, since they are then probably a student's experiment. The
-    instructor's `own` engine takes precedence.
+    change its rules without handing out a new engine. Differing rules are not suggested if `in_use`
+    or the standard rules are more common, because the difference is then probably a student's
+    experiment. If the instructor's `own` engine differs, only that engine is reported.
     """
     if own and own.rules != CLASSIC.name and not own.may_play(in_use):
         finding = (
@@ -72,6 +73,6 @@ def _description(name: str, problem: str) -> str:
 
 
 def _suggestion(name: str, in_use: Rules) -> Rules:
-    """Return the preset with the engine's options, or else the base in use with these options."""
+    """Return the rules called `name` if they are a preset, or else `in_use` with their options."""
     found = Rules.named(name)
     return found if name in PRESETS else in_use.changed(found.options)

@@ -22,7 +22,7 @@ class DebuggableTeam(InProcessTeam):
 
     Pauses cannot be told apart from work, and tracing slows both teams, so no time is counted at
     all. The team's output is then also shown at once, because it includes pdb's prompt. `sources`
-    has the user's file for each name in the archive.
+    maps each name in the archive to the user's original file.
     """
 
     def __init__(

@@ -50,7 +50,7 @@ class DebugSession:
     """The debugging state that all teams in this process share.
 
     A session stays `active` once it has seen a debugger, because pdb detaches itself on `continue`.
-    `was_quit` tells that the user ended a team's call with `quit` or Ctrl-C.
+    `was_quit` is true if the user ended a team's call with `quit` or Ctrl-C.
     """
 
     def __init__(self, on_attach: Callable[[], None]) -> None:
@@ -61,7 +61,7 @@ class DebugSession:
         self._renamed: list[tuple[CodeType, str]] = []
 
     def add_copy(self, folder: Path, sources: Mapping[str, Path]) -> None:
-        """Register a team's copy before it is loaded. `sources` has the user's files by name."""
+        """Register a team's temporary copy before loading. `sources` maps names to originals."""
         for name, source in sources.items():
             self._sources[str(folder / name)] = os.path.abspath(source)
 
@@ -71,7 +71,7 @@ class DebugSession:
         self._sources = {k: v for k, v in self._sources.items() if not k.startswith(inside)}
 
     def poll(self) -> bool:
-        """Look for a debugger, and return True if there is or was one."""
+        """Return True if a debugger is attached now or was attached earlier."""
         if debugger_is_attached():
             self.attach(_tracing_bdb())
         return self.active
@@ -91,14 +91,14 @@ class DebugSession:
             debugger.fncache.update(self._sources)
 
     def rename(self, code: CodeType) -> None:
-        """Give a team's code, and the functions in it, the name of the user's file."""
+        """Set the file name of `code` and its nested functions to the user's original file."""
         copy = code.co_filename
         if source := self._sources.get(copy) or self._sources.get(os.path.realpath(copy)):
             self._renamed.append((code, copy))
             _rename(code, source)
 
     def restore_names(self, folder: Path) -> None:
-        """Undo `rename` for a team's loaded code, which error reports recognise by its folder."""
+        """Undo `rename` for the code in `folder`, so that error reports see it as the team's."""
         inside = os.path.join(folder, "")
         for code, copy in self._renamed:
             if copy.startswith(inside):
@@ -116,9 +116,9 @@ def _loaded_code() -> Iterator[CodeType]:
 
 @cache
 def _watched_sessions() -> WeakSet[DebugSession]:
-    """Return the sessions that see all code before it runs, whichever loader compiled it.
+    """Return the sessions to which an audit hook passes all code, from any loader, before it runs.
 
-    An audit hook slows Python down and cannot be removed, so it is added on first use.
+    The hook slows Python down and cannot be removed, so it is added on first use.
     """
     sessions: WeakSet[DebugSession] = WeakSet()
 

@@ -99,8 +99,8 @@ class JailedTeam(RpcTeam):
     def _await_process(self) -> None:
         """Wait for the process. If preloading a module fails, restart it without that module.
 
-        Such a failure must not void the match, because the team chooses the modules. It is no
-        forfeit either, because the team may never execute the import.
+        Such a failure must not void the match, because the team chooses the modules. The failure is
+        not a forfeit either, because the team may never execute the import.
         """
         for failures in count(1):
             try:

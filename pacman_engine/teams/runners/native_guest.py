@@ -73,7 +73,7 @@ def _hide_unsupported_packages(folder: str) -> None:
 
 
 class _Mapping(mmap.mmap):
-    """Makes anonymous memory private, because the jail refuses Python's default of sharing it."""
+    """An `mmap` whose anonymous memory is private. The jail refuses Python's default, shared."""
 
     def __new__(cls, fileno: int, length: int, *args: Any, **options: Any) -> Any:
         if fileno == -1:

@@ -1,4 +1,4 @@
-"""The packages that the operator has installed for native tournaments, and those a team needs."""
+"""Finds the operator's packages for native tournaments, and the modules that a team needs."""
 
 from __future__ import annotations
 
@@ -41,7 +41,8 @@ def packages_folder() -> Path | None:
 def modules_to_import(files: Mapping[str, bytes], main: str, folder: Path) -> list[str]:
     """Return the installed modules that a team's code may import, each after its parents.
 
-    The list need not be exact. A module that it lacks is imported later, at the team's expense.
+    The list need not be exact. An omitted module is imported later, and counts towards the team's
+    limits.
     """
     sources = [source_text(files[name]) for name in imported_files(files, main)]
     sources += [_imports_of_pickle(data) for data in files.values() if data.startswith(b"\x80")]

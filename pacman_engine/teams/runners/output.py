@@ -92,6 +92,6 @@ def _truncate_to_fit(stream: OutputBuffer, max_size: int) -> _Kept:
 
 
 def _drawn(notes: OutputBuffer, max_size: int) -> _Kept:
-    """Return a call's drawings, or none if they do not fit, because a part would mislead."""
+    """Return a call's drawings. Drop all if they do not fit, because a partial drawing misleads."""
     kept = _Kept(normalise_drawing(notes.text()), notes.truncated)
     return kept if kept.cost <= max_size else _Kept("", truncated=True)

@@ -210,7 +210,6 @@ class RpcTeam(ABC):
         return self._load([], seconds)
 
     def _load(self, extra_arguments: list[Any], seconds: float) -> float:
-        """Send the `load` request and return the seconds taken."""
         request = ["load", setup_message(self._setup, self._main), *extra_arguments]
         reply, taken = self._call(request, seconds)
         self._spared = missing_in(reply["ok"])

@@ -1,6 +1,6 @@
-"""Text files that behave as in the sandbox, for teams that run on another backend.
+"""Makes text files behave as in the `wasm` sandbox, for teams that run on another backend.
 
-Python's UTF-8 mode would not do. It cannot be turned on in a running process, it does not guess
+Python's UTF-8 mode is not enough. It cannot be turned on in a running process, it does not guess
 encodings as the sandbox's `open` does, and Windows would still write CRLF.
 """
 

@@ -161,7 +161,10 @@ class WasmTeam(RpcTeam):
 
 
 def sandbox_limits(memory: int) -> ResourceLimits:
-    """Return a copy of the limits in `pymw_bridge.interpreter.guest`, which only guests import."""
+    """Return the sandbox's limits. They repeat values in `pymw_bridge.interpreter.guest`.
+
+    That package cannot be used here, because only guests import it.
+    """
     return ResourceLimits(
         f"{memory >> 20} MiB", "16 MB", files=5_000, depth=60, open_files=64, recursion=50_000
     )

@@ -102,7 +102,10 @@ def answer(request: str) -> str:
 
 @lru_cache(maxsize=16)
 def _action_reply(dumps: Callable[[Any], str], action: str) -> str:
-    """Encode a reply. `dumps` is in the cache key, as attack tests replace it to forge replies."""
+    """Encode a reply, with caching. `dumps` is in the cache key because tests replace it.
+
+    The attack tests do so to forge replies.
+    """
     return dumps({"ok": action})
 
 

@@ -1,7 +1,7 @@
-"""The small modules, such as `util.py`, through which a folder finds the API and the library.
+"""Shims: small modules such as `util.py` that let a team's folder import the API and library.
 
-They exist for editors, tests and notebooks. A match has both without them, so they are not part of
-a submission. A shim to which a student has added code is an ordinary file.
+Shims exist for editors, tests and notebooks. Matches do not need them, so they are not part of a
+submission. A shim to which a student has added code is an ordinary file.
 """
 
 from __future__ import annotations

@@ -231,7 +231,8 @@ def folder_members(
 ) -> list[Member]:
     """Return the files under `folder`, sorted by path, skipping junk folders such as `.git`.
 
-    `keep` names exceptions. Raises `ArchiveError` early if the folder has far too many entries.
+    A junk folder is included if `keep(name)` is true. Raises `ArchiveError` early if the folder has
+    far too many entries.
     """
     found: list[Member] = []
     seen = 0

@@ -41,7 +41,8 @@ class IgnoreRules:
     def ignores(self, path: str, below: str = "") -> bool:
         """Return True if Git would ignore the file.
 
-        `below` is a prefix of `path` that ends with a slash. Its folders count as not ignored.
+        `below` is a prefix of `path` that ends with a slash. The folders in that prefix count as
+        not ignored.
         """
         parts = tuple(path.split("/"))
         folders = (parts[:end] for end in range(below.count("/") + 1, len(parts)))
@@ -53,7 +54,7 @@ class IgnoreRules:
         return self._folders[parts]
 
     def _excludes(self, parts: tuple[str, ...], *, is_folder: bool) -> bool:
-        """Apply the last matching pattern of the nearest file that has one."""
+        """Return True if the path is excluded. The nearest `.gitignore`'s last match decides."""
         for depth in reversed(range(len(parts))):
             self._count(len(parts))
             for pattern in reversed(self._patterns.get(parts[:depth], ())):

@@ -41,7 +41,7 @@ def repository_around(folder: Path) -> Repository:
 def without_ignored(
     found: Sequence[Member], limits: Limits, main: str, repository: Repository
 ) -> tuple[list[Member], list[str]]:
-    """Return `(files, notes)` after removing junk, and the ignored files that are not used."""
+    """Return `(files, notes)`, without junk and without unused files that Git ignores."""
     prefix = repository.prefix
     own = {prefix + path: data for path, data in _ignore_files(found).items()}
     members = cleaned(found)

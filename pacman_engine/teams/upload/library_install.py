@@ -35,7 +35,7 @@ def is_metadata_folder(name: str) -> bool:
 
 
 def without_junk(found: Sequence[Member]) -> list[Member]:
-    """Like `cleaned`, but keep packages' metadata, from which many read their own version."""
+    """Remove junk as `cleaned` does, but keep metadata, where many packages read their version."""
     found = normalise_paths(found)
     hidden = [replace(one, path=_METADATA_FOLDER.sub("_", one.path)) for one in found]
     kept = {one.path for one in cleaned(hidden)}
@@ -43,7 +43,7 @@ def without_junk(found: Sequence[Member]) -> list[Member]:
 
 
 def without_wrapper(found: Sequence[Member]) -> Sequence[Member]:
-    """Strip the folder that was zipped, unless it is a package or its files import it as one."""
+    """Strip a single top-level folder, unless it is a package or the files import it by name."""
     folders = {one.path[: one.path.find("/") + 1] for one in found}
     if len(folders) != 1 or not (folder := folders.pop()):
         return found
@@ -60,9 +60,9 @@ def without_wrapper(found: Sequence[Member]) -> Sequence[Member]:
 def arrangements(found: Sequence[Member]) -> list[list[Member]]:
     """Return three ways to arrange a library's files on the import path, in order of preference.
 
-    The second, from release 0.23, is close to pip's. The third, from 0.16, moves nothing. The first
-    supports the imports of both. The others are used only if the first is rejected, or to find an
-    earlier match's library by its hash.
+    The first supports the imports of both others. The second (from release 0.23) resembles a pip
+    install. The third (from release 0.16) moves nothing. The last two are used only if the first is
+    rejected, or to find an earlier match's library by its hash.
     """
     as_given = [one for one in found if not _METADATA.fullmatch(one.path)]
     return [_installed(_with_both_paths(found)), _installed(_as_project(found)), as_given]
@@ -101,7 +101,7 @@ def _with_both_paths(found: Sequence[Member]) -> list[Member]:
     """Keep every file in place, and copy those in `src/` to the top level.
 
     If the upload declares itself a package, its tests and build scripts are dropped unless its code
-    imports them. Its modules in `src/` then also win name clashes.
+    imports them. In such an upload, the modules in `src/` also win name clashes.
     """
     is_declared = any(
         one.path in _DECLARATIONS and not one.fault and _DECLARATIONS[one.path].search(one.read())
@@ -132,7 +132,7 @@ def _as_project(found: Sequence[Member]) -> Sequence[Member]:
 
 
 def _has_source_folder(found: Sequence[Member]) -> bool:
-    """Return True if `src/` holds the top-level modules, and is no package itself."""
+    """Return True if `src/` contains the top-level modules and is not itself a package."""
     paths = {one.path for one in found}
     wanted = [one for one in found if not _NOT_INSTALLED.fullmatch(one.path)]
     is_in_src = {one.path.startswith("src/") for one in wanted if one.path.endswith(".py")}

@@ -42,8 +42,8 @@ def try_imports(
     """Import each top-level module once, and return notes for staff.
 
     A module that fails may be a script or a test that no team imports, so this raises
-    `ArchiveError` only if nothing can be imported. `startup` is the game's limit. `elsewhere` has
-    the packages that teams will have, although `image` may lack them.
+    `ArchiveError` only if nothing can be imported. `startup` is the game's start-up time limit.
+    `elsewhere` names packages that teams will have, although `image` may lack them.
     """
     trial = _Trial(library, image, max(MIN_IMPORT_SECONDS, startup), elsewhere)
     names = [name for name in library.modules if not keyword.iskeyword(name)]

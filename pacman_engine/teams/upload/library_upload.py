@@ -68,7 +68,7 @@ def find_library(path: Path, notes: list[str] | None = None) -> Library:
 
 
 def find_library_with_hash(path: Path, sha256: str) -> Library | None:
-    """Return the library that this or an earlier release made of the files, if it has the hash."""
+    """Return the library at `path` if any release's arrangement of it has this hash, or None."""
     for files in _at_path(path).choices:
         with suppress(ArchiveError):
             if (library := _build(files, [])).sha256 == sha256:

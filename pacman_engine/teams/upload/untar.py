@@ -56,7 +56,6 @@ def tar_members(data: bytes, limits: Limits) -> list[Member]:
 
 
 def _unpacked(data: bytes, max_bytes: int) -> bytes:
-    """Decompress at most `max_bytes` bytes of gzip data."""
     try:
         return zlib.decompressobj(wbits=31).decompress(data, max_bytes)
     except zlib.error as error:

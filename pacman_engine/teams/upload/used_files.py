@@ -1,7 +1,8 @@
 """Estimate of the files that an agent uses, from its imports and the strings in its code.
 
-The estimate decides which ignored files are submitted. Those are often private, so it is stricter
-than `FileReferences`: comments, parts of words and code that is never imported do not count.
+The estimate decides which Git-ignored files are submitted. Such files are often private, so the
+estimate is stricter than `FileReferences`: comments, parts of words and code that is never imported
+do not count.
 """
 
 from __future__ import annotations
@@ -82,7 +83,7 @@ class _Names:
         return name in self._exact
 
     def has_file(self, name: str) -> bool:
-        """Return True if a string is the name, a template for it, or its stem and its extension."""
+        """Return True if the strings give `name` whole, as a template, or as stem and suffix."""
         name = name.lower()
         if name in self._exact or any(fnmatchcase(name, glob) for glob in self._globs):
             return True

@@ -159,7 +159,7 @@ class Ledger:
             attempt.batch.wanted.discard(attempt.name)
 
     def end(self, attempt: Attempt) -> Batch | None:
-        """Mark the attempt's job as unneeded. Return its batch if that was the last open job."""
+        """Mark the attempt's job as unneeded. Return its batch if no open job remains there."""
         self.stop_waiting(attempt)
         batch = attempt.batch
         if batch is None:

@@ -25,9 +25,9 @@ _NOT_FAILED = ("Unsent", "Inactive", "In progress", "Completed", "Didn't need")
 
 
 class StalledJobCanceller:
-    """Checks a few jobs every `interval` seconds, and cancels those stalled twice in a row.
+    """Checks a few jobs every `interval` seconds, and cancels a job stalled at two checks in a row.
 
-    `Attempt.failed` then holds the number of the job's failed copies.
+    After a cancellation, `Attempt.failed` is the number of the job's failed copies.
     """
 
     def __init__(self, client: Client, ledger: Ledger, interval: float) -> None:

@@ -52,7 +52,6 @@ def _each(
 
 
 def _optional(write: Callable[[str, T], None], tag: str, value: T) -> None:
-    """Write the element unless its value is empty or zero."""
     if value:
         write(tag, value)
 

@@ -210,7 +210,7 @@ class _Reader:
         return tag.end()
 
     def _until(self, end_mark: str, start: int) -> tuple[int, int]:
-        """Return the start and end of the next `end_mark`, or the input's end twice."""
+        """Return the span of the next `end_mark`, or an empty span at the end of the input."""
         end = self.source.find(end_mark, start)
         return (end, end + len(end_mark)) if end >= 0 else (len(self.source),) * 2
 

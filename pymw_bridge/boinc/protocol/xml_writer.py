@@ -93,7 +93,6 @@ class XmlWriter:
 
 
 def _escape_truncated(text: str, max_bytes: int) -> str:
-    """Escape `text`, truncating it so that the result fits into `max_bytes`."""
     escaped = escape(text)
     if len(escaped) * 4 <= max_bytes:
         return escaped

@@ -67,7 +67,7 @@ def assign(
     now: float,
     batches: Collection[str] | None = None,
 ) -> Selection:
-    """Assign unsent results to a host, save them as in progress, and return them with inputs."""
+    """Assign unsent results to a host, save them as in progress, and load their input files."""
     host = allowance.host
     chosen = _gather(store, allowance, versions, settings, now, batches)
     if not chosen.assignments:
@@ -180,7 +180,6 @@ def _gather(
 def _tried_workunits(
     store: Store, page: Sequence[Assignment], host: Host, settings: ProjectSettings, now: float
 ) -> set[int]:
-    """Return the IDs of the workunits in `page` that `already_tried` excludes for the host."""
     recipients = store.recipients([each.workunit.id for each in page]) if page else {}
     return {
         workunit
@@ -190,7 +189,6 @@ def _tried_workunits(
 
 
 def _sent(each: Assignment, host: Host, version: AppVersion, now: float) -> Assignment:
-    """Return a copy of the assignment whose result is marked as sent to the host."""
     result = replace(
         each.result,
         server_state=ServerState.IN_PROGRESS,

@@ -1,4 +1,4 @@
-"""Rules for updating results from a client's reports, and for deciding which it must abort.
+"""Rules for updating results from a client's reports, and for choosing the results to abort.
 
 The rules follow BOINC's scheduler protocol. Nothing in this module accesses the store.
 """

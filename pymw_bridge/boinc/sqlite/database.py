@@ -143,7 +143,7 @@ class SqliteDatabase(Database):
 
     @contextmanager
     def _connection(self) -> Iterator[sqlite3.Connection]:
-        """Provide this thread's transaction's connection, or borrow one for one statement."""
+        """Yield the current transaction's connection, or borrow one for a single statement."""
         try:
             if self.in_transaction:
                 yield self._local.connection

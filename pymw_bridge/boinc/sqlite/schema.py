@@ -23,7 +23,6 @@ A database with a different version is rejected.
 
 
 def _column_declarations(kind: type) -> dict[str, str]:
-    """Return the SQL declarations of a row class's columns, keyed by column name."""
     hints, defaults = get_type_hints(kind), {one.name: one.default for one in fields(kind)}
     declaration = {name: _constraints(hints[name], defaults[name]) for name in columns(kind)}
     return declaration | ({"id": "INTEGER PRIMARY KEY"} if "id" in declaration else {})

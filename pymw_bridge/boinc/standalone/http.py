@@ -135,7 +135,7 @@ class _Stream(io.RawIOBase):
         return True
 
     def readinto(self, buffer: Any) -> int:
-        """Raises TimeoutError if the deadline passes."""
+        """Read from the socket into `buffer`. Raises TimeoutError if the deadline passes."""
         left = self._deadline - time.monotonic()
         if left <= 0:
             raise TimeoutError("the client was too slow")

@@ -192,7 +192,6 @@ def _checked_settings(settings: Mapping[str, Any]) -> dict[str, Any]:
 
 @contextlib.contextmanager
 def _as_project_error(folder: Path) -> Any:
-    """Convert errors from reading or writing the project folder into ProjectError."""
     try:
         yield
     except (OSError, KeyError, TypeError, ValueError, StoreUnavailable) as error:

@@ -59,7 +59,7 @@ class Table(Generic[T]):
         return next(iter(self.find(f"{condition} LIMIT 1{lock}", parameters)), None)
 
     def grouped(self, by: str, keys: Collection[int]) -> dict[int, list[T]]:
-        """Return the objects whose column `by` is in `keys`, grouped by it and in table order."""
+        """Return the objects whose column `by` is in `keys`, grouped by key, in table order."""
         found: dict[int, list[T]] = {}
         query = f"SELECT {by}, {self._selected} WHERE {by} IN () ORDER BY {self._order}"
         for key, *row in self._database.rows(query, among=keys):

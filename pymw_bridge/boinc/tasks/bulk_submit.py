@@ -1,4 +1,4 @@
-"""Bulk creation of workunits. A task that is submitted repeatedly gets only one."""
+"""Bulk creation of workunits. A task that is submitted repeatedly gets only one workunit."""
 
 from __future__ import annotations
 
@@ -79,7 +79,6 @@ class BulkSubmitter:
         return True
 
     def _existing_workunits(self, tasks: Sequence[Task]) -> dict[Task, Workunit]:
-        """Return the existing workunit of each task that has one, found by `Task.key`."""
         keys = {task.key for task in tasks if task.key}
         found = self._store.workunits_by_key(keys) if keys else {}
         return {task: found[task.key] for task in tasks if task.key and task.key in found}

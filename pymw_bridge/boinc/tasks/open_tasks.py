@@ -112,7 +112,7 @@ class OpenTasks:
         return number is not None
 
     def dropped(self, limit: int) -> list[int]:
-        """Return up to `limit` IDs of workunits to cancel. Each stays listed until `ended`."""
+        """Return up to `limit` IDs of workunits to cancel. Calling `ended` removes them."""
         with self._lock:
             return list(itertools.islice(self._dropped, limit))
 

@@ -169,7 +169,7 @@ class Packer:
         return self._hashes[cache_key]
 
     def _function_and_source(self, call: Call) -> tuple[str, str]:
-        """Return (function name, source). Cached, as this can take 1000 times the call itself."""
+        """Return (function name, source). Cached, as this can be 1000 times slower than a task."""
         if call.shipment is not None or not isinstance(call.executable, FunctionType):
             return function_and_source(call, self._entries)
         key = (call.executable, call.modules, call.dep_funcs)

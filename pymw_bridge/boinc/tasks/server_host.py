@@ -167,7 +167,8 @@ class ServerHost:
     def _start(self, assignment: Assignment) -> None:
         """Start computing a result, or record a failure if it cannot be started.
 
-        An OSError other than a missing file would hit every result, so it is raised for a retry.
+        An OSError other than a missing file would affect every result, so it propagates and the
+        caller retries.
         """
         result = assignment.result
         try:
@@ -199,7 +200,6 @@ class ServerHost:
         return self._master
 
     def _save_progress(self) -> None:
-        """Save the progress of the results that the server is computing."""
         advanced = []
         for result, task in self._running.values():
             if task.progress >= result.progress + _MIN_PROGRESS_STEP:

@@ -184,7 +184,7 @@ def _advance(workunit: Workunit, results: list[Result], now: float) -> tuple[Res
 
 
 def _is_contested(workunit: Workunit, results: Sequence[Result]) -> bool:
-    """Return True if the canonical result is disputed, so that the server must compute it."""
+    """Return True if the canonical result is disputed, so the server must compute the workunit."""
     undecided = any(_is_inconclusive(result) for result in results)
     return bool(workunit.canonical and workunit.needs_trusted and undecided)
 

@@ -14,7 +14,7 @@ _MODULE_NAME = 0
 
 
 def unsupported_build(reason: str) -> ImageError:
-    """Return the error for an interpreter that is not the one that an edit was written for."""
+    """Return the error for a CPython build that the binary patches were not written for."""
     return ImageError(f"This build of the interpreter is not supported: {reason}.")
 
 
@@ -39,7 +39,7 @@ class LinkedImage:
 
     @cached_property
     def main(self) -> Module:
-        """The module that defines the memory, with its snapshot, and the libraries' addresses."""
+        """The module that defines the memory, the memory snapshot and the libraries' addresses."""
         for module in self._modules.values():
             if "__heap_base" in module.exports(Kind.GLOBAL):
                 return module

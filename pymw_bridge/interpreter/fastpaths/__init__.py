@@ -1,7 +1,7 @@
 """Speeds up CPython in a built runtime image by patching its WebAssembly, without a C compiler.
 
-Start with `add_fast_paths` below. The replacement functions are in the `.wat` files, of which
-`append_fix.wat` corrects a crash instead.
+Start with `add_fast_paths` below. The replacement functions are in the `.wat` files.
+`append_fix.wat` fixes a crash rather than adding speed.
 """
 
 from __future__ import annotations

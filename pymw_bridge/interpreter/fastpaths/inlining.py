@@ -1,7 +1,7 @@
 """Copies small functions into their callers.
 
-A call is expensive in the sandbox: both sides save and reload the fuel counter, and the callee
-checks the fuel and the stack. The C compiler could not know that.
+A call is expensive in the sandbox: caller and callee save and reload the fuel counter, and the
+callee checks the fuel and the stack. The C compiler did not know these costs.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _ZEROS = {
 
 
 def inline_calls(caller: Body, signature: bytes, callees: Mapping[int, tuple[bytes, Body]]) -> Body:
-    """Return `caller` with a copy of the code in place of each call to one of the `callees`.
+    """Return `caller` with every call to one of the `callees` inlined.
 
     `callees` maps function indices to signatures and code. Copies of one function share their
     locals, because none of them is entered while another is running.

@@ -1,9 +1,10 @@
 """Keeps the build machine's files, clock and randomness out of an image's memory.
 
 Python's own importer lists folders and reads file metadata. The order of a folder's entries moves
-every later allocation, and timestamps stay behind in freed memory. This importer only opens files.
+every later allocation, and timestamps stay behind in freed memory. The importer in this module only
+opens files.
 
-It must be active before Python imports its first file, which is the `encodings` package. The source
+The importer must be active before Python's first import, the `encodings` package. This file
 therefore runs as a built-in module of that name (see `reproducible/startup.wat`), and can import
 only built-in and frozen modules at first.
 """
@@ -91,7 +92,7 @@ def _install() -> None:
 
 
 def uninstall() -> None:
-    """Restore Python's importer, and the seeding of `random.Random()` from the system."""
+    """Restore Python's importer, and let the system seed `random.Random()` again."""
     _random.Random.seed = _REAL_SEED  # type: ignore[method-assign]
     sys.meta_path[sys.meta_path.index(_Finder)] = external.PathFinder
 

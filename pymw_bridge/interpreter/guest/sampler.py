@@ -5,8 +5,9 @@ The last sample summarises the recent ones. The sampler raises no exception in t
 `except:` clause cannot stop it.
 
 Samples are taken at regular intervals, and before each of the first few runs of every source line.
-The latter find a line that never returns from C code, where `sys.monitoring` reports nothing. The
-sampled time is divided into `PERIODS` periods, and each line is sampled once more in every period.
+The per-line samples find a line that never returns from C code, where `sys.monitoring` reports
+nothing. The sampled time is divided into `PERIODS` periods, and each line is sampled once more in
+every period.
 
 A sample is one line of JSON, `[nanoseconds, frames]`. The frames are those of the program's own
 files, outermost first. Each frame is `[file, function, line, is_old, low, high]`:

@@ -204,7 +204,7 @@ def import_all() -> list[str]:
 
 
 def add_bz2() -> None:
-    """Make `bz2` importable without its C library, for packages such as networkx that only name it.
+    """Stub out `bz2`'s C library, for packages such as networkx that import `bz2` without using it.
 
     Call this after `import_all`, so that `shutil` and `zipfile` do not offer the format.
     """

@@ -102,7 +102,6 @@ class JailClient:
         return self.outputs.stderr
 
     def _wall_cap(self, seconds: float) -> float:
-        """Return the wall-clock limit, in seconds, for a call whose time limit is `seconds`."""
         return 10 * seconds + 60
 
     def ready(self) -> None:

@@ -13,8 +13,9 @@ MEGABYTE = 1_000_000
 class ProcessLimits:
     """Resource limits of one jailed process, which also cannot start processes or threads.
 
-    Packages that are imported before any untrusted code runs may take `package_memory` on top of
-    `memory`, and `import_seconds`. Later imports may map `library_bytes` of shared libraries.
+    Packages that are imported before any untrusted code runs may use `package_memory` bytes on top
+    of `memory`, and may take `import_seconds` to load. Later imports may map `library_bytes` of
+    shared libraries.
     """
 
     memory: int = 512 * MEGABYTE

@@ -5,7 +5,8 @@ adds resource limits, an unprivileged user, Landlock and a seccomp filter. If an
 cannot be applied, no untrusted code runs.
 
 Installed packages are imported between `enter` and `finish`. They are isolated like untrusted code,
-except that the process can still lower its memory limits, which depend on what they take.
+except that the process can still lower its memory limits. The final limits depend on the packages'
+memory use.
 """
 
 from __future__ import annotations

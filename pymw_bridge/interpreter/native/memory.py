@@ -2,8 +2,8 @@
 
 No rlimit counts the memory that a process really uses. `RLIMIT_AS` also counts mapped libraries,
 which can take gigabytes. `RLIMIT_DATA` misses stacks, page tables and pages that were made
-read-only after they were filled. The first therefore only bounds the worst case, the second gives
-ordinary code its `MemoryError`, and the parent process watches the real use.
+read-only after they were filled. `RLIMIT_AS` therefore only bounds the worst case, `RLIMIT_DATA`
+gives ordinary code its `MemoryError`, and the parent process watches the real use.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ class MemoryWatch:
         return Usage(sizes.get(b"VmSize:", 0), sizes.get(b"VmData:", 0), used)
 
     def exempt_growth_since(self, before: Usage) -> None:
-        """Raise the limits by what imports took. No untrusted code may have run yet."""
+        """Raise the limits by the memory that imports used. Call before any untrusted code runs."""
         growth = (max(now - then, 0) for now, then in zip(self.read(), before, strict=True))
         self._packages = Usage(*growth)
 

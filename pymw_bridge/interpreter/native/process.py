@@ -254,7 +254,7 @@ class JailedProcess:
             )
 
     def is_folder_full(self) -> bool:
-        """Return True if the tmpfs has under 1 MB free. One large file never fills it entirely."""
+        """Return True if the tmpfs has under 1 MB free. A large file stops short of filling it."""
         return self._mounted >= 0 and os.fstatvfs(self._mounted).f_bavail * _PAGE < MEGABYTE
 
     def signal(self, number: signal.Signals) -> None:

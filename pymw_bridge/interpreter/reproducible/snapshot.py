@@ -1,8 +1,8 @@
 """Erases the clock readings and random numbers that C constructors leave in an image's memory.
 
-Most of the variables are not exported, so they are found in the code that writes them. None of them
-matters to a guest: CPython contains mimalloc but does not use it, and the process clock should
-start at zero.
+Most C variables that hold these values are not exported, so their addresses are read from the code
+that writes them. Erasing them does not harm a guest: CPython contains mimalloc but does not use it,
+and the process clock should start at zero.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def _static_addresses(
 ) -> list[int]:
     """Return the addresses that a function computes by adding a number to a base address.
 
-    `used_by` keeps only those that are followed by this instruction with an offset of zero.
+    If the opcode `used_by` is given, keep only addresses that it uses next, with an offset of zero.
     """
     module = image.module_named(library)
     index = module.function_indices().get(function)

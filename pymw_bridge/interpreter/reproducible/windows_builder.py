@@ -1,9 +1,10 @@
 """Makes componentize-py for Windows put the same files into an image as the one for Linux.
 
 Each wheel of componentize-py embeds its own build of a runtime library, with the paths of the
-machine that compiled it, and the Windows wheel's Python modules have CRLF line ends. Both move
-every later address in an image, and no option replaces them. The build therefore runs a temporary
-copy of the builder, in which the two compressed files are overwritten with those in `vendor/`.
+machine that compiled it, and the Windows wheel's Python modules have CRLF line ends. Both
+differences shift every later address in an image, and no option replaces these files. The build
+therefore runs a temporary copy of the builder, in which the two compressed files are overwritten
+with those in `vendor/`.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ _SKIPPABLE_MAGIC = 0x184D2A50
 
 
 def copy_builder(folder: Path) -> bool:
-    """Write a patched copy of the Windows builder into `folder`. Return False for any other."""
+    """Write a patched copy of the known Windows builder into `folder`, or else return False."""
     path = Path(str(importlib.metadata.distribution(BUILDER).locate_file("componentize_py")))
     if not (path / _MODULE).is_file():
         return False

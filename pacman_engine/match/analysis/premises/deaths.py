@@ -1,4 +1,4 @@
-"""Conditions for the tips on how a team's Pacmen were eaten. Each must fit most of the deaths."""
+"""Conditions for the tips on how a team's Pacmen were eaten. A tip must fit most of the deaths."""
 
 from __future__ import annotations
 

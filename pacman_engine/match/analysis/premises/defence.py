@@ -37,7 +37,7 @@ def _defenders(loss: Loss, frame: int) -> list[int]:
 
 
 def _defended_meals(loss: Loss) -> list[Food]:
-    """Return the food eaten while the team had a defender, or [] unless that was most of it."""
+    """Return the food lost while the team had a defender, or [] if that was at most half."""
     meals = _meals(loss)
     defended = [one for one in meals if _defenders(loss, one.move)]
     return defended if 2 * len(defended) > len(meals) else []
@@ -83,7 +83,7 @@ def watched_invaders_enter(loss: Loss) -> bool:
 
 
 def _left_while_scared(loss: Loss, frame: int) -> bool:
-    """Return True if an agent is scared, and was a ghost when the capsule was eaten."""
+    """Return True if the team is scared, and had a ghost at home when the capsule was eaten."""
     if not _is_scared(loss, frame):
         return False
     start = next(one for one in range(frame, 0, -1) if not _is_scared(loss, one - 1))
@@ -91,7 +91,7 @@ def _left_while_scared(loss: Loss, frame: int) -> bool:
 
 
 def _could_have_defended(loss: Loss) -> bool:
-    """Return True if being scared mostly does not explain why both agents were attacking.
+    """Return True if both agents attacked while food was lost, mostly without being scared off.
 
     A scared ghost is right to attack, but that does not excuse an agent that had already left.
     """

@@ -17,7 +17,7 @@ def carrier(loss: Loss) -> int:
 
 
 def could_deliver(loss: Loss, agent: int, end: int, load: int) -> bool:
-    """Return True if the agent could have got home with half of `load` on its trip before `end`."""
+    """Return True if the agent could have brought half of `load` home on its raid before `end`."""
     return any(
         2 * loss.at(turn, agent).carrying >= load and loss.can_get_home(turn, agent)
         for turn in loss.raid(agent, end)

@@ -27,7 +27,7 @@ _LAST_MOVES = 4 * AGENTS  # a stall does not include the last steps out of its l
 
 
 def _of_stall(premise: Callable[[Loss, Stall], bool]) -> Callable[[Loss], bool]:
-    """Decorate a test so that it receives the finding's stall, and is false without one."""
+    """Decorate a test so that it receives the finding's stall. With no stall, the test is false."""
 
     def holds(loss: Loss) -> bool:
         if loss.finding.pattern is Pattern.UNDELIVERED:
@@ -95,7 +95,7 @@ def _was_on_guard(loss: Loss, stall: Stall) -> bool:
 
 
 def _was_free(loss: Loss, stall: Stall) -> bool:
-    """Return True if neither an opponent nor a defender's task explains the stall."""
+    """Return True if the stalled agent was not threatened, blocked or on guard."""
     is_threatened = _threatened_share(loss, stall) >= _THREATENED_SHARE
     return not (is_threatened or stall.blocker is not None or _was_on_guard(loss, stall))
 
@@ -173,7 +173,10 @@ def _forward_turns(loss: Loss) -> list[tuple[int, int]]:
 
 
 def _held_off_turns(loss: Loss) -> list[tuple[int, int]]:
-    """Return the `_forward_turns` near a ghost, for agents that spent most such turns near one."""
+    """Return the attacking turns near a ghost, for agents that mostly attacked near a ghost.
+
+    A turn near the border counts as attacking.
+    """
     found = []
     for agent in loss.own:
         forward = [one for one in _forward_turns(loss) if one[1] == agent]
