@@ -20,9 +20,9 @@ from tournament.domain.tournaments.visibility import withholding
 
 
 class Due(NamedTuple):
-    """An item awaiting release: the hidden `runs` of a tournament or series, or a `grading`.
+    """Something for staff to release: the hidden results of `runs`, or a `grading`'s grades.
 
-    `can_wait` is True while its results can still change.
+    `can_wait` is True while the results can still change.
     """
 
     runs: list[Tournament]
@@ -35,7 +35,7 @@ class Due(NamedTuple):
 
 
 def unsettled(course: Course) -> dict[Tournament, LateCode]:
-    """Return the tournaments that are still to be played, are hidden, or can get late code."""
+    """Return the tournaments that are unfinished, hide results or still accept late code."""
     found = prechecked(course.tournaments.exclude(state=TournamentState.CANCELLED))
     found = found.filter(
         ~Q(state=TournamentState.FINISHED) | withholding() | Q(may_get_late_code=True)

@@ -168,7 +168,7 @@ class DisputeQueue(Queue):
         return queue_progress(started, since)[1] if started else since
 
     def longest_item(self) -> timedelta:
-        """Return the longest time that a disputed job of any course took when it was played."""
+        """Return the longest original playing time of any job that is waiting for its re-run."""
         longest = self._unfinished.aggregate(longest=Max("job__seconds"))["longest"]
         return timedelta(seconds=longest or 0.0)
 
@@ -180,7 +180,7 @@ def all_queues() -> list[Queue]:
 
 
 def background_queues(backlogs: list[Backlog]) -> list[BackgroundQueue]:
-    """Return the queues of the kinds in `backlogs`, the result of `unfinished`."""
+    """Return a queue for each kind of background task that has an item in `backlogs`."""
     empty_at = dict(QueueSweep.objects.values_list("kind", "empty_at"))
     by_kind = {backlog.kind: backlog for backlog in backlogs}
     return [

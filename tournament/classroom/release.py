@@ -26,7 +26,7 @@ Source = Tournament | Series
 
 
 def gradings_of(source: Source, gradings: Iterable[Grading]) -> list[Grading]:
-    """Return the `gradings` of this tournament or series, even those that cover only some runs."""
+    """Return those `gradings` that belong to `source`, even if they cover only some of its runs."""
     field = "series_id" if isinstance(source, Series) else "tournament_id"
     return [one for one in gradings if getattr(one, field) == source.pk]
 

@@ -40,7 +40,7 @@ def with_underscores(document: Mapping[str, Any], notes: list[str]) -> dict[str,
 
 
 def read_options(options: Mapping[str, Any], notes: list[str], *, for_site: bool) -> dict[str, Any]:
-    """Check and return a file's options. Each of `LIST_KEYS` becomes a list of strings.
+    """Validate and return a course file's options. The keys in `LIST_KEYS` get lists of strings.
 
     Raises DocumentError. With `for_site`, an unknown key is only added to `notes`, because the user
     previews the import. Keys that only the `run` command uses are then not checked.

@@ -17,9 +17,10 @@ from .keys import KEYS
 
 
 class LayoutChoice(NamedTuple):
-    """The layouts to play: the file's `own` ones and, unless `is_listed`, the built-in ones.
+    """The layouts to play. `own` has the texts of those that the course file defines.
 
-    `notes` name the file's unused layouts.
+    `is_listed` is True if the options list the layouts. Otherwise all built-in layouts are played
+    too. `notes` name the file's unused layouts.
     """
 
     own: dict[str, str]
@@ -45,10 +46,10 @@ def read_own_layouts(table: Any) -> dict[str, str]:
 def spelt_as_own(
     value: str, own: Collection[str], is_other: Callable[[str], bool] = lambda _: False
 ) -> list[str]:
-    """Return the layout names in `value`, spelt as in `own` if the course file defines them.
+    """Split `value` into layout names, matching their spelling to the course file's `own` names.
 
-    A value that names none of these layouts is returned whole, as it may be a path with commas.
-    Text for which `is_other` returns True matches a name in `own` only if it is identical.
+    If no part of `value` is in `own`, it is not split, as it may be a path with commas. Text for
+    which `is_other` returns True matches a name in `own` only if it is identical.
     """
     spelling = {same_name_key(name): name for name in own}
 
@@ -66,9 +67,10 @@ def spelt_as_own(
 def choose_layouts(
     own: Mapping[str, str], named: Collection[str] | None, *, has_mazes: bool
 ) -> LayoutChoice:
-    """Choose the layouts to play. `named` lists those that the options request, or is None.
+    """Choose the layouts to play. `own` has the layouts that the course file defines.
 
-    An empty list selects only the mazes or, if there are none, the built-in layouts.
+    `named` is the list of layouts in the options, or None. An empty list selects only the mazes or,
+    if there are none, the built-in layouts.
     """
     problems = {
         name: problem
@@ -88,12 +90,11 @@ def choose_layouts(
 
 
 def _is_key(name: str) -> bool:
-    """Return True for an option's name. TOML puts a misplaced option among the layouts."""
+    """Return True if `name` is an option. TOML reads options below [own-layouts] as layouts."""
     return name.replace("-", "_") in KEYS
 
 
 def _problem(name: str, text: str) -> str:
-    """Return the reason why a text cannot be played, or ""."""
     try:
         reasons = find_flaws(read_like_original(text.encode())[0]).unplayable
     except LayoutError as error:

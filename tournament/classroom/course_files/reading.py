@@ -35,7 +35,7 @@ COLUMN_RULES = ("best_runs", "late_penalty", "late_penalty_cap", "absent_get_zer
 
 @dataclass(frozen=True)
 class FileMarks:
-    """The marks in a course file. `scheme` refers to each baseline by its index in `names`."""
+    """A course file's [marks] table. In `scheme`, a baseline's ID is its index in `names`."""
 
     scheme: Scheme
     names: tuple[str, ...]
@@ -102,7 +102,7 @@ def decode(data: bytes) -> str:
 
 
 def read_course_file(text: str, *, for_site: bool = False) -> CourseFile:
-    """Raises DocumentError."""
+    """Parse the text of a course file. Raises DocumentError if it is invalid."""
     notes: list[str] = []
     document = with_underscores(parse_toml(text), notes)
     own = read_own_layouts(document.pop("own_layouts", {}))

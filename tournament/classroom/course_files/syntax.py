@@ -35,7 +35,7 @@ _CAUSES = (
 
 
 def parse_toml(text: str) -> dict[str, Any]:
-    """Raises DocumentError."""
+    """Parse a course file's TOML. Raises DocumentError if it is invalid."""
     text = text.replace("\N{NO-BREAK SPACE}", " ")  # Text from a web page has them, unseen.
     code = _TEXT.sub(lambda found: '""' + "\n" * found[0].count("\n"), text).split("\n")
     for number, line in enumerate(code, 1):

@@ -1,4 +1,4 @@
-"""Writing a course's game as a course file, optionally with a grading's tournament and marks."""
+"""Exporting a course's game settings as a course file, optionally with a tournament and marks."""
 
 from __future__ import annotations
 

@@ -53,6 +53,6 @@ def checklist(course: Course) -> Checklist:
 def confirm_name_and_access(
     *, course: Course, name: str, access: Access, time_zone: str, by: User
 ) -> None:
-    """Save the settings and mark this checklist step as done, even if nothing has changed."""
+    """Save the course's name, access and time zone, and tick that step even if nothing changed."""
     change_course(course=course, by=by, name=name, time_zone=time_zone, **access.course_fields())
     Course.objects.filter(pk=course.pk).update(is_confirmed=True)

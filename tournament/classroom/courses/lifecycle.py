@@ -54,7 +54,7 @@ _LABELS = {
 
 
 class TeamsTooLarge(Refusal):
-    """A maximum team size that some of the course's teams exceed."""
+    """Raised when a new maximum team size is smaller than some of the course's teams."""
 
 
 def create_course(

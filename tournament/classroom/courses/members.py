@@ -109,7 +109,7 @@ def _move_grades(own: Enrolment, entry: Enrolment) -> None:
 
 
 def share_log_entries(course: Course, old: User, new: User) -> None:
-    """Ensure that deleting the account `new` also erases what the logs say about `old`."""
+    """Make the course's log entries about user `old` be erased when user `new` is deleted."""
     share_mentions(AuditEvent.objects.filter(tournament__course=course), old, new)
     share_mentions(course.events.all(), old, new)
 

@@ -113,7 +113,7 @@ def records_for(user: int) -> QuerySet[DeletedCourse]:
 
 
 def hidden() -> QuerySet[Course]:
-    """Return the deleted course whose rows are removed next, if there is one."""
+    """Return a query for at most one deleted course whose rows still have to be removed."""
     return Course.objects.exclude(deleted_at=None)[:1]
 
 
@@ -158,7 +158,6 @@ def _remove_practices(keys: list[int]) -> None:
 
 
 def _unused_placeholders() -> QuerySet[User]:
-    """Return the placeholder accounts whose roster entries have been deleted."""
     return User.objects.filter(
         is_placeholder=True, enrolments=None, participations=None, merges=None
     )

@@ -33,7 +33,7 @@ _NOTICES: tables.Tables = {"notices.NoticeMail": "notice", "notices.Notice": "pk
 
 
 def empty_columns(source: Tournament | Series) -> QuerySet[Grading]:
-    """Return the gradings to delete with `source`: those without grades or overrides."""
+    """Return the gradings of `source` with no grade or override, which are deleted with it."""
     if isinstance(source, Tournament) and source.started_at:
         return source.gradings.none()
     return source.gradings.filter(grades=None, overrides=None)
@@ -78,7 +78,7 @@ def delete_tournament(*, tournament: Tournament, actor: User) -> None:
 
 @transaction.atomic
 def delete_repeating(*, repeating: Series, actor: User) -> None:
-    """Delete a repeating tournament with its next run. Raises Refusal if it has results."""
+    """Delete a series and its upcoming run. Raises Refusal if it has other runs or grades."""
     course = lock(repeating.course_id)
     if not course.series.filter(pk=repeating.pk).exists():
         raise Refusal(f"{repeating} has already been deleted.")

@@ -128,7 +128,6 @@ def _lease_half_expired(rerun: _Rerun) -> bool:
 
 
 def _difference(rerun: _Rerun, played: Replay) -> str | None:
-    """Describe how the re-run differs from the original match, or return None if it does not."""
     if rerun.original_replay is not None:
         return first_difference(rerun.original_replay, played)
     if played["evidence"]["evidence_digest"] == rerun.match.evidence_digest:

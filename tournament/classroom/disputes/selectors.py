@@ -18,7 +18,7 @@ def disputes_of(match: Match) -> QuerySet[Contest]:
 
 
 def open_disputes() -> QuerySet[Contest]:
-    """Return the open disputes whose match still exists, with its primary key as `match`."""
+    """Return the open disputes whose match still exists, annotated with its ID as `match`."""
     same = Match.objects.filter(job=OuterRef("job"), evidence_digest=OuterRef("evidence_digest"))
     found = Contest.objects.filter(is_open__in=[True], job__tournament__state__in=STARTED_STATES)
     return found.annotate(match=Subquery(same.values("pk")[:1])).filter(match__isnull=False)

@@ -84,7 +84,7 @@ def open_dispute(*, match: Match, team: Team | None, reason: str, actor: control
 
 
 def accept(*, match: Match, team: Team) -> None:
-    """Close the team's dispute because it accepts the outcome. Does nothing before the re-run."""
+    """Close the team's dispute, accepting the re-run's outcome. Does nothing before the re-run."""
     disputes_of(match).filter(team=team, state=work.WorkState.DONE).update(is_open=False)
 
 

@@ -47,7 +47,10 @@ MISSED = RunFacts()
 
 
 class Basis(NamedTuple):
-    """A student's runs by tournament ID, oldest first. The grade averages the `best` of them."""
+    """The inputs of a student's grade: their `runs` by tournament ID, oldest first.
+
+    `best` is the number of best runs that the grade averages.
+    """
 
     runs: dict[int, RunFacts]
     best: int
@@ -60,7 +63,7 @@ class Basis(NamedTuple):
         return {run: one.value(most) for run, one in self.runs.items() if one.entry}
 
     def counted(self, played: Mapping[int, Decimal]) -> set[int]:
-        """Return the runs that the grade averages. Of equal runs, the later ones count."""
+        """Return the IDs of the best runs, which the grade averages. Later runs win a tie."""
         return best_runs(reversed(self.runs), played, self.best)[1] if self.runs else set()
 
     def run_marks(self, most: Decimal) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""The stored grades of the current results, and the background work that keeps them current.
+"""Stored grades calculated from the current results, and the background work that updates them.
 
 A grading stores a digest of the data from which its grades were calculated. The grades are outdated
 when that digest no longer matches. The master process checks the digests regularly, so code that
@@ -86,7 +86,7 @@ def for_release(grading: Grading) -> list[Grade]:
 
 
 def lacks_basis(grading: Grading) -> bool:
-    """Return True if older software stored the grades, which are right but have no `Basis`."""
+    """Return True if older software stored the grades, correctly but without per-run numbers."""
     return grading.calculated.filter(basis="").exists()
 
 
@@ -110,7 +110,7 @@ def _is_cheap(grading: Grading) -> bool:
 
 
 def stored(grading: Grading) -> list[Grade]:
-    """Return the stored calculation as unsaved grades."""
+    """Return the grading's `CalculatedGrade` rows as unsaved `Grade` objects."""
     rows = grading.calculated.select_related("person__user", "entry__team").order_by("pk")
     common = {"grading": grading, "most": rounded(grading.most)}
     return [

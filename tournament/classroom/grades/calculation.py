@@ -157,9 +157,10 @@ def reason_for_zero(grading: Grading) -> str:
 def _played(
     grading: Grading, runs: list[list[Tournament]], late: dict[int, int]
 ) -> dict[int, Played]:
-    """Return each user's team marks, by user ID and then by run.
+    """Return the marks that each user's team earned, by user ID and then by run.
 
-    Each of `runs` is a `sources` list for `team_marks`. In a series, a withdrawal counts as a miss.
+    Each item of `runs` lists a graded tournament and then any earlier ones whose matches also
+    count. In a series, a withdrawal counts as a missed run.
     """
     found: defaultdict[int, Played] = defaultdict(dict)
     for sources in runs:

@@ -39,12 +39,16 @@ class Disqualification(NamedTuple):
         return grades(grading.scope, RunKey(self.tournament, self.series, self.day))
 
     def concerns(self, grading: Grading | None) -> bool:
-        """Return False if this applies to one run of a series that `grading` does not grade."""
+        """Return True if this disqualification is relevant to `grading` (None for the total).
+
+        A disqualification from a single run of a series is relevant only to the gradings of that
+        run.
+        """
         is_for_one_run = self.series and not self.is_for_all_runs
         return not is_for_one_run or (grading is not None and self.is_graded_by(grading))
 
     def was_accepted_in(self, grade: Grade) -> bool:
-        """Return True if staff released this grade after the sanction. See `new_warning`."""
+        """Return True if staff accepted this disqualification by releasing `grade` after it."""
         is_overridden = grade.base_reason is not None and not grade.grading.is_manual
         keys = {f"{prefix}{self.entry}" for prefix in (_SEEN, DISQUALIFIED)}
         return not (is_overridden or keys.isdisjoint(grade.sanctions or ()))
@@ -79,7 +83,7 @@ def describe(own: Sequence[Disqualification]) -> str:
 
 
 def as_seen(mark: Mark, own: Sequence[Disqualification]) -> Sanctions | None:
-    """Return the grade's sanctions, plus a note that staff saw the disqualifications `own`."""
+    """Return `mark.sanctions`, with each disqualification in `own` recorded as seen by staff."""
     if mark.sanctions is None:
         return None
     others = (one for one in own if f"{DISQUALIFIED}{one.entry}" not in mark.sanctions)

@@ -22,7 +22,7 @@ _HAS_RESULT = Q(base_reason=None) | Q(base_value__isnull=False)
 
 
 def complete(grading: Grading, calculated: Iterable[Grade]) -> None:
-    """Give released grades their missing basis, using `calculated`. Lock the course first."""
+    """Add the missing `Basis` to old released grades, using `calculated`. Lock the course first."""
     rows = [] if grading.is_manual else list(grading.grades.filter(_HAS_RESULT, basis=""))
     if not rows:
         return

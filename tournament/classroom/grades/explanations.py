@@ -16,7 +16,11 @@ class Kind(StrEnum):
 
 
 class Line(NamedTuple):
-    """A line of an explanation. `summary` is its start, or "" if the short form omits it."""
+    """A line of a grade's explanation.
+
+    `summary` is the start of `text` that the explanation's short form shows, or "" to omit the
+    line.
+    """
 
     kind: Kind
     text: str

@@ -94,7 +94,7 @@ def edited(
     regrade: bool = False,
     regrade_from: date | None = None,
 ) -> Grading:
-    """Return the grading as `save` would store it.
+    """Return a copy of the grading `stored` with `fields` applied, as `save` would store it.
 
     A tournament that runs once has no next run, so new terms apply to it at once.
     """
@@ -134,7 +134,7 @@ def remove(*, grading: Grading, actor: User) -> None:
 
 
 def unsaved_for(source: Tournament | Series) -> Grading:
-    """Return a grading without rules that is named after the tournament that it grades."""
+    """Return an unsaved grading for `source`, named after it and with no marking scheme yet."""
     field = "series" if isinstance(source, Series) else "tournament"
     return Grading(course=source.course, name=source.name[:60], **{field: source})
 

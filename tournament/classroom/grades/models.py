@@ -119,7 +119,7 @@ class Grading(models.Model):
 
     @property
     def terms(self) -> Terms:
-        """The terms of the next run."""
+        """The current marking scheme and late penalty, which apply to runs not yet started."""
         return self._terms()[0]
 
     def terms_of(self, run: int | None) -> Terms:
@@ -129,7 +129,7 @@ class Grading(models.Model):
 
     @property
     def all_terms(self) -> list[Terms]:
-        """The different terms that runs have, ending with the current ones."""
+        """Each distinct scheme and late penalty that a run is graded by, the current one last."""
         current, earlier = self._terms()
         return list({id(one): one for one in (*earlier.values(), current)}.values())
 
@@ -177,7 +177,7 @@ class Grading(models.Model):
 
     @property
     def digest_values(self) -> list[object]:
-        """The fields that say how and what this grading grades, as input for change detection.
+        """The grading's settings, as input for the digests that detect a change to the grading.
 
         Newer fields are left out unless they are set, so that earlier digests still match.
         """

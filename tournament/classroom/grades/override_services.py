@@ -42,7 +42,10 @@ def version_of(override: Override | None) -> str:
 
 
 def versions_of(gradings: Iterable[Grading], people: Iterable[int]) -> dict[tuple[int, int], str]:
-    """Return the `version_of` the individual overrides, by grading ID and enrolment ID."""
+    """Return each individual override's version, keyed by (grading ID, enrolment ID).
+
+    A form sends the version back, so that a concurrent edit is detected.
+    """
     rows = Override.objects.filter(grading__in=gradings, person__in=people)
     fields = rows.values_list("grading", "person", "pk", "changed_at")
     return {(grading, person): _version(pk, at) for grading, person, pk, at in fields}
@@ -149,10 +152,10 @@ def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: U
 def replace_many(
     grading: Grading, cells: Mapping[Enrolment, tuple[CellValue, str]], actor: User
 ) -> None:
-    """Save checked cells and their comments as individual overrides.
+    """Save each student's validated (value, comment) pair in `cells` as their own override.
 
-    The caller must hold `lock_grading`. Only the replacement of an override gets its own entry in
-    the activity log.
+    The caller must have called `lock_grading`. Only the replacement of an override gets its own
+    entry in the activity log.
     """
     existing, new = {one.person_id: one for one in grading.overrides.exclude(person=None)}, []
     for person, (cell, comment) in cells.items():
@@ -222,7 +225,6 @@ def value_problem(kind: str, value: Decimal, maximum: Decimal, *, is_extra_credi
 
 
 def _check_unchanged(grading: Grading, target: Target, seen: str) -> Override | None:
-    """Return the stored override, or raise EditConflict if it is not the one that the user saw."""
     if not type(target).objects.filter(pk=target.pk, course=grading.course_id).exists():
         raise Refusal("This student or team is no longer in the course.")
     override = override_of(grading, target)

@@ -36,7 +36,10 @@ class Released:
 
 @dataclass
 class Values:
-    """Like `Released`, but keyed by enrolment ID and without the costly explanations."""
+    """Grades to send, without the costly explanations. Both fields are keyed by enrolment ID.
+
+    `left_out` has the reason why a grade is withheld.
+    """
 
     grades: dict[int, Mark] = field(default_factory=dict)
     left_out: dict[int, str] = field(default_factory=dict)
@@ -55,13 +58,13 @@ def column_values(course: int, gradings: Collection[int]) -> dict[int, Values]:
 
 
 def total_values(course: Course, *, missing_as_zero: bool, book: Gradebook | None = None) -> Values:
-    """Like `totals`, without explanations. Pass `book` if the gradebook is already loaded."""
+    """Return students' released totals without explanations. `book` is the gradebook, if loaded."""
     _, given, left_out = _totals(course, missing_as_zero, book)
     return Values({pk: Mark(total.value, total.most) for pk, total in given.items()}, left_out)
 
 
 def of_grading(grading: Grading) -> Released:
-    """Raises Refusal if no grade has been released."""
+    """Return the grading's released grades for sending. Raises Refusal if there are none."""
     grades = list(grading.grades.order_by("pk"))
     if not grades:
         raise Refusal("These grades have not been released yet.")
@@ -99,7 +102,7 @@ def totals(course: Course, *, missing_as_zero: bool) -> Released:
 def _totals(
     course: Course, missing_as_zero: bool, whole: Gradebook | None = None
 ) -> tuple[Gradebook, dict[int, Total], dict[int, str]]:
-    """Return the released gradebook, students' totals, and why the other students have none."""
+    """Return (gradebook of released grades, students' totals, reasons for missing totals)."""
     people = dict(course.enrolments.filter(role=CourseRole.STUDENT).values_list("pk", "has_left"))
     whole = whole or Gradebook.of(Columns.of(course), [pk for pk in people if not people[pk]])
     hidden = selectors.hidden(course.pk)

@@ -141,7 +141,7 @@ def best_runs(
 
 
 def with_overrides(mark: Mark, overrides: tuple[Rule, ...]) -> Mark | None:
-    """Return the grade that `mark.result` gives, or None without a result and an override."""
+    """Apply `overrides` to `mark.result`. Return None if there is no result and no override."""
     if mark.result is None and not overrides:
         return None
     value, is_excused = mark.result or ZERO, False
@@ -236,7 +236,7 @@ def new_sanctions(old: Mark, new: Mark) -> list[str]:
 
 
 def rescaled(value: Decimal, old_most: Decimal, most: Decimal) -> Decimal:
-    """Return marks in proportion to the grading's current maximum."""
+    """Convert `value` from marks out of `old_most` to marks out of `most`."""
     return rounded(value * most / old_most) if old_most else value
 
 

@@ -121,7 +121,7 @@ def causes_of_changes(grading: Grading) -> list[AuditEvent]:
 
 
 def preview_for(grading: Grading, target: Enrolment | Team) -> Preview:
-    """Return only the rows of one student, or of those who have one team's grade or override."""
+    """Return the release preview for one student, or for those with a team's grade or override."""
     is_team = isinstance(target, Team)
     members = grading.override_members.filter(override__team=target.pk).values_list("person")
     own = {pk for (pk,) in members} if is_team else {target.pk}
@@ -200,7 +200,7 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
 
 
 def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
-    """Return the preview's rows by team. Teams with an issue come first, and no team last."""
+    """Group the preview's rows by team: teams with an issue first, students without one last."""
     by_team: defaultdict[Team | None, list[TeamIssue]] = defaultdict(list)
     for issue in issues:
         by_team[issue.team].append(issue)
@@ -301,7 +301,7 @@ def _withheld(course: int) -> dict[int, int | None]:
 
 
 def _reveals(grade: Grade, played: int | None, withheld: Mapping[int, int | None]) -> bool:
-    """Return True if the grade uses hidden results. `played` is its entry's tournament ID."""
+    """Return True if the grade uses hidden results. `played` is the tournament ID of its entry."""
     grading = grade.grading
     if grading.tournament_id in withheld or played in withheld:
         return True

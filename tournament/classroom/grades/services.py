@@ -167,7 +167,7 @@ def _run_marks(grading: Grading, mark: Mark) -> dict[str, str] | None:
 
 
 def _changes(grading: Grading, row: Change) -> dict[str, Any] | None:
-    """Return the value of `Grade.changes`, or None if the release changes no number."""
+    """Return the old grade and the steps to the new one, or None if no number changes."""
     if grading.is_manual or not (row.old and row.new):
         return None
     steps = [{"text": one.text, "shown": one.shown} for one in steps_between(row.old, row.new)]
@@ -175,7 +175,7 @@ def _changes(grading: Grading, row: Change) -> dict[str, Any] | None:
 
 
 def _log(grading: Grading, actor: User, sentence: str) -> str:
-    """Write to the tournament's activity log, or else the course's. Return a key for the entry."""
+    """Log `sentence` for the grading's tournament, or else its course. Return the entry's key."""
     if tournament := grading.tournament:
         event = record(tournament=tournament, actor=actor, action=Action.GRADES, sentence=sentence)
         return f"event-{event.pk}"

@@ -30,7 +30,7 @@ NO_MARKS: dict[str, Any] = dict.fromkeys(MEASURES, 0) | {"thresholds": None, "ba
 
 
 def with_fields(parts: Iterable[Part], values: Mapping[str, Any]) -> tuple[Part, ...]:
-    """Replace parts with those that the old fields in `values` describe. A 0 removes the part."""
+    """Return `parts` updated from the legacy grading fields in `values`. A 0 removes a part."""
     found = tuple(parts)
     for name in filter(values.__contains__, MEASURES):
         found = with_part(found, replace(_part(name, values), is_stored=True))

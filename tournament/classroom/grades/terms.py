@@ -92,7 +92,7 @@ def with_runs_kept(
 
 
 def differs_in_maximum(one: Scheme, other: Scheme) -> bool:
-    """Return True if the same parts count towards different maximums."""
+    """Return True if the two schemes have the same parts but different maximums."""
     return one.most != other.most and one.has_parts_of(other)
 
 

@@ -68,12 +68,15 @@ class Visitor:
             raise Refusal(f"Only the students and staff of this {self.platform} course can join.")
 
     def has_account(self) -> bool:
-        """Return True if the roster or the email address leads to an existing account."""
+        """Return True if the visitor's roster entry or email address already has an account."""
         entry = self.entry()
         return bool(entry and not entry.user.is_placeholder) or self._is_email_taken()
 
     def may_have_account(self) -> bool:
-        """Return True if the visitor may have an account that `has_account` cannot find."""
+        """Return True if the visitor may have an account that `has_account` cannot find.
+
+        Either too little is known about the visitor, or a student with the same name is enrolled.
+        """
         is_unknown = not self.entry() and (self.member.is_staff or not self.member.email)
         return is_unknown or self._has_namesake()
 
@@ -128,7 +131,7 @@ class Visitor:
             return self._join(user)
 
     def warning(self, user: User, person: Enrolment | None, *, is_new: bool) -> str:
-        """Return a warning about the enrolment that `join` returned, or ""."""
+        """Return a warning for a user who has just launched, such as not being staff, or ""."""
         if person is None:
             return self._not_staff(user)
         if person.role != CourseRole.STUDENT:
@@ -168,13 +171,17 @@ class Visitor:
         return own
 
     def _may_claim(self, entry: Enrolment) -> bool:
-        """Return True for an unclaimed entry. A staff entry needs staff with the same LTI ID."""
+        """Return True if the visitor may claim the roster entry, which must be unclaimed.
+
+        To claim a staff entry, the visitor must be staff in the platform and have the entry's LTI
+        ID.
+        """
         is_confirmed = entry.lti_id == self.member.user_id and self.member.is_staff
         is_open = entry.user.is_placeholder and not entry.has_left
         return is_open and (entry.role == CourseRole.STUDENT or is_confirmed)
 
     def _has_namesake(self) -> bool:
-        """Return True if a student of this name has signed up here, with other details."""
+        """Return True if a student with the visitor's name is enrolled without an LTI ID."""
         strays = self.course.enrolments.filter(
             lti_id="", role=CourseRole.STUDENT, has_left=False, user__is_active=True
         )

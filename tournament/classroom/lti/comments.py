@@ -1,4 +1,7 @@
-"""The comment sent with a grade, which repeats the teacher's comment because it overwrites it."""
+"""The comment that is sent to a learning platform with a grade.
+
+Sending it overwrites any comment by a teacher, so the teacher's text is repeated in it.
+"""
 
 from __future__ import annotations
 

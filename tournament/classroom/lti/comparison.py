@@ -58,7 +58,7 @@ class Comparison:
     earlier: Mapping[int, SentGrade] = field(default_factory=dict)
 
     def rows(self, grades: Released, people: Sequence[Enrolment]) -> list[Row]:
-        """Return the rows of those of the section's `people` who have a grade on either side."""
+        """Return a row for each of `people` who has a grade on this site or in the platform."""
         given = {one.person_id: one for one in grades.grades}
         holders = Counter(one.lti_id for one in people if one.pk in given or not one.has_left)
         rows = []
@@ -93,7 +93,7 @@ class Comparison:
         return self.grade_of(person, result.maximum if result and is_raw else None)
 
     def rescaled(self, sent: SentGrade, number: Decimal | None) -> Decimal | None:
-        """Scale `number` from the maximum with which `sent` was sent to the present maximum."""
+        """Convert `number` from the column's maximum when `sent` was sent to its current one."""
         return None if number is None else rounded(number * self.maximum / sent.transfer.maximum)
 
     def row(self, person: Enrolment) -> Row:
@@ -111,9 +111,9 @@ class Comparison:
         return row
 
     def _is_unscaled(self, result: Result) -> bool:
-        """Return True if the result states another maximum than its column now has.
+        """Return True if the result's maximum differs from its column's current maximum.
 
-        After a change of the maximum, Moodle reports the old one but counts with the new one.
+        After a change of the maximum, Moodle reports the old one but calculates with the new one.
         """
         return self.is_maximum_known and rounded(result.maximum) != self.maximum
 

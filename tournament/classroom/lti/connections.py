@@ -65,7 +65,10 @@ def clients(
 
 
 def connectable(user: User, platform: Platform) -> QuerySet[Course]:
-    """Return the active courses that the user teaches here, and that have no other platform."""
+    """Return the user's active courses that can be connected to `platform`.
+
+    The user must teach the course on this site, and it must not be connected to another platform.
+    """
     taught = Enrolment.objects.filter(user=user, role__in=TEACHING, has_left=False)
     courses = Course.objects.filter(pk__in=taught.values("course"), archived_at=None)
     others = Connection.objects.filter(is_connected=True).exclude(platform__issuer=platform.issuer)
@@ -93,7 +96,7 @@ def obvious_course(launch: Launch, courses: Sequence[Course]) -> Course | None:
 
 @transaction.atomic
 def connect(*, launch: Launch, course: Course, by: User) -> Connection:
-    """Add a section to a course. One that was disconnected from it continues where it stopped."""
+    """Connect the launch's section to `course`. A reconnected section keeps its old records."""
     lock_rows(Course.objects.all())
     platform = (
         Platform.objects.registered().select_for_update().filter(pk=launch.platform_id).first()

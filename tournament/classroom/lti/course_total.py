@@ -45,7 +45,7 @@ class CourseTotal(NamedTuple):
 
 
 def is_known(plan: Plan) -> bool:
-    """Return True if every column was just read. A teacher may have changed an unread one."""
+    """Return True if `plan` has read all the platform's columns, which teachers may have edited."""
     return all(
         all(one in part.readings for one in part.others) and all(part.unused.values())
         for part in plan.sections
@@ -53,7 +53,7 @@ def is_known(plan: Plan) -> bool:
 
 
 class Prediction(NamedTuple):
-    """The predicted totals, largest difference first.
+    """Students' predicted totals in the platform, those that differ most from this site's first.
 
     `unused` has the columns that get no grades from this course, but may count in those totals.
     """
@@ -63,7 +63,10 @@ class Prediction(NamedTuple):
 
 
 def predict(plan: Plan) -> Prediction:
-    """Predict the totals after the unproblematic grades are sent, if every column was read."""
+    """Predict the platform's course totals after `plan` sends the grades that need no decision.
+
+    The list of totals is empty unless every column was read.
+    """
     if not is_known(plan):
         unused = (pair for part in plan.sections for pair in part.unused.items())
         return Prediction([], [column for column, found in unused if not found or found.results])

@@ -33,7 +33,7 @@ TAG_PREFIX = "pacman-"
 
 
 def choice_of(section: Connection, column: Column) -> str:
-    """Return the value with which a form chooses a column, even one that does not exist yet."""
+    """Return the form value for a platform's column: its URL, or "new-ID" if not yet created."""
     return column.url or f"new-{section.pk}"
 
 
@@ -110,7 +110,7 @@ class SectionPlan:
 
 
 class Counts(NamedTuple):
-    """Students by the state of their grade. The sum equals the count in `status.Progress`."""
+    """Numbers of students by their grade's state. They add up to the total in `status.Progress`."""
 
     current: int
     ready: int
@@ -176,7 +176,10 @@ class Plan:
 
     @cached_property
     def counts(self) -> Counts:
-        """Count each student once, by their most problematic row if they are in many sections."""
+        """Count the students by the state of their grade.
+
+        A student who is in several sections counts once, under the most problematic state.
+        """
         ranks: dict[int, int] = {}
         for row in self.rows:
             rank = 3 if row.obstacle else 2 if row.risk else int(row.is_ready)
@@ -200,7 +203,8 @@ class Plan:
 def preview(selection: Selection, choices: Collection[str] = (), *, reads_others: bool) -> Plan:
     """Read the grades in every section, and plan a transfer. Raises Refusal if none can be read.
 
-    `choices` are from `choice_of`. Only the course total needs `reads_others`.
+    `choices` has the chosen columns, as `choice_of` values. `reads_others` reads the other columns
+    too, which is needed only to predict the platform's course total.
     """
     course, plan = selection.course, Plan(selection, selection.load())
     reader = ColumnReader(course)
@@ -312,7 +316,10 @@ def _choices(client: Client, selection: Selection, grades: Released) -> list[Col
 def _other_columns(
     selection: Selection, existing: dict[str, Column], transfers: list[Transfer], chosen: Column
 ) -> tuple[list[OtherColumn], list[Column]]:
-    """Return the course's other columns, queued ones too, and the columns it does not use."""
+    """Return two lists of the section's columns, both without the `chosen` column.
+
+    The first has this course's columns, including queued ones. The second has all the others.
+    """
     course = selection.course
     by_tag = {Selection(course, one).tag: one for one in (None, *course.gradings.all())}
     by_url = {one.column_url: one for one in transfers}

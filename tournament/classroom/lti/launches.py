@@ -34,7 +34,10 @@ _MAX_TOKEN_AGE = 86_400
 
 
 def find_platform(fields: Mapping[str, str]) -> Platform:
-    """Return the platform that starts a login. The client ID is optional if it is unambiguous."""
+    """Return the platform that sent an LTI login's `fields`.
+
+    `client_id` is needed only if the issuer is registered more than once.
+    """
     if not (fields.get("iss") and fields.get("login_hint")):
         raise Refusal(OPEN_LINK)
     found = Platform.objects.registered().filter(issuer=fields["iss"])

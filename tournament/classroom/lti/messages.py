@@ -97,7 +97,7 @@ class Result:
 
 
 def read_launch(platform_id: int, claims: Mapping[str, Any]) -> Launch:
-    """Raise ValueError if the launch does not identify a user and a course."""
+    """Parse an LTI launch. Raises ValueError unless `claims` identify a user and a course."""
     context, grades = _object(claims, CLAIM + "context"), _object(claims, _GRADES_CLAIM)
     details = {
         "title": _text(context.get("title")) or _text(context.get("label")) or "Untitled course",
@@ -153,7 +153,7 @@ def read_column(data: Mapping[str, Any]) -> Column:
 
 
 def read_result(data: Mapping[str, Any]) -> tuple[str, Result]:
-    """Return a user's ID and result."""
+    """Parse one entry of a platform's grade column into (platform's user ID, result)."""
     maximum = _number(data.get("resultMaximum")) or Decimal(1)  # the standard's default
     result = Result(_number(data.get("resultScore")), maximum, _string(data.get("comment")))
     return identifier(data.get("userId")), result

@@ -137,7 +137,7 @@ class SectionMember(models.Model):
 
 
 class Transfer(Work):
-    """The latest sending of one grading's grades, or of the total (None), to one section."""
+    """The latest sending of a grading's grades to one section. A null `grading` means the total."""
 
     connection = models.ForeignKey(Connection, on_delete=models.CASCADE, related_name="transfers")
     grading = models.ForeignKey(

@@ -37,8 +37,8 @@ def todo_items(
 ) -> list[TodoItem]:
     """Return to-do items for released grades that the platform lacks, even if never sent.
 
-    Pass the course's `progress` as `sent` if you have it. `is_final`, the check before archiving,
-    also reports grades that need no action, such as an excuse.
+    `sent` is the course's `progress`, if already loaded. Set `is_final` before archiving, to report
+    also the grades that need no action, such as an excuse.
     """
     gradings = [one for one in gradings if one.published_at]
     if not (gradings and (sections := connections.of_course(course))):

@@ -28,7 +28,7 @@ COLUMNS = {
 
 
 class Origin(NamedTuple):
-    """The source of a table. `user_ids` has the platform's user ID for each row."""
+    """Where a fetched roster came from. `user_ids` has the platform's user ID for each row."""
 
     issuer: str
     user_ids: list[str]
@@ -37,7 +37,7 @@ class Origin(NamedTuple):
 
 
 def fetch(sections: Sequence[Connection]) -> tuple[Table, Origin]:
-    """Raises Refusal if no section can be read."""
+    """Fetch the sections' members as a roster table. Raises Refusal if no section can be read."""
     platform = sections[0].platform
     with connections.clients(sections) as clients:
         lists, reader = read_lists(clients), ColumnReader(sections[0].course)

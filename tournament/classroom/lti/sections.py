@@ -93,7 +93,7 @@ class MemberLists:
 
     @property
     def notes(self) -> list[str]:
-        """Sentences on closed sections, and on students who have moved or are in several."""
+        """Messages about closed sections, and students who changed section or are in several."""
         titles: defaultdict[str, list[str]] = defaultdict(list)
         for section, members in self.members.items():
             for one in members:
@@ -138,7 +138,6 @@ def read_lists(clients: Sequence[Client]) -> MemberLists:
 
 
 def explain(error: Refusal) -> str:
-    """Describe the failure of a request for a whole section."""
     is_gone = isinstance(error, PlatformError) and error.status in (403, 404)
     return f"{error} The course may have ended or been deleted there." if is_gone else str(error)
 
@@ -164,7 +163,8 @@ def _store(
 ) -> tuple[list[Member], set[str]]:
     """Store a section's members. Return them with corrected roles, and the IDs of those who left.
 
-    `anywhere` has the students listed in any section. A closed section keeps its other students.
+    `anywhere` has the students listed in any section. A closed section keeps the students who are
+    listed nowhere.
     """
     stored = dict(section.members.values_list("user_id", "is_staff"))
     hides_tutors = section.platform.product == Product.MOODLE

@@ -35,7 +35,10 @@ State = SentGrade.State
 
 
 class Gap(NamedTuple):
-    """A grade that the platform lacks. `is_outdated` means that no transfer had its value."""
+    """A student's grade that is missing or different in the learning platform.
+
+    `is_outdated` is True if the grade's current value has not been sent.
+    """
 
     person: int
     value: Decimal | None
@@ -53,7 +56,10 @@ class Gap(NamedTuple):
 
 @dataclass(frozen=True)
 class Progress:
-    """How many of a grading's or the total's grades have arrived. `transfers` is oldest first."""
+    """The number of a grading's grades, or of the totals, that have reached the platform.
+
+    `transfers` is sorted oldest first.
+    """
 
     transfers: Sequence[Transfer]
     platform: str
@@ -95,7 +101,7 @@ class Progress:
 
 
 def transfers_of(course: Course) -> QuerySet[Transfer]:
-    """Return the latest transfer of each grading to each section, whether connected or not."""
+    """Return the latest transfer of each grading to each section, even a disconnected one."""
     return Transfer.objects.filter(connection__course=course, is_superseded=False).order_by("pk")
 
 
@@ -143,13 +149,16 @@ def progress(
 def delivered(
     course: Course, key: int | None, values: Values, placement: Placement
 ) -> Callable[[int], bool]:
-    """Return a function that tells, by enrolment ID, whether any section has the grade."""
+    """Return a function that tells, by enrolment ID, whether any section has a student's grade.
+
+    `key` is the grading's ID, or None for the total.
+    """
     transfers = _in_platform(transfers_of(course).filter(grading=key), placement)
     return _Ledger(values, transfers).is_anywhere
 
 
 def _in_platform(transfers: Iterable[Transfer], placement: Placement) -> Iterator[Transfer]:
-    """Yield the transfers to the current platform, each with its section from `placement`."""
+    """Yield the transfers to the course's current platform, with `connection` from `placement`."""
     for one in transfers:
         section = placement.sections.get(one.connection_id)
         if section and section.platform.issuer == placement.platform.issuer:

@@ -33,8 +33,8 @@ def start(
 ) -> None:
     """Queue a plan's grades for sending. `seen` is the digest that the instructor previewed.
 
-    `ticked` has the keys of the risky rows to send. `ALL` selects those not declined earlier, and
-    `ALL_DECLINED` selects the others.
+    `ticked` has the keys of the risky rows to send. The special key `ALL` selects the risky rows
+    not declined earlier, and `ALL_DECLINED` selects the declined ones.
     """
     selection, sections = plan.selection, [one.section for one in plan.sections]
     lock(selection.course)
@@ -109,7 +109,7 @@ def _queue(selection: Selection, part: SectionPlan, grades: list[SentGrade]) -> 
 
 
 def _grades(part: SectionPlan, ticked: Collection[str]) -> list[SentGrade]:
-    """Return the new transfer's rows, carrying over those of students who are not in the plan."""
+    """Return a new transfer's `SentGrade` rows, keeping the old rows of students not in `part`."""
     grades, column = [_grade(row, ticked) for row in part.rows], part.comparison
     covered = {one.person_id for one in grades}
     for person, old in column.earlier.items():

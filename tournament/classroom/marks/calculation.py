@@ -19,7 +19,10 @@ from .text import plain, rounded, score
 
 
 class PartMarks(NamedTuple):
-    """One part's marks. `lacks_matches` means 0 because the team played no match that counts."""
+    """The marks that a team earned in one part of a scheme.
+
+    `lacks_matches` is True if the marks are 0 because the team played no match that counts.
+    """
 
     value: Decimal
     summary: str
@@ -112,7 +115,7 @@ def _evidence(scheme: Scheme, verdicts: dict[int, Verdict], names: Names) -> str
 
 
 def _as_released(part: Part, value: Exact) -> Decimal:
-    """Round as releases up to 0.12.0 did, which cut a share to 28 digits first.
+    """Round marks like versions up to 0.12.0, which first cut the fraction to 28 digits.
 
     That rounds a few exact halves down: 5/24 of 3 marks gives 0.62.
     """

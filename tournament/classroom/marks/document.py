@@ -69,7 +69,7 @@ def write_parts(parts: Iterable[Part], refer: Callable[[int], Any]) -> list[Docu
 
 
 def read_keys(document: Any, known: Collection[str], needed: Collection[str] = ()) -> Document:
-    """Check a table's keys, and return it with their hyphens replaced by underscores."""
+    """Validate the keys of the mapping `document`, and return it with underscores for hyphens."""
     if not isinstance(document, Mapping):
         raise DocumentError(f"Give a table with the keys {', '.join(map(hyphenated, known))}.")
     found = {key.replace("-", "_"): value for key, value in document.items()}

@@ -16,10 +16,10 @@ _MATCHES = _ROUNDS * MATCHES_PER_JOB
 
 
 def example_teams(baselines: Sequence[int], places: Sequence[int]) -> list[TeamResults]:
-    """Return teams from the best to the worst. `baselines` are IDs, weakest first.
+    """Return made-up results of teams, best first. `baselines` are IDs, weakest first.
 
-    `places` has the rank of every team, best first. A large field is represented by its first three
-    ranks and its quartiles.
+    `places` has the rank of every team, best first. With many teams, only the first three ranks and
+    the quartiles get an example.
     """
     ranks = sorted(set(places))
     if len(ranks) > _MAX_RANKS:

@@ -41,7 +41,7 @@ def by_percent(part: Part, scheme: Scheme, percent: Fraction, phrase: str) -> Fo
 
 
 def by_rank(part: Part, rank: int, teams: int) -> Found:
-    """Look up a rank's marks. The `LAST` row is ignored if another row covers the last rank."""
+    """Look up a rank's marks. The row for last place is ignored if a numbered row covers it."""
     rows = {int(at): worth for at, worth in part.rows if at != LAST}
     if part.rows[-1].at == LAST and teams > max(rows, default=0):
         rows[teams] = part.rows[-1].marks

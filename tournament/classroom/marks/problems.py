@@ -28,7 +28,10 @@ from .text import marks, plain
 
 
 class SchemeProblem(NamedTuple):
-    """A scheme's error, in the setting `key`. `item` is a row's index or a baseline's ID."""
+    """An error in a marking scheme.
+
+    `key` names the faulty setting. `item` is the index of its row or the ID of its baseline.
+    """
 
     message: str
     key: str = "measure"
@@ -40,7 +43,7 @@ class SchemeProblem(NamedTuple):
 
 
 class Plan(NamedTuple):
-    """The facts about a tournament that decide what it can measure. `teams` may not be known."""
+    """The facts about a tournament that limit what a scheme can measure. `teams` may be unknown."""
 
     baselines: Collection[int]
     system: str = System.ROUND_ROBIN
@@ -66,7 +69,7 @@ def plan_problems(scheme: Scheme, plan: Plan, names: Names) -> list[SchemeProble
 
 
 def ranking_note(scheme: Scheme, plan: Plan) -> str:
-    """Warn if the scheme rewards both matches and rank, but teams are ranked by pairings."""
+    """Return a warning if the scheme marks both matches and rank, but ranks depend on pairings."""
     is_mixed = scheme.part(Measure.RANK) and scheme.part(Measure.MATCHES)
     if not is_mixed or plan.ranked_by != RankedBy.PAIRINGS or plan.system == System.KNOCKOUT:
         return ""

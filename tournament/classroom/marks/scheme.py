@@ -105,7 +105,10 @@ class Part:
         return replace(self, rows=tuple(rows), is_stored=False)
 
     def with_baselines(self, new_ids: Mapping[int, int]) -> Part | None:
-        """Return the part with other IDs, or None if it needs a baseline that has no new ID."""
+        """Return a copy of the part with its baseline IDs replaced according to `new_ids`.
+
+        Returns None if the part needs a baseline that is missing from `new_ids`.
+        """
         kept = tuple(new_ids[team] for team in self.baselines if team in new_ids)
         condition, rows = self.condition, self.rows
         if (self.baselines and not kept) or (condition and condition.baseline not in new_ids):
@@ -119,7 +122,7 @@ class Part:
 
 @dataclass(frozen=True)
 class Scheme:
-    """A set of parts whose marks add up to a grade. `maximum` is None if the parts decide it.
+    """A marking scheme: a set of parts whose marks add up to a grade.
 
     If `maximum` is None, the maximum is the sum of the parts' marks without extra credit.
     `confidence` is the statistical confidence, in percent, needed to count a baseline as beaten. If
@@ -160,7 +163,7 @@ class Scheme:
         return Counter(self.parts) == Counter(other.parts)
 
     def scaled_to(self, reachable: Decimal) -> Scheme:
-        """Scale all parts alike. The largest absorbs the rounding, so that the sum is exact."""
+        """Scale the parts to add up to `reachable`. The largest absorbs the rounding error."""
         factor = Fraction(exact(reachable), exact(self.reachable))
         marks = [to_hundredths(exact(part.most) * factor) for part in self.parts]
         regular = [at for at, part in enumerate(self.parts) if not part.is_extra_credit]
@@ -172,7 +175,7 @@ class Scheme:
 
 
 def table(measure: Measure, rows: Iterable[Row]) -> tuple[Row, ...]:
-    """Return the rows in order of rising thresholds, reversing them if they fall."""
+    """Return a part's table rows, reversed if they were given with falling thresholds."""
     found = tuple(rows)
     is_reversed = measure in WITH_TABLE and found == tuple(sorted(found, reverse=True))
     return found[::-1] if is_reversed else found
@@ -188,7 +191,7 @@ def in_proportion(measure: Measure, marks: Decimal) -> Part:
 
 
 def best_baseline(marks: Mapping[int, Decimal]) -> Part:
-    """Return a part that gives the highest of the `marks` of the baselines that a team beats."""
+    """Return a part that awards the marks of the best baseline beaten. `marks` is by team ID."""
     teams = sorted(marks, key=marks.__getitem__)
     rows = tuple(Row(Decimal(step), marks[team]) for step, team in enumerate(teams, 1))
     return Part(Measure.BASELINES, rows, baselines=tuple(teams))

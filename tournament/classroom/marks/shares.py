@@ -20,7 +20,7 @@ _BY_MATCHES = Scoring(RankedBy.MATCHES)
 
 
 class Share(NamedTuple):
-    """Points out of those possible. `phrase` states them, and `origin` explains their source."""
+    """A team's `points` out of `possible`. `phrase` says so in words, and `origin` explains why."""
 
     points: Exact
     possible: Exact
@@ -93,7 +93,10 @@ def _of_matches(part: Part, tallies: list[Tally], stage: str) -> Share:
 
 
 def _of_opponents(scheme: Scheme, part: Part, tallies: list[Tally], stage: str) -> Share:
-    """Return the share counted by opponents beaten. An opponent with only void matches gives 0."""
+    """Return the team's share of points, counted per opponent rather than per match.
+
+    An opponent against whom all matches were void gives 0 points.
+    """
     records, rate = list(map(_BY_MATCHES.record, tallies)), part.win_rate
     won = sum(scheme.reaches(_percent(one.won, one.played), rate) for one in records)
     lost = sum(scheme.reaches(_percent(one.lost, one.played), rate) for one in records)

@@ -34,7 +34,8 @@ class TeamResults:
     """Everything that a scheme can measure about one team.
 
     A share of points uses the best of the `stages`, so reaching a final never lowers a grade.
-    `baselines` has the IDs of those that play, and `verdicts` says which of them the team beat.
+    `baselines` has the IDs of the baselines that play, and `verdicts` says which ones the team
+    beat.
     """
 
     rank: int

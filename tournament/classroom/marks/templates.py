@@ -49,7 +49,7 @@ def _win_rates(baselines: Sequence[int]) -> Parts:
 
 
 def proportional(**marks: int) -> Parts:
-    """Return an `in_proportion` part for each keyword, such as `rank=10`."""
+    """Return parts whose marks rise evenly with the result. `rank=10` gives up to 10 for rank."""
     return tuple(in_proportion(Measure[name.upper()], Decimal(one)) for name, one in marks.items())
 
 

@@ -12,7 +12,6 @@ def rounded(value: Decimal) -> Decimal:
 
 
 def plain(number: Decimal) -> str:
-    """Format a number without trailing zeros."""
     return format_number(Decimal(number))
 
 

@@ -61,7 +61,7 @@ class Plan:
 
     @property
     def rows(self) -> list[Row]:
-        """The participations, grades and overrides of the items that affect the duplicate."""
+        """Both accounts' participations, grades and overrides, wherever the duplicate has one."""
         return [row for item in self.items if item.duplicate for row in item.rows]
 
     @property
@@ -125,7 +125,7 @@ def _check(kept: Enrolment, duplicate: Enrolment) -> None:
 
 
 def _item(key: str, label: str, kept: str, duplicate: str, rows: tuple[Row, ...] = ()) -> Item:
-    """Return an item that asks a question only if both accounts have a record and they differ."""
+    """Build an item. The instructor must choose a side only if the accounts' records conflict."""
     side = Side.KEPT if duplicate in ("", kept) else None if kept else Side.DUPLICATE
     return Item(key, label, kept, duplicate, side, rows)
 

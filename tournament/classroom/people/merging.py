@@ -123,7 +123,6 @@ def _apply(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -
 
 
 def _log(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -> CourseEvent:
-    """Log the merge, and each choice that dropped a team, a participation or a grade."""
     old, new = plan.duplicate.user, plan.kept.user
     summary = "Merged the account " + mention(old, new, name=account_name(plan.duplicate))
     summary += " into " + mention(new, name=account_name(plan.kept)) + "."
@@ -185,7 +184,7 @@ def _merge_rows(plan: Plan, item: Item, side: Side) -> None:
 
 
 def _merge_sent_grades(plan: Plan, side: Side) -> None:
-    """Keep the record of sent grades only for the platform user who stays linked."""
+    """Keep the `SentGrade` rows of the account whose LTI ID survives, and delete the other's."""
     chosen, other = (plan.kept, plan.duplicate)[:: 1 if side == Side.KEPT else -1]
     recipient, dropped = (chosen, other) if chosen.lti_id else (other, chosen)
     SentGrade.objects.filter(person=dropped).delete()

@@ -27,7 +27,10 @@ from tournament.domain.tournaments.models import Entry, Participant, Tournament
 
 @dataclass(frozen=True)
 class Outcome:
-    """The tournaments that a correction changed, and the runs in which it added nobody."""
+    """The result of correcting a team's participants.
+
+    `changed` has the corrected tournaments, and `skipped` the runs in which nobody was added.
+    """
 
     changed: list[Tournament]
     skipped: list[Tournament]
@@ -125,7 +128,6 @@ def assign(
 
 
 def _remove(entry: Entry, users: Collection[int], names: dict[int, str]) -> list[str]:
-    """Remove the users from the entry, and return the sentences for the activity log."""
     rows = entry.participants.filter(user__in=users)
     removed = [mention(one.user, name=names.get(one.user_id, "")) for one in rows]
     rows.delete()
@@ -134,7 +136,6 @@ def _remove(entry: Entry, users: Collection[int], names: dict[int, str]) -> list
 
 
 def _add(entry: Entry, person: Enrolment, old: Participant | None) -> list[str]:
-    """Add or move the person to the entry, and return the sentences for the activity log."""
     name, team = mention(person.user, name=str(person)), mention(entry.team)
     if old is None:
         entry.participants.create(user_id=person.user_id, joined_at=timezone.now())

@@ -17,7 +17,7 @@ from tournament.domain.tournaments.states import TournamentState
 
 
 class Played(NamedTuple):
-    """A tournament that has started. The team's fields are empty if the person was absent."""
+    """A person's team in one started tournament. The team fields are empty if they were absent."""
 
     pk: int
     name: str

@@ -90,7 +90,6 @@ def queue() -> list[Practice]:
 
 
 def running_tournaments() -> QuerySet[Tournament]:
-    """Return the running tournaments, which take priority over all practice."""
     return Tournament.objects.filter(state=TournamentState.RUNNING)
 
 
@@ -204,6 +203,6 @@ def _title(practice: Practice, opponent: opponents.Opponent) -> str:
 
 
 def own_versions(team: int | None) -> list[Agent]:
-    """Return the team's submissions that can practise here or in a browser, latest first."""
+    """Return the team's submissions that can practise on a server or in a browser, newest first."""
     found = Agent.objects.filter(opponents.RUNS_IN_SANDBOX, team=team).select_related("team")
     return list(found) if team else []

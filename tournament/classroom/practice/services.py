@@ -88,7 +88,7 @@ def end(*, practice: Practice, state: PracticeState, why: str) -> None:
 
 @transaction.atomic
 def allow(*, team: Team, allowed: bool) -> None:
-    """Set whether others may practise against the team. Refusing cancels their open requests."""
+    """Set whether other teams may practise against `team`. False cancels their open requests."""
     Team.objects.filter(pk=team.pk).update(allows_practice=allowed)
     if not allowed:
         why = "Stopped because the other team no longer allows practice."
@@ -96,6 +96,6 @@ def allow(*, team: Team, allowed: bool) -> None:
 
 
 def publish(*, practice: Practice, team: Team, wanted: bool) -> None:
-    """Record whether one of the two teams agrees to make a practice request's matches public."""
+    """Record whether `team`, either side of a practice request, agrees to publish its matches."""
     field = "team_publishes" if team.pk == practice.team_id else "partner_publishes"
     Practice.objects.filter(pk=practice.pk).update(**{field: wanted})

@@ -164,7 +164,7 @@ def _without_other_members(user: User, teams: set[int]) -> list[Team]:
 
 
 def _inherited(user: User, teams: list[Team]) -> set[Team]:
-    """Return the baselines of later courses that are named after one of the user's own teams."""
+    """Return later courses' baselines that copy the user's code and are named after `teams`."""
     names = tuple(team.name for team in teams)
     return {agent.team for agent in _baseline_copies(user) if agent.team.name.startswith(names)}
 
@@ -183,7 +183,6 @@ def _erase_reasons(own_teams: list[Team], all_teams: set[int]) -> None:
 
 
 def _baseline_copies(user: User) -> QuerySet[Agent]:
-    """Return the copies of the user's submissions that later courses use as baseline teams."""
     contents = authored_by(user).values("sha256")
     return Agent.objects.filter(team__is_baseline=True, sha256__in=contents).select_related("team")
 

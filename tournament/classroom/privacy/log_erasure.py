@@ -89,9 +89,9 @@ def _person_names(user: User, courses: set[int]) -> Iterator[tuple[str, str]]:
 
 
 def _old_reasons(user: User, teams: list[Team]) -> Iterator[tuple[int, str]]:
-    """Yield the old log entries that give a reason about one of the teams, with the team's key.
+    """Yield (log entry ID, team's subject key) for old entries with a reason about these teams.
 
-    They are found through other rows, because the team may have been renamed since.
+    The entries are found through other rows, because the team may have been renamed since.
     """
     for team in teams:
         events = AuditEvent.objects.filter(tournament__course=team.course_id, parts__isnull=True)

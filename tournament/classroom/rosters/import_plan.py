@@ -27,7 +27,7 @@ FIELD_LABELS["lti_id"] = "user ID in the learning platform"
 
 @dataclass(frozen=True)
 class Sync:
-    """Facts about a learning platform's roster, by the platform's user IDs."""
+    """Extra input for an import from a learning platform. Users are given by their LTI IDs."""
 
     is_complete: bool  # if not, anyone who is not listed may be in the missing part
     in_sections: Collection[str]  # includes the sections that are not listed
@@ -199,7 +199,10 @@ def _has_dropped_out(absent: Enrolment, sync: Sync | None) -> bool:
 
 
 def _with_role(step: Step, assistants: Collection[str], sync: Sync | None) -> Step:
-    """Offer to make a student an assistant, unless only an unverified email matched them."""
+    """Return `step`, offering to make the student an assistant if the platform suggests it.
+
+    A student whom only an unverified email address matched gets no offer.
+    """
     line, person = step.line, step.person
     if step.makes_assistant or (person and person.role != CourseRole.STUDENT):
         return step

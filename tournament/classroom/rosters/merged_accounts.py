@@ -45,7 +45,7 @@ def _merge_of(line: Line, index: PersonIndex) -> MergedAccount | None:
 
 
 def without_old_details(changes: Mapping[str, str], merge: MergedAccount) -> dict[str, str]:
-    """Return the changes to a person, except those that would restore the duplicate's details."""
+    """Return `changes` without those that would restore details of the merged duplicate account."""
     old = [*merge.identifiers, ("roster_team", merge.roster_team)]
     replaced = {(name, same_name_key(value)) for name, value in old if getattr(merge.person, name)}
     return {

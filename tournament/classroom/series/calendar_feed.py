@@ -50,7 +50,7 @@ class _Event(NamedTuple):
     is_cancelled: bool = False
 
     def with_penalty_after(self, free: datetime | None) -> Iterator[_Event]:
-        """Yield one event, or two if a late penalty applies after the deadline `free`."""
+        """Yield this event, and one for the penalty-free deadline `free` unless that is None."""
         if free is None:
             yield self
         else:

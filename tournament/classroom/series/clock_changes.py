@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 
 
 def existing_time(local: datetime) -> datetime:
-    """Resolve a skipped or repeated time in the same way as `Series.moment`."""
+    """Move a local time that daylight saving skips to one that exists, as `Series.moment` does."""
     return local.astimezone(UTC).astimezone(local.tzinfo)
 
 

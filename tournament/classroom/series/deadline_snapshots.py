@@ -29,7 +29,7 @@ def snapshot(course: Course) -> dict[Key, Deadlines]:
 def moves_since(
     before: Mapping[Key, Deadlines], course: Course, moved: Mapping[Key, Key] | None = None
 ) -> list[Move]:
-    """Pair each deadline in the snapshot `before` with its current one, earliest first.
+    """Pair each deadline in the snapshot `before` with its current value, earliest first.
 
     `moved` maps the old keys of rescheduled runs to their new keys.
     """

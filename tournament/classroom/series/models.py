@@ -92,11 +92,11 @@ class Series(models.Model):
         return datetime.combine(day, self.at, tzinfo=self.course.zone).astimezone(UTC)
 
     def publication_after(self, moment: datetime) -> datetime | None:
-        """Return the first time after `moment` at which the weekly rule releases results."""
+        """Return the first weekly release time for results after `moment`, or None."""
         return next((one for one in self._publications_around(moment) if one > moment), None)
 
     def publication_until(self, moment: datetime) -> datetime | None:
-        """Return the last time, up to `moment`, at which the weekly rule releases results."""
+        """Return the last weekly release time for results at or before `moment`, or None."""
         return max(
             (one for one in self._publications_around(moment) if one <= moment), default=None
         )

@@ -41,7 +41,10 @@ def apply_visibility(series: Series, actor: controls.Actor) -> None:
 
 
 def _cutoff(run: Tournament, wanted: datetime | None) -> datetime | None:
-    """Return the `shown_until` closest to `wanted` that hides none of the run's public results."""
+    """Return the time from which the run's results are hidden, for `run.shown_until`.
+
+    It is as close to `wanted` as possible without hiding a result that is already public.
+    """
     now = timezone.now()
     if wanted is None or run.started_at is None:
         return wanted

@@ -57,7 +57,7 @@ def follow_schedule(series: Series, moved: Mapping[date, date]) -> None:
 
 @transaction.atomic
 def revoke(planned: PlannedExtension) -> None:
-    """Raise Refusal if the run has been created in the meantime, or the course is archived."""
+    """Delete an extension. Raises Refusal if its run now exists or the course is archived."""
     lock(planned.series.course_id)
     if not PlannedExtension.objects.filter(pk=planned.pk).delete()[0]:
         raise Refusal("This extra time has changed since you opened the page. Try again.")

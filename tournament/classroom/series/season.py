@@ -52,7 +52,7 @@ class Run:
 
     @property
     def started(self) -> Tournament | None:
-        """The tournament, if it is being played or has finished."""
+        """The run's tournament if it is being played or has finished, or else None."""
         one = self.tournament
         return one if one and one.state in STARTED_STATES else None
 

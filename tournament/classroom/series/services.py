@@ -74,7 +74,7 @@ def change(*, series: Series, actor: controls.Actor, **fields: Any) -> list[str]
 def apply_edit(
     series: Series, actor: controls.Actor, edit: Callable[[Series], ScheduleChange]
 ) -> list[str]:
-    """Let `edit` change the stored series under the course's lock, and make the runs follow."""
+    """Call `edit` on the locked series, update its runs to match, and return warnings for staff."""
     create_due_tournaments(series)
     publication.publish_due_runs(series)
     with transaction.atomic():
@@ -227,7 +227,6 @@ def _reschedule(
 
 
 def _annotated(drafts: QuerySet[Tournament]) -> QuerySet[Tournament]:
-    """Add the annotations that `_was_moved` and `_is_customised` read."""
     later = Tournament.objects.filter(series=OuterRef("series"), night__gt=OuterRef("night"))
     return drafts.annotate(
         is_latest=~Exists(later),
@@ -247,7 +246,7 @@ def _is_customised(draft: Tournament, series: Series) -> bool:
 
 
 def _merged(draft: Tournament, old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
-    """Return the series' `new` settings, except where the draft differs from the `old` ones."""
+    """Return the series' `new` settings, but keep those that the draft has changed from `old`."""
     return new | {name: _value(draft, name) for name in _overridden(draft, old)}
 
 
@@ -292,7 +291,6 @@ def _tournament_fields(series: Series, day: date) -> dict[str, Any]:
 
 
 def _fields_by_day(series: Series, days: Iterable[date]) -> dict[date, dict[str, Any]]:
-    """Return the settings that the series gives its run on each of `days`."""
     existing = list(series.course.tournaments.values_list("name_key", "series", "night"))
     teams = series.course.teams.filter(pk__in=series.teams)
     fields: dict[date, dict[str, Any]] = {}

@@ -36,7 +36,10 @@ def between_teams(tournament: Tournament, entries: Sequence[Entry]) -> Compariso
 def current_check(
     tournament: Tournament, entries: Sequence[Entry], references: References
 ) -> SimilarityCheck:
-    """Return the check for the current code. Queue it if it is new or failed a while ago."""
+    """Return the similarity check of the entries' current code.
+
+    The check is queued if it is new or failed a while ago.
+    """
     inputs = inputs_digest(tournament.course_id, entries, references)
     check, is_new = SimilarityCheck.objects.get_or_create(tournament=tournament, inputs=inputs)
     is_old = check.finished_at is not None and check.finished_at < timezone.now() - RETRY_AFTER

@@ -122,7 +122,7 @@ def _agents(sources: Mapping[str, bytes]) -> tuple[list[str], list[str]]:
 
 
 class _Allowance:
-    """The texts selected from one reference solution, and the reasons for those that were cut."""
+    """Collects one reference solution's files up to the size limits, noting why any were cut."""
 
     def __init__(self) -> None:
         self.files: dict[str, str] = {}
@@ -130,7 +130,7 @@ class _Allowance:
         self._left = MAX_SOLUTION_CHARACTERS
 
     def add(self, texts: Iterable[tuple[str, str]]) -> None:
-        """Add files that share `MAX_CHARACTERS`."""
+        """Add (path, text) pairs, truncating them to `MAX_CHARACTERS` in total."""
         if self._left < MAX_CHARACTERS:
             left, limit = self._left, f"{MAX_SOLUTION_CHARACTERS:,} characters for a solution"
         else:

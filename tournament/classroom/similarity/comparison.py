@@ -30,7 +30,7 @@ from .sources import (
 
 
 class Sample(NamedTuple):
-    """Code that some teams use, and that is ignored because it was probably handed out.
+    """Code that the similarity check ignores because it was probably handed out to students.
 
     `name` names a file, and `uploads` counts the uploads with it. For a baseline, `uploads` is 0.
     """
@@ -87,7 +87,10 @@ class Comparison:
         )
 
     def shared(self, first: Files, second: Files) -> tuple[Group, list[tuple[Passage, Passage]]]:
-        """Return the code that counted for a pair or a match, and its passages, longest first."""
+        """Return the code that `first` and `second` share, and its passages, longest first.
+
+        Ignored code, such as starter code, is left out.
+        """
         own, other = fingerprints_of(first), fingerprints_of(second)
         code = frozenset(own.keys() & other.keys() - self.ignored)
         return Group(code, ()), shared_passages(own, other, code)

@@ -31,7 +31,7 @@ _TOO_LONG = "The submission has too much code to be compared in full."
 
 
 class CourseSolutions:
-    """Another course's active student submissions, except those of deleted accounts."""
+    """Another course's active student submissions, except those uploaded by deleted accounts."""
 
     def __init__(self, course: int) -> None:
         self._course = course
@@ -78,7 +78,10 @@ def _cut(agent: Agent) -> list[str]:
 
 
 def sources_of(course: int) -> QuerySet[ReferenceSource]:
-    """Return the reference sources. A course counts only while the user who added it teaches it."""
+    """Return the course's sources of reference solutions.
+
+    Another course is a source only while the user who added it teaches that course.
+    """
     teaches = Exists(_teaching().filter(course=OuterRef("earlier"), user=OuterRef("added_by")))
     rows = ReferenceSource.objects.filter(Q(earlier=None) | Q(teaches), course=course)
     return rows.select_related("earlier")
@@ -105,7 +108,7 @@ def solutions_of(row: ReferenceSource) -> Solutions:
 
 
 def includable_courses(user: User, course: Course) -> QuerySet[Course]:
-    """Return the other courses that the user teaches, except those that are included."""
+    """Return the user's other taught courses that are not yet reference sources of `course`."""
     taught = Course.objects.filter(pk__in=_teaching().filter(user=user.pk).values("course"))
     included = [row.earlier_id for row in sources_of(course.pk) if row.earlier_id]
     return taught.exclude(pk__in=[course.pk, *included])

@@ -69,9 +69,10 @@ class Pair:
 
 @dataclass(frozen=True)
 class Match:
-    """A team that has code of a reference solution.
+    """A team whose code resembles a reference solution.
 
-    `share` is a fraction of the team's code, and `file` is the solution's file with most of it.
+    `share` is the fraction of the team's code that matches, and `file` is the solution's file with
+    the most matching code.
     """
 
     team: int
@@ -87,9 +88,9 @@ class Match:
 
     @property
     def weight(self) -> float:
-        """The sort key: `share`, reduced if little code is shared.
+        """The sort key: the matching fraction `share`, reduced if the matching code is short.
 
-        Among many references, some will contain almost any few lines.
+        Among many reference solutions, some will contain almost any few lines.
         """
         return self.shared / (self.shared / self.share + ALWAYS_REPORT_SHARED)
 
@@ -199,7 +200,7 @@ def _are_many(holders: int, total: int) -> bool:
 
 
 def are_most(holders: int, total: int) -> bool:
-    """Return True if `holders` teams are a majority and at least four.
+    """Return True if `holders` is at least four, and more than half of the `total` teams.
 
     Three teams could be just two copiers and the team that they copied from.
     """

@@ -21,7 +21,7 @@ MIN_OVERLAP = 0.8
 
 @dataclass(frozen=True)
 class Group:
-    """Widely shared code. `teams` and `references` are sorted by how much of it they have."""
+    """Widely shared code, with the `teams` and `references` that have it, those with most first."""
 
     fingerprints: frozenset[int]
     teams: tuple[int, ...]
@@ -63,7 +63,7 @@ def groups_of(
 
 
 def users_of(code: Set[int], teams: Mapping[int, Iterable[int]]) -> Group:
-    """Return a group of the teams that use some of `code`, with the fingerprints they use."""
+    """Return a `Group` of the teams that use enough of `code`, with the fingerprints they use."""
     owners: defaultdict[int, list[int]] = defaultdict(list)
     for team, fingerprints in teams.items():
         for fingerprint in filter(code.__contains__, fingerprints):

@@ -55,7 +55,7 @@ class ReferenceSource(models.Model):
 
 
 class SimilarityCheck(Work):
-    """A tournament's `Comparison` with reference solutions, for one `inputs_digest`."""
+    """A stored comparison of a tournament with reference solutions. `inputs` hashes its input."""
 
     tournament = models.ForeignKey(
         "tournaments.Tournament", on_delete=models.DO_NOTHING, db_constraint=False, related_name="+"

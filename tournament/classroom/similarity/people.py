@@ -13,7 +13,7 @@ from tournament.domain.tournaments.models import Participant
 
 
 class TeamPeople:
-    """The people of `course` who are known to have been in some `teams`, of any course.
+    """Finds the people of `course` who have been in two of the `teams`, which may be in any course.
 
     Joining a team after `until` does not count, because it cannot explain earlier code.
     """

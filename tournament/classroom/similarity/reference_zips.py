@@ -62,7 +62,7 @@ class SolutionZip:
         return [(path, reason) for path, reason in rows]
 
     def checksums(self) -> set[tuple[int, int]]:
-        """Return a value that is equal for zips with the same code, whatever its names or paths."""
+        """Return each solution's (CRC, size), to recognise the same code under other names."""
         with zipfile.ZipFile(self.locate()) as archive:
             code = (one for one in archive.infolist() if one.filename not in (_INDEX, _LEFT_OUT))
             return {(one.CRC, one.file_size) for one in code}
@@ -78,9 +78,9 @@ class SolutionZip:
 
 
 def pack_solutions(path: Path, exclude: Sequence[Path] = ()) -> Packed:
-    """Read the solutions in anything that an import of submissions reads. Raises DownloadError.
+    """Pack the reference solutions in a file or folder into a zip. Raises DownloadError.
 
-    Identical solutions are kept once.
+    Every format of a submission import is accepted. Identical solutions are kept once.
     """
     reader = ReferenceReader(path, exclude, DownloadLimits(submissions=MAX_SOLUTIONS))
     buffer = io.BytesIO()

@@ -56,7 +56,7 @@ def _named_like_samples(paths: Mapping[str, object]) -> list[str]:
 class SampleFile(NamedTuple):
     """A file that is named like a sample team, with the `uploads` that contain it.
 
-    `code` has those of its fingerprints that were not yet known to be handed out.
+    `code` has the file's fingerprints, except those already known to be handed out.
     """
 
     name: str
@@ -108,10 +108,11 @@ class SampleFiles:
     def judge(
         self, teams: Mapping[int, Collection[int]], given: set[int], read: Callable[[Upload], Files]
     ) -> Verdict:
-        """Decide which sample files were handed out. `read` returns an upload's code and samples.
+        """Decide which of the files named like a sample team were handed out to students.
 
-        `teams` has each team's fingerprints. A copy in the references is evidence only if a team
-        does not run the file, because a team that does may have taken a solution from them.
+        `read` returns an upload's files, and `teams` has each team's fingerprints. A copy in the
+        reference solutions is evidence only if a team does not run the file, because a team that
+        runs it may have copied a reference solution.
         """
         verdict, known, repeated = Verdict([], set(), {}), set(given), list(self._unedited())
         used = set(chain.from_iterable(teams.values() if repeated else ()))
@@ -152,7 +153,7 @@ class SampleFiles:
     def _in_most_teams(
         self, teams: Mapping[int, Collection[int]], known: set[int]
     ) -> Iterator[SampleFile]:
-        """Yield code that is in several teams' sample files and that most teams have somewhere."""
+        """Yield code that several teams have in a sample file, and most teams have in some file."""
         files = [
             (name, team, self._team_code[digest])
             for name, versions in sorted(self._versions.items())
@@ -187,10 +188,10 @@ def _count_teams(uploads: Iterable[Upload]) -> int:
 def _independent(
     uploads: Collection[Upload], ignored: set[int], read: Callable[[Upload], Files]
 ) -> tuple[list[Upload], list[Upload]]:
-    """Return a few teams and references whose code, apart from `ignored`, mostly differs.
+    """Return a few teams and a few references among `uploads` whose code mostly differs.
 
-    Two uploads of one team thus count once, and so do forks of one repository. Teams need no
-    minimum of own code, which can be very short early in a course.
+    The fingerprints in `ignored` do not count. Two uploads of one team count once, and so do forks
+    of one repository. A team needs no minimum of its own code, which can be very short early on.
     """
     seen: set[int] = set()
 

@@ -72,7 +72,7 @@ def add_zip(*, course: Course, filename: str, chunks: Iterable[bytes], by: User)
 
 @transaction.atomic
 def include_course(*, course: Course, earlier: int, by: User) -> None:
-    """Raises Refusal unless `by` teaches the `earlier` course."""
+    """Use course `earlier`'s submissions as references. Raises Refusal unless `by` teaches it."""
     lock_rows(Course.objects.filter(pk__in=[course.pk, earlier]))
     row = _with_space(lock(course))
     if not includable_courses(by, row).filter(pk=earlier).exists():

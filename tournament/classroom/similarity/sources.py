@@ -59,7 +59,7 @@ def starter_code_of(course: int) -> QuerySet[StarterCode]:
 
 
 def given_fingerprints(course: int) -> Iterator[int]:
-    """Yield the fingerprints of the code that every team may use, except library and baselines."""
+    """Yield the fingerprints of code that any team may use, except the library and baselines."""
     yield from usual_fingerprints()
     for marked in starter_code_of(course).values_list("fingerprints", flat=True):
         yield from marked
@@ -76,12 +76,11 @@ def baseline_fingerprints(baselines: Iterable[Agent]) -> dict[str, set[int]]:
 
 
 def code_of(agent: Agent) -> Selection:
-    """Select a submission's own code."""
     return code_and_samples(agent, library_digests(agent.team.course_id))[0]
 
 
 def code_and_samples(agent: Agent, libraries: tuple[str, ...]) -> tuple[Selection, Files]:
-    """Return a submission's own code and its `sample_files`, given the `library_digests`."""
+    """Return a submission's own code and its sample-team files, ignoring library files."""
     archive = without_library_files(_archive(agent), libraries)
     return select(archive), sample_files(archive)
 

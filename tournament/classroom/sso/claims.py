@@ -124,7 +124,6 @@ def _require(settings: Mapping[str, Any], received: Mapping[str, Any], setting: 
 
 
 def _verification_problem(received: Mapping[str, Any], trust_email: bool) -> str:
-    """Return the reason why the email claim is not trusted, or "" if it is trusted."""
     for name in ("email_verified", "xms_edov"):  # Microsoft Entra ID sends only the second
         if received.get(name) is not None:
             is_verified = str(received[name]).lower() in ("true", "1")

@@ -45,7 +45,7 @@ def sources(files: Sequence[Member]) -> dict[str, bytes]:
 
 
 def own_agents(files: Sequence[Member]) -> list[str]:
-    """Return the likeliest main files, ignoring the contest's sample team."""
+    """Return the paths of the likeliest main files, except the Berkeley contest's sample team."""
     found = [file.path for file in files if is_main_name(file.path)] or [
         path
         for path, source in sources(files).items()

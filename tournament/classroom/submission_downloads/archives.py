@@ -181,8 +181,6 @@ def _list_tar(root: Entry, stream: IO[bytes], stack: ExitStack, usage: Usage, pa
 
 
 class _Part(io.RawIOBase):
-    """A read-only range of a larger file."""
-
     def __init__(self, whole: IO[bytes], start: int, size: int) -> None:
         self._whole, self._start, self._size, self._position = whole, start, size, 0
 

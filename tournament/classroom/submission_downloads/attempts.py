@@ -73,14 +73,12 @@ def unpack(data: bytes, limits: Limits) -> list[Member]:
 
 
 class _Unpacker:
-    """Unpacking of the archives in one submission, within limits on their number and size."""
-
     def __init__(self, limits: Limits) -> None:
         self._limits = limits
         self._archives = self._bytes = 0
 
     def layers(self, files: list[Member], depth: int = 0) -> list[list[Member]]:
-        """Return the loose files, followed by the files of each archive if the agent is in one."""
+        """Return lists of files: the loose files, then each archive's if the agent is in one."""
         archives = [file for file in files if is_archive(file)]
         if not archives or own_agents(files):
             return [files]

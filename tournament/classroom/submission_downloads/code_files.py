@@ -72,7 +72,7 @@ def _is_misnamed_archive(file: DownloadFile) -> bool:
 
 
 class _Reader:
-    """Reading of one submission, whose files take `size` bytes before any of them is unpacked."""
+    """Reads one submission's Python files. `size` is its size in bytes before unpacking."""
 
     def __init__(self, unpacked: Usage, size: int) -> None:
         self.code = CodeFiles()

@@ -32,7 +32,7 @@ def copy_warnings(playing: Iterable[Submission]) -> Iterator[str]:
 
 
 def _possible_copies(teams: Sequence[Submission]) -> Iterator[list[Submission]]:
-    """Group the teams whose names differ by a date, time or version, or continue another's name."""
+    """Group teams whose names differ only by a date, time or version, or extend another's name."""
     by_name: dict[Words, list[Submission]] = defaultdict(list)
     for one in teams:
         by_name[without_marks(_stem(one))].append(one)

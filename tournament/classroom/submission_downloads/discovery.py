@@ -57,7 +57,7 @@ class Discovery:
     newest_only: bool = True
 
     def search(self, entry: Entry, depth: int = 0) -> Iterator[Submission]:
-        """Yield the submissions in a folder, archive or Python file inside `depth` archives."""
+        """Yield the submissions in a folder, archive or file. `depth` counts enclosing archives."""
         if entry.is_folder:
             found = self._folder(entry, self._shapes(depth), depth)
             yield from self.leftovers.reconcile(entry, found)
@@ -77,7 +77,7 @@ class Discovery:
     def _folder(
         self, folder: Entry, shapes: Shapes, depth: int, archive: Entry | None = None
     ) -> Iterator[Submission]:
-        """Yield a folder's submissions. `archive` is the file whose contents the folder is."""
+        """Yield a folder's submissions. `archive` is the archive it was unpacked from, if any."""
         rest = folder.children
         for platform in () if has_framework(folder) else PLATFORMS:
             if selected := platform.select(folder):
@@ -181,10 +181,10 @@ def _wrapper(folder: Entry, agents: list[Entry], shapes: Shapes) -> Entry | None
 
 
 def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
-    """Return the entries of a class's folder that are downloads or sections, and not teams.
+    """Return the entries that hold several teams, such as class sections or nested downloads.
 
-    `Friday/bats/` could be a section with one team, or a team with a subfolder. It is read like
-    the level that holds most of the teams.
+    `Friday/bats/` could be a section with one team, or a team with a subfolder. The folder depth at
+    which most teams are found decides.
     """
     names = {one: shapes.names_in(one) for one in entries if shapes.of(one) is not Shape.NO_AGENT}
     certain = {one for one in names if shapes.of(one) is Shape.DOWNLOAD}
@@ -202,9 +202,9 @@ def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
 
 
 def _named_sections(names: dict[Entry, list[str]], shapes: Shapes) -> set[Entry]:
-    """Return the entries that are named like sections, where the download's shape agrees.
+    """Return the entries whose name and contents both suggest a class section.
 
-    `names` has, for each entry with an agent, the names of the teams that it holds as a section.
+    `names` maps each entry with an agent to the teams that it would hold if it were a section.
     """
     named = {one for one in names if may_be_section_name(one)}
     others = [one for one in names if one not in named and not teams.is_baseline(one)]

@@ -20,7 +20,7 @@ from tournament.domain.accounts.names import same_name_key
 
 @dataclass(frozen=True)
 class Outcome:
-    """A submission that was read, with either its digests or the reason why it cannot play."""
+    """The result of reading one submission: its files' hashes, or the `reason` it cannot play."""
 
     submission: Submission
     sha256: str = ""

@@ -52,10 +52,10 @@ def read_downloads(
 ) -> Download:
     """Return the teams in `paths` and `baselines`, and the submissions that cannot play.
 
-    Each path is a zip file, a tar file, a folder or a Python file, and contains a class or a single
-    team. Folders in `exclude` are ignored. `mains` maps a submission's path to the file or archive
-    that is to play. `save` is called with each team's canonical zip, and its exceptions are not
-    caught. `limits` apply to each submission.
+    Each path is a zip file, a tar file, a folder or a Python file with the submissions of one team
+    or of many. Folders in `exclude` are ignored. `mains` maps a submission's path to the file or
+    archive that is to play. `save` is called with each team's canonical zip, and its exceptions are
+    not caught. `limits` apply to each submission.
 
     Raises `DownloadError` if a path is unreadable, contains no submissions or exceeds a limit.
     """
@@ -94,7 +94,7 @@ def _resolved(path: Path) -> Path:
 
 
 def list_path(path: Path, exclude: Collection[Path], discovery: Discovery) -> Entry:
-    """Return a file, or a folder's tree without `exclude`. Raises `DownloadError`."""
+    """Return a file or folder as a tree, without the paths in `exclude`. Raises DownloadError."""
     path = _resolved(path)
     try:
         status = path.stat()
@@ -152,7 +152,7 @@ def _read(
 
 
 def _engine(submission: Submission, limits: Limits) -> EngineCopy | None:
-    """Find an engine copy in the raw files, as the upload reader may drop or reject them."""
+    """Find a copy of the game engine in the submitted files, before any are dropped or rejected."""
     if submission.problem:
         return None
     try:

@@ -51,7 +51,7 @@ def is_class_word(entry: Entry) -> bool:
 
 
 def is_class_name(entry: Entry) -> bool:
-    """Return True if an entry is named like a whole class.
+    """Return True if the entry's name suggests that it holds all of a course's submissions.
 
     A longer name, such as "AI teams", counts only if nothing next to it could be another team.
     """
@@ -107,7 +107,7 @@ class Shapes:
         return [child for child in folder.children if self.of(child) is not Shape.NO_AGENT]
 
     def names_in(self, entry: Entry) -> list[str]:
-        """Return the names of the teams in `entry`, assuming that it is a class section."""
+        """Return the names of the teams that `entry` would hold if it were a class section."""
         if self.of(entry) is Shape.NO_AGENT or not entry.is_folder:
             return self._names_in_archives.get(entry, [])
         is_team = has_framework(entry) or has_main_file(entry) or entry.is_repository

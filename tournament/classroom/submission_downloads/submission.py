@@ -47,7 +47,7 @@ class Submission:
 
 
 def newest_attempt_advice(attempts: int) -> str:
-    """Return the advice for a format in which only the newest of several attempts counts."""
+    """Return advice on using an earlier attempt when only the newest counts, or "" for just one."""
     if attempts == 1:
         return ""
     return f"This is the newest of {attempts} attempts. To use an earlier one, remove this one."

@@ -76,7 +76,7 @@ def _with_one_archive(submission: Submission, path: str) -> Submission:
 def _read_single(
     file: Member, limits: Limits, main: str
 ) -> tuple[TeamArchive, Sequence[Member]] | None:
-    """Read a submission of one file as an upload. Return None to try it as loose files."""
+    """Read a one-file submission as an upload. Return None if it should be tried as loose files."""
     data = read_whole(file, limits)
     try:
         team = read_upload(data, file.path, limits, main)

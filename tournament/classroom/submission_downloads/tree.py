@@ -135,7 +135,10 @@ class Entry:
         return data
 
     def members(self, name: str = "") -> Iterator[DownloadFile]:
-        """Yield a folder's files with relative paths, or a file itself, optionally as `name`."""
+        """Yield the files in this folder with relative paths, or this entry if it is a file.
+
+        If `name` is given, it replaces the file's name or is put before the folder's paths.
+        """
         if not self.is_folder:
             path = name or self.name
             yield DownloadFile(path, self.size, self.read, self.fault, self.path, entry=self)

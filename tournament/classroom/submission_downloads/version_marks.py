@@ -43,9 +43,10 @@ def without_marks(name: str) -> Words:
 
 
 def without_possible_marks(name: str) -> Words:
-    """Like `without_marks`, but also drop later words such as "rev2" or "1005", which may be IDs.
+    """Return a name's words without dates, versions or doubtful suffixes such as "rev2" or "1005".
 
-    A counter stays, because it usually distinguishes teams such as team-1 and team-2.
+    Such a suffix may be an ID. A counter stays, because it usually distinguishes teams such as
+    team-1 and team-2.
     """
     words = _WORD.findall(_NUMBER_PAIR.sub("", _MARK.sub(" ", name.casefold()).strip("-_. ")))
     return (*words[:1], *filter(_identifies_team, words[1:]))

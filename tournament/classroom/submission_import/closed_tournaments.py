@@ -20,7 +20,7 @@ def closed_tournaments(course: Course) -> dict[str, Tournament]:
 
 
 def deadline_choices(course: Course, closed: dict[str, Tournament]) -> dict[str, str]:
-    """Return the answers to the question whether submissions count as on time."""
+    """Return a form's choices of which past deadline, if any, submissions count as meeting."""
     choices = {}
     for key, tournament in closed.items():
         deadline = deadlines.format_moment(

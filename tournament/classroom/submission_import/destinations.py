@@ -70,7 +70,7 @@ def from_code(code: str, state: CourseState) -> Destination | None:
 
 
 def for_people(people: Iterable[Enrolment], state: CourseState) -> list[Destination]:
-    """Return the destinations that suit a submission by these people.
+    """Return the teams, existing or new, that could receive a submission by these people.
 
     There is exactly one if they are all in the same team, or if none of them is in a team.
     """

@@ -69,7 +69,7 @@ class Step:
         return self.outcome in (Outcome.NEW_TEAM, Outcome.NEW_SUBMISSION)
 
     def misses(self, tournament: Tournament) -> bool:
-        """Return True if the submission is undated or late. The deadline must have passed."""
+        """Return True if the submission is undated or later than the tournament's past deadline."""
         cutoff = deadlines.cutoff(tournament)
         return not (self.submitted_at and cutoff and self.submitted_at <= cutoff)
 
@@ -114,7 +114,7 @@ class Plan:
 
     @property
     def retired(self) -> list[Team]:
-        """The teams without members whose submitters now submit for another team."""
+        """The memberless teams to retire, because their submitters now submit for another team."""
         decided = [one for one in self.steps if one.outcome != Outcome.UNDECIDED]
         moved = [one for one in decided if not one.destination.is_skipped]
         before = {row.team_id for one in moved if (row := self.state.earlier(one.found))}
@@ -165,7 +165,7 @@ def plan_import(course: Course, download: Download, answers: Mapping[str, str]) 
 
 
 def choices_for(step: Step, state: CourseState, *more: Destination | None) -> dict[str, str]:
-    """Map the code of each likely destination, and of each one in `more`, to its label."""
+    """Return {code: label} for the submission's suggested destinations and those in `more`."""
     options = (*step.suggestion.options, *filter(None, more), NO_MEMBERS, SKIP)
     return {one.code: one.label for one in options if one.is_possible(state)}
 
@@ -214,7 +214,6 @@ def _chosen(step: Step, answers: Mapping[str, str], state: CourseState) -> Desti
 
 
 def _resolve_duplicates(plan: Plan, questions: Questions) -> None:
-    """Ask which submission counts if several are for the same team or the same person."""
     claims: dict[Model, list[Step]] = defaultdict(list)
     for step in plan.additions:
         for owner in filter(None, (step.destination.team, *step.destination.joining)):
@@ -313,7 +312,6 @@ def _name_new_teams(plan: Plan, *, is_numbered: bool) -> None:
 
 
 def _choose_deadline(plan: Plan, questions: Questions) -> None:
-    """Ask whether submissions that miss a passed deadline should count as on time."""
     course, steps = plan.state.course, plan.additions
     closed = {
         key: one

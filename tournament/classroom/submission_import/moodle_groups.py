@@ -13,7 +13,7 @@ from .people_matching import SubmitterMatcher
 
 
 def with_group_keys(download: Download, course: Course) -> Download:
-    """Return the download with group keys if most of its Moodle submitters are known groups.
+    """Return the download rekeyed by group ID if most of its Moodle submitters are known groups.
 
     File names do not show whether a number is a group ID or a participant number, but one
     assignment has only one kind.

@@ -54,7 +54,6 @@ class SubmitterMatcher:
                 self._by_word[word].append(one)
 
     def match(self, found: FoundTeam) -> list[PersonMatch]:
-        """Return one match for each of the team's submitters."""
         if not found.people:
             return [self._checked(self._by_label(found.name))]
         # Moodle's number identifies a participant in one assignment, not a user.
@@ -120,7 +119,7 @@ class SubmitterMatcher:
         return PersonMatch(label, tuple(similar), doubt=doubt)
 
     def _similar(self, words: list[str]) -> list[Enrolment]:
-        """Return the people who share one whole name with `words`, and the start of another.
+        """Return the people whose name shares one word with `words`, and the start of another.
 
         Canvas removes the spaces from a name, so the search is for substrings.
         """

@@ -57,8 +57,7 @@ def add_submissions(
 ) -> list[Agent]:
     """Add one submission to each team, regardless of the teams' upload quotas.
 
-    In a late window or extra time, the code enters exactly if a member's upload would.
-
+    In a late window or extra time, the code enters the same tournaments as a member's upload would.
     The caller must hold the lock on the course and must have called `lock_teams`.
     """
     now, keys = timezone.now(), [one.team.pk for one in submissions]

@@ -170,7 +170,7 @@ def _worksheet_meanings(table: Table, columns: list[list[str]]) -> list[Meaning]
 
 
 def guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
-    """Return the meanings that the headings state. `columns` has samples of non-empty cells."""
+    """Guess each column's meaning from its heading. `columns` has samples of non-empty cells."""
     found = [Meaning.NOTHING] * len(columns)
     owners: dict[tuple[str, Meaning], str] = {}
 

@@ -136,7 +136,7 @@ def _pair_feedback(titles: dict[int, set[str]], subjects: dict[int, str]) -> dic
     """Return the feedback column of each grade column that has one.
 
     `titles` has the names of each grade column, and `subjects` has the name in each feedback
-    column's heading. Items may share a name, so feedback belongs to the last one before it.
+    column's heading. If grade columns share a name, feedback belongs to the nearest on its left.
     """
     found: dict[int, int] = {}
     for at, subject in subjects.items():
@@ -151,7 +151,7 @@ def _pair_feedback(titles: dict[int, set[str]], subjects: dict[int, str]) -> dic
 def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> dict[int, _Display]:
     """Classify columns as points, feedback or something else, and return the types by index.
 
-    `parts` has each heading's `split_heading`. Columns with the same suffix get the same type.
+    `parts` has each heading as (title, suffix). Columns with the same suffix get the same type.
     """
     cells: defaultdict[str, list[str]] = defaultdict(list)
     first_suffix: dict[str, str] = {}

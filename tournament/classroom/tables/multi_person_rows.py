@@ -148,9 +148,9 @@ def _cells_by_person(
 
 
 def _column_titles(table: Table, groups: Sequence[Columns]) -> list[str]:
-    """Return a column title for each of `groups`, if they could be distinct team names, or [].
+    """Return the titles above each person's columns if they could be team names, or else [].
 
-    Each group has the columns of one of a row's people. At least two titles are needed.
+    `groups` has the columns of each person in a row. At least two titles are needed, all different.
     """
     titles = []
     for columns in groups:

@@ -57,11 +57,11 @@ class PersonIndex:
         return [hit for hit in hits if simplify(clean_email(hit.value)) == wanted]
 
     def named(self, text: str) -> list[Enrolment]:
-        """Find people by their display name, which is an identifier if they have no name."""
+        """Find people by their display name. A person without a name is shown by an identifier."""
         return self._names.find(text)
 
     def identify(self, text: str) -> Identified[Enrolment]:
-        """Like `named`, for a name without an identifier. Only the closest spelling matches."""
+        """Find people when only a name is known. Only the closest spelling matches."""
         return self._names.identify(text)
 
     @cached_property

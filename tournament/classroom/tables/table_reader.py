@@ -165,7 +165,6 @@ def _unicode_encoding(data: bytes) -> str:
 
 
 def _encoding_score(data: bytes, encoding: str) -> tuple[int, bool]:
-    """Score how plausible an encoding is for the data. A higher score is better."""
     text = data.decode(encoding, "replace")
     return _table_score(_rows(*_detect_separator(text), _SAMPLE_LINES))[0], encoding in (
         "cp1252",
@@ -227,7 +226,7 @@ def _unread_sheets(read: list[str], count: int) -> list[str]:
 
 
 def _parse_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
-    """Return the sheets by name, the first that looks like a roster, and the number of sheets."""
+    """Return (sheets by name, name of the first roster-like sheet, number of sheets)."""
     book = read_workbook(data)
     name = max(book.sheets, key=lambda name: _table_score(book.sheets[name])[0] > 1)
     return book.sheets, name, len(book.sheets) + len(book.unread)
@@ -396,7 +395,7 @@ def _table(rows: Rows) -> Table:
 
 
 def cell_lines(cells: list[str], column: int) -> str:
-    """Return the `cell_text` with its line breaks, which may separate the members of a team."""
+    """Return a cell's normalised text with its line breaks, which may separate team members."""
     text = cells[column][: xlsx_reader.MAX_CELL_LENGTH] if column < len(cells) else ""
     return "\n".join(filter(None, (cell_text([line], 0) for line in text.split("\n"))))
 

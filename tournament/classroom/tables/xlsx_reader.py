@@ -100,7 +100,7 @@ def _text(value: object) -> str:
 
 
 def _shown_cells(data: bytes, names: list[str]) -> dict[str, Shown] | None:
-    """Return the percentages and errors of each sheet, or None for a file that has no XML."""
+    """Return each sheet's cells that show a percentage or error, or None if the file has no XML."""
     if not is_zipfile(io.BytesIO(data)):
         return None
     with ZipFile(io.BytesIO(data)) as archive:

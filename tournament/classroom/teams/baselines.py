@@ -118,7 +118,7 @@ def retire(*, team: Team, retired: bool = True) -> None:
 
 
 def inheritable(former: Course) -> list[Agent]:
-    """Return the submissions of the baselines that a next course copies, weakest first."""
+    """Return the baseline submissions that a later course copies from `former`, weakest first."""
     ready = {agent.team_id: agent for agent in ready_agents(former).filter(team__is_baseline=True)}
     return [ready[team.pk] for team in _in_order(former) if team.pk in ready]
 

@@ -18,7 +18,7 @@ from .dates import Shift, ShiftedDate
 
 @dataclass
 class ColumnCopy:
-    """The planned copy of a grading. `changes` has the fields that differ from `original`."""
+    """A grading's planned copy for the next course. `changes` has the fields that will differ."""
 
     original: Grading
     is_copied: bool = True
@@ -40,7 +40,7 @@ class ColumnCopy:
         ]
 
     def unsaved(self, course: Course, baselines: Mapping[int, int]) -> Grading:
-        """Return the new course's grading, without its tournament."""
+        """Return the unsaved copy for `course`, not yet attached to a tournament."""
         if self.original.is_manual:
             grading = Grading(course=course)
         else:
@@ -73,7 +73,8 @@ def copy_league_column(
 ) -> ColumnCopy:
     """Plan the copy of a series' grading. `runs` are the new series' dates.
 
-    Future runs do not exist yet, so a grading of one run becomes one of the series for that day.
+    Future runs do not exist yet, so a grading of a single run becomes a grading of the series that
+    is limited to that run's day.
     """
     column = copy_column(original, baselines)
     first, last, needed = original.first_day, original.last_day, original.best_runs

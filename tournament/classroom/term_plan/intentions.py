@@ -37,7 +37,7 @@ def tournament_visibility(tournament: Tournament) -> PlannedRelease:
 
 
 def series_visibility(series: Series) -> PlannedRelease:
-    """Return the planned visibility. It is hidden if most of the runs had to be released."""
+    """Return the visibility for a series' copy: hidden if staff had to release most of its runs."""
     if series.shown_until:
         return PlannedRelease(series.shown_until, series.public_at)
     runs = series.nights.filter(state=TournamentState.FINISHED)

@@ -1,4 +1,4 @@
-"""A course's plan as the next course would get it. Nothing in this module writes."""
+"""Preview of the tournaments and gradings that the next course would copy. Nothing is saved."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from .tournaments import (
 
 
 class FirstDayNeeded(Refusal):
-    """The plan has dates, so it cannot be copied without a first day."""
+    """Raised when a plan with dates is copied without the first day of the new term."""
 
 
 @dataclass(frozen=True)

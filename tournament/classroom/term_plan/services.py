@@ -23,7 +23,7 @@ from .tournaments import TournamentCopy, seed_key
 
 @transaction.atomic
 def create_course_with_plan(*, plan: TermPlan, owner: User, **fields: Any) -> Course:
-    """Create the course after `plan.former` with all of the plan, or raise Refusal.
+    """Create a course that follows `plan.former`, and copy the whole plan. Raises Refusal.
 
     `fields` are arguments of `create_course`. The former course's tournaments and gradings are not
     read again, so a concurrent edit cannot add anything that nobody has previewed.

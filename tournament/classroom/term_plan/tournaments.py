@@ -33,7 +33,8 @@ _TIMES = [name for name, one in SETTINGS.items() if one.kind in (Kind.TIME, Kind
 class NextTerm:
     """The facts about the next course that decide what a tournament's copy can keep.
 
-    `baselines` has the old IDs of the copied baselines, and `tournaments` the copied `seed_key`s.
+    `baselines` has the old IDs of the copied baselines. `tournaments` has the `seed_key` of each
+    copied tournament or series.
     """
 
     shift: Shift
@@ -46,7 +47,7 @@ class NextTerm:
 
 @dataclass
 class TournamentCopy:
-    """The planned copy of a tournament or series. `problems` prevent it, and `warnings` do not.
+    """The planned copy of a tournament or series. `problems` block copying, but `warnings` do not.
 
     `settings` are `Tournament` fields, with the former course's keys and slugs. `own` has the
     fields that a series stores itself: the name, the dates and the visibility.
@@ -76,7 +77,7 @@ def key_of(source: Source) -> str:
 
 
 def first_date(source: Source, shift: Shift) -> date | None:
-    """Return the day of the first deadline, or else of the scheduled release."""
+    """Return the day of `source`'s first deadline, or else of its planned release of results."""
     if isinstance(source, Series):
         return min([*_regular_days(source), *_extra_days(source)[0]])
     moment = source.submissions_close_at or intentions.tournament_visibility(source).public_at
@@ -199,14 +200,14 @@ def _in_the_past(label: str, moment: datetime) -> str:
 
 
 def seed_key(source: Tournament | Series) -> str:
-    """Return the value of `seeded_from` that names `source`."""
+    """Return the `seeded_from` value with which a tournament takes its seeds from `source`."""
     return season_key(source.pk) if isinstance(source, Series) else source.slug
 
 
 def _adopt(
     copy: TournamentCopy, settings: Mapping[str, Any], selected: list[Team] | None, term: NextTerm
 ) -> None:
-    """Store `settings`, without the teams, layouts and seeds that the next course lacks."""
+    """Set `copy.settings`, dropping the teams, layouts and seeds that the next course lacks."""
     copy.settings = dict(settings)
     if selected is not None:
         copy.settings["baselines"] = [team.pk for team in selected if team.is_baseline]

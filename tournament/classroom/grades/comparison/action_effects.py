@@ -39,9 +39,9 @@ class RunChange(NamedTuple):
 
 
 class ColumnEffect(NamedTuple):
-    """An action's effect on one grading. `teams` has (name, changes) pairs, largest fall first.
+    """An action's effect on one grading. `teams` has (name, changes) pairs, largest drop first.
 
-    `kept` names the teams whose released final grade would not go down with their marks.
+    `kept` names the teams whose marks drop but whose released final grade would stay.
     """
 
     name: str
@@ -64,10 +64,10 @@ class Effect(NamedTuple):
 def effect_on_marks(
     run: Tournament, act: Callable[[], object], *, own: Team | None = None, all_runs: bool = False
 ) -> Effect | None:
-    """Return what `act` would do to the teams other than `own`, or None if their marks stay.
+    """Call `act`, roll it back, and return how it changed teams' marks, or None if it did not.
 
-    Only finished tournaments are compared, because the others give no settled marks yet. Hidden
-    results count. An error of `act` is raised, and nothing is saved in any case.
+    The team `own` is left out. Only finished tournaments are compared, because the others give no
+    settled marks yet. Hidden results count. An exception from `act` propagates.
     """
     touched = Tournament.objects.filter(Q(series=run.series_id) if all_runs else Q(pk=run.pk))
     finished = set(touched.filter(state=TournamentState.FINISHED).values_list("pk", flat=True))

@@ -42,7 +42,7 @@ def explained(decision: Decision, *, is_manual: bool) -> Decision:
 
 
 def _explained(mark: Mark, result: Explanation, whole: Explanation, is_manual: bool) -> Mark:
-    """Append a line per override to `whole`, an explanation that starts with `result`."""
+    """Return `mark` explained by `whole`, which starts with `result`, and a line per override."""
     value = mark.result or ZERO
     for override in mark.overrides:
         line = _line(override, value, mark.most, is_manual)

@@ -21,7 +21,7 @@ from .preview import Change
 
 
 class Overview:
-    """The numbers of a grading's stored calculation, compared with its released grades."""
+    """One grading's calculated and released grades, loaded without their explanations."""
 
     def __init__(self, grading: Grading) -> None:
         self.grading, self._overrides = grading, overrides.of_grading(grading)
@@ -32,19 +32,19 @@ class Overview:
 
     @cached_property
     def people(self) -> list[int]:
-        """The IDs of the enrolments that a release would grade, best first, team by team."""
+        """The enrolment IDs of everyone a release would grade, best grade first, then by team."""
         by_team = self.grading.calculated.order_by("pk").values_list("person", flat=True)
         found = [pk for pk in dict.fromkeys([*by_team, *self._latest]) if pk in self._latest]
         return sorted(found, key=lambda pk: (self._latest[pk].is_excused, -self._latest[pk].value))
 
     @cached_property
     def students(self) -> set[int]:
-        """The `people` who are still in the course."""
+        """The enrolment IDs of the graded people who have not left the course."""
         return self._latest.keys() - self._left
 
     @cached_property
     def groups(self) -> list[list[int]]:
-        """The `people` in groups of teammates whose released and new grades are the same."""
+        """Enrolment IDs, grouped into teammates who share their released and new grades."""
         teams = dict(self.grading.calculated.values_list("person", "entry__team"))
         teams |= self._overrides.members
         found: dict[object, list[int]] = defaultdict(list)

@@ -36,7 +36,7 @@ class Column:
 
 
 class Change:
-    """One student's `Decision`. `team` is the team that the grade is released with.
+    """One student's released and new grade. `team` is the team that the grade is released with.
 
     `has_own_override` is True if the student, rather than the team, has an override.
     """
@@ -57,7 +57,7 @@ class Change:
 
     @property
     def group(self) -> str:
-        """The key under which the release form offers this grade."""
+        """The key of this grade's group in the release form, such as "team-7"."""
         return f"team-{self.team.pk}" if self.team else NO_TEAM
 
     @property

@@ -39,7 +39,7 @@ class Row(NamedTuple):
 
 
 class Effect(NamedTuple):
-    """A regrade's changes, largest fall first. They ignore overrides and include hidden runs."""
+    """The grade changes of a regrade, largest drop first. Hidden runs count, overrides do not."""
 
     rows: list[Row]
     warnings: list[str]
@@ -61,9 +61,9 @@ def changes_maximum_of_runs(stored: Grading, fields: Mapping[str, object]) -> bo
 def effect_of(
     stored: Grading, fields: Mapping[str, object], regrade_from: date | None = date.min
 ) -> Effect:
-    """Compare the current students' grades with those after `grading_services.save`.
+    """Return how saving `fields` in the grading `stored` would change current students' grades.
 
-    By default, all runs are regraded.
+    The runs on or after the day `regrade_from` are regraded, which by default means all runs.
     """
     old, new = copy(stored), grading_services.edited(stored, fields, regrade_from=regrade_from)
     runs = source_tournaments(new)

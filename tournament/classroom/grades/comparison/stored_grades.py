@@ -70,7 +70,10 @@ def calculated(
     *,
     explains: bool = False,
 ) -> Marks:
-    """Load the calculated grades of all students, or of `people` and of teams with overrides."""
+    """Load the calculated grades of the gradings.
+
+    If `people` is given, only those students and the teams that have an override are loaded.
+    """
     most = {one.pk: rounded(one.most) for one in gradings}
     rows = CalculatedGrade.objects.filter(grading__in=most)
     if people is not None:

@@ -27,9 +27,9 @@ def rows(
     only: Collection[int] | None = None,
     with_users: bool = False,
 ) -> list[Change]:
-    """Compare the released grades with `grades`, which default to the stored calculation.
+    """Return a row for each student that compares the released grade with the new one.
 
-    `only` has the IDs of the enrolments to compare.
+    The new grades are `grades`, or else the stored ones. `only` has the enrolment IDs to compare.
     """
     pk, own = grading.pk, overrides.of_grading(grading)
     released = stored_grades.released([grading], only, explains=True)[pk]

@@ -53,7 +53,7 @@ Cells = Mapping[int, Mapping[int, Cell]]
 
 @dataclass(frozen=True)
 class Columns:
-    """A course's gradings with their overrides, for all students or for one `person`."""
+    """A course's gradings and their overrides. `person` limits the overrides to one student's."""
 
     course: Course
     gradings: list[Grading]

@@ -116,7 +116,6 @@ def load_gradebook(course: Course) -> tuple[Gradebook, list[Row]]:
 
 
 def _stale_gradings(book: Gradebook, rows: list[Row]) -> list[Grading]:
-    """Return the gradings with unreleased grades that no longer match the results."""
     stale = []
     for grading in book.gradings:
         cells = [row.cells[grading.pk] for row in rows if grading.pk in row.cells]

@@ -24,7 +24,6 @@ class Summary:
     book: Gradebook
 
     def cells(self, grading: Grading) -> dict[int, Cell]:
-        """Return a grading's cells by enrolment ID."""
         pk = grading.pk
         return {person: own[pk] for person, own in self.book.cells.items() if pk in own}
 
@@ -79,7 +78,7 @@ def find_students(course: Course, *, has_left: bool = False, search: str = "") -
 
 
 def with_missing_grades(people: Sequence[int], book: Gradebook) -> list[int]:
-    """Return the people who lack a grade in a grading that counts as graded."""
+    """Return the enrolment IDs in `people` that lack a grade in a column that has been graded."""
     return [pk for pk in people if not book.cells.get(pk, {}).keys() >= book.graded]
 
 

@@ -37,7 +37,7 @@ class Report:
 
     @property
     def open_share(self) -> Decimal:
-        """The share of the gradings in which the student has no released grade."""
+        """The percentage of the term's total for which the student has no released grade yet."""
         return PERCENT - self.total.most if self.total else Decimal()
 
 

@@ -108,7 +108,7 @@ def students(course: Course, *, has_left: bool = False) -> QuerySet[Enrolment]:
 
 
 def rows_of(book: Gradebook, enrolments: Iterable[Enrolment]) -> list[Row]:
-    """Return the rows of people who were loaded with `students`."""
+    """Return a gradebook row for each enrolment. Each needs the `team_name` annotation."""
     rows = []
     for person in enrolments:
         own = book.cells.get(person.pk, {})
@@ -117,7 +117,7 @@ def rows_of(book: Gradebook, enrolments: Iterable[Enrolment]) -> list[Row]:
 
 
 def row_of(person: Enrolment) -> tuple[Gradebook, Row]:
-    """Return one student's row without its team, and a gradebook that has no other row."""
+    """Return a gradebook of just this student, and their row, whose team name is left empty."""
     book = Gradebook.of_student(person)
     own = book.cells[person.pk]
     return book, Row(person, "", own, book.total(own))

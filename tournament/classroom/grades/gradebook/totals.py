@@ -93,7 +93,7 @@ class Total:
 
 
 class Weighting:
-    """The shares of the gradings, which are the same for all students with the same excuses."""
+    """Each grading's share of the total, for all students excused from the same gradings."""
 
     def __init__(self, counted: Sequence[Grading], whole: Decimal) -> None:
         self.whole = whole
@@ -105,11 +105,11 @@ class Weighting:
         )
 
     def value(self, grades: Mapping[int, Marks]) -> Decimal:
-        """Return the total. This equals the sum of `points`, but is faster."""
+        """Return the weighted total of `grades`. This is faster than summing `points`."""
         return self._sum(self._exact_points(grades).values())
 
     def points(self, grades: Mapping[int, Marks]) -> dict[int, Decimal]:
-        """Return what each grade adds to the total, in hundredths that add up to the total."""
+        """Return each grade's contribution, rounded to hundredths so that they sum to the total."""
         exact = self._exact_points(grades)
         points = {pk: rounded(one) for pk, one in exact.items()}
         gap = self._sum(exact.values()) - sum(points.values())

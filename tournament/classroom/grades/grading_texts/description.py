@@ -42,7 +42,7 @@ def describe_all(gradings: Iterable[Grading]) -> dict[int, list[str]]:
 
 
 def describe_parts(grading: Grading) -> list[str]:
-    """Return the lines that do not depend on the tournament. The grading may be unsaved."""
+    """Describe a grading, even an unsaved one, without mentioning its tournament."""
     terms, names = grading.terms, baseline_names(grading.scheme.named_baselines)
     return [*_terms(grading, terms, names), _maximum(grading), *_absence(grading)]
 

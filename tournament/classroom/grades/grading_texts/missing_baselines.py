@@ -113,7 +113,10 @@ def advice(baseline: Team, gradings: list[Grading]) -> str:
 
 
 def _needs(part: Part) -> list[tuple[int, ...]]:
-    """Return groups of baseline IDs. The part needs one baseline from each, and () means any."""
+    """Return the baselines that a scheme part needs, as groups of baseline IDs.
+
+    At least one baseline of each group must play. An empty group accepts any baseline.
+    """
     is_against_any = part.measure in SHARES and part.against is Against.BASELINES
     own = [part.baselines] if part.baselines or is_against_any else []
     return own + ([part.condition[:1]] if part.condition else [])

@@ -19,7 +19,7 @@ from tournament.pipeline.planning.seeding import seed_teams
 
 
 def plan_of(source: Tournament | Series) -> Plan:
-    """Return the `Plan` of a tournament or series, with its past and future baselines."""
+    """Return the format and baselines, past and future, of a tournament or series as a `Plan`."""
     is_series = isinstance(source, Series)
     entries = Entry.objects.filter(**{"tournament__series" if is_series else "tournament": source})
     played = set(entries.filter(team__is_baseline=True).values_list("team", flat=True))
@@ -53,7 +53,7 @@ def places_of(tournament: Tournament, teams: QuerySet[Team]) -> list[int]:
 
 
 def places_in(source: Tournament | Series) -> list[int]:
-    """Return the `places_of` a saved draft tournament, or of a series' next run."""
+    """Return the final ranks that a draft tournament, or a series' next run, would give."""
     if isinstance(source, Series):
         # The secret orders tied teams, which does not change how many qualify.
         run = Tournament(course=source.course, **{"secret": "unused"} | source.pattern)
@@ -74,7 +74,7 @@ def lost_marks(source: Tournament | Series, edited: Plan) -> list[str]:
 
 
 def needing(baseline: Team) -> list[Grading]:
-    """Return the gradings that need `baseline`, if their next tournament does not include it."""
+    """Return the gradings whose marks depend on `baseline` but whose next tournament lacks it."""
     is_ahead = Q(tournament__state=TournamentState.DRAFT) | Q(series__next_at__isnull=False)
     found = []
     for grading in Grading.objects.filter(is_ahead, course=baseline.course_id):

@@ -36,7 +36,7 @@ def marks_candidates(layout: MarksTable) -> list[int]:
 def choose_columns(
     layout: MarksTable, candidates: list[int], questions: Questions
 ) -> Columns | None:
-    """Choose the columns, or return None until the instructor picks the one with the marks."""
+    """Choose the marks, maximum and comment columns, or return None if the instructor must pick."""
     others = [at for at in layout.columns(Meaning.NOTHING) if layout.cells(at)]
     marks: int | None = candidates[0]
     if len(candidates) > 1 or not (
@@ -111,8 +111,8 @@ def _comment_column(
 def _about(layout: MarksTable, marks: int, subjects: dict[int, str | None]) -> int | None:
     """Return the column whose heading refers to the `marks` column, preferably on its right.
 
-    `subjects` maps columns to the title that their heading mentions. A heading that mentions no
-    title ("") is the second choice.
+    `subjects` maps each candidate column to the title in its heading, such as "report" for "Report
+    feedback". A heading without a title ("") is the second choice.
     """
     for wanted in (layout.titles(marks), {""}):
         if found := [at for at, subject in subjects.items() if subject in wanted]:

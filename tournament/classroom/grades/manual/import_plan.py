@@ -87,7 +87,7 @@ class Plan:
 
     @cached_property
     def digest(self) -> str:
-        """A hash with which the instructor confirms exactly this plan."""
+        """A hash of the planned changes, used to check that they still match the preview."""
         awards = [
             (person.pk, str(one.new), one.comment, str(one.old), one.old_comment)
             for person, one in self.awards.items()
@@ -96,7 +96,10 @@ class Plan:
         return repr_digest((column, awards, self.unknown))
 
     def needs_review(self, answers: Mapping[str, object]) -> bool:
-        """Return True if saving would replace a grade, or guess or omit anything unconfirmed."""
+        """Return True if the instructor must review the import before it is saved.
+
+        That is so if it would replace a grade, or guess or skip something without confirmation.
+        """
         is_answered = {one.name: one.answer == answers.get(one.name) for one in self.questions}
         return bool(
             self.doubts

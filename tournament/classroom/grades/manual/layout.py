@@ -40,7 +40,7 @@ _SMALL_NUMBERS = 1000
 
 @dataclass
 class MarksTable:
-    """A sheet whose rows all have one cell for each of the `meanings`."""
+    """A table of marks whose header and columns are identified. Rows have one cell per column."""
 
     name: str  # of the gradebook's column
     header: list[str]  # empty strings if the sheet has none
@@ -70,7 +70,7 @@ class MarksTable:
         return normalise(self.name) in self.titles(column)
 
     def platform_of(self, column: int) -> Sheet | None:
-        """Return the learning platform's export, if this column is one of its grade items."""
+        """Return the file as a platform's export if `column` is a grade item in it, or None."""
         return self._platform if self._platform and column in self._platform.items else None
 
     @cached_property
@@ -212,7 +212,7 @@ def _meanings_of_cells(
 
 
 def _use_small_numbers(layout: MarksTable, samples: list[list[str]], finder: StudentFinder) -> None:
-    """Try the first column as short student numbers. Later columns are more likely marks."""
+    """Read the first column as student numbers if any match. Later columns are likelier marks."""
     at = next((at for at, cells in enumerate(samples) if cells), -1)
     if at in _unexplained_columns(layout) and any(map(finder.is_identifier, samples[at])):
         layout.meanings[at] = Meaning.NUMBER

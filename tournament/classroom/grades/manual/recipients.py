@@ -43,7 +43,7 @@ class RowReader:
         return ", ".join(texts or [cells[at] for at in self._teams]) or "a row without a name"
 
     def read(self, cells: list[str]) -> tuple[list[Recipient], Unknown]:
-        """Return the row's recipients and its unknown names. Raises Refusal if it is ambiguous."""
+        """Return a row's students and its unknown names. Raises Refusal if the row is ambiguous."""
         cells = ["" if text.lower() in EMPTY_MARKS else text for text in cells]
         found: dict[Enrolment, Recipient] = {}
         unknown: Unknown = []

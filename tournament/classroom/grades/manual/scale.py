@@ -19,7 +19,7 @@ _MAX_HINT = 1000  # A larger number in a heading is a year or an ID.
 def out_of(
     layout: MarksTable, columns: Columns, maximum: Decimal, questions: Questions
 ) -> Decimal | None:
-    """Return the scale of the numbers without a unit, or None until the instructor has chosen it.
+    """Return the maximum that plain marks such as "17" are out of, or None if it must be asked.
 
     `maximum` is the grading's maximum. It applies if nothing suggests another scale.
     """

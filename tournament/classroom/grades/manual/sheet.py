@@ -36,7 +36,7 @@ _WITHOUT_FORMATS = (
 
 @dataclass(frozen=True)
 class MarksFile:
-    """The rows that have text, with their line numbers, and the parts of the file not read."""
+    """A file of marks: its non-empty `rows` with line numbers, and the parts left `unread`."""
 
     rows: Rows
     unread: list[str] = field(default_factory=list)

@@ -1,4 +1,4 @@
-"""Looking up a course's students and teams by what a table of marks says about them."""
+"""Looking up a course's students and teams by the names and identifiers in a table of marks."""
 
 from __future__ import annotations
 
@@ -38,9 +38,9 @@ class StudentFinder:
         return [one for one in self._index.people if not one.has_left]
 
     def find(self, person: Person) -> list[tuple[str, Enrolment | None, bool]]:
-        """Return (text in the table, student, matched by name alone) for everyone in these cells.
+        """Look up the students that one person's cells name. A name cell may list a whole team.
 
-        There are several if the cell for the name lists a team's members.
+        Returns a (text in the table, student or None, matched by name alone) tuple for each.
         """
         keys = {meaning: person[meaning] for meaning in IDENTIFYING if meaning in person}
         name = " ".join(person[part] for part in _NAME_PARTS if part in person)
@@ -82,7 +82,7 @@ class StudentFinder:
 
     @cached_property
     def _teams(self) -> dict[tuple[int, str], list[Team]]:
-        """The teams by (0, name key), by (1, former name key) and by (2, `team_key`)."""
+        """The teams by (kind, key). Kind 0 is the name, 1 the former name, 2 the `team_key`."""
         found: defaultdict[tuple[int, str], list[Team]] = defaultdict(list)
         for team in Team.objects.filter(course=self._course_id, is_baseline=False):
             for key in enumerate([team.name_key, team.former_key, team_key(team.name)]):

@@ -68,7 +68,7 @@ class EarlierExplanations:
 
     @classmethod
     def of_course(cls, course_id: int) -> EarlierExplanations:
-        """Return a finder that knows the reasons which those releases logged for a course."""
+        """Return a finder that knows the logged reasons for removing the course's teams."""
         events = AuditEvent.objects.filter(
             tournament__course=course_id, action__in=("withdrawn", "disqualified")
         )

@@ -285,7 +285,7 @@ def default_feedback(sheet: Sheet) -> Feedback:
 def _choose_feedback(
     sheet: Sheet, column: int, rows: list[Row], answer: str | None
 ) -> tuple[Feedback, str]:
-    """Return the feedback to write, and the obstacle if the requested feedback is left out.
+    """Return how to export feedback, and the reason if the requested `answer` is not possible.
 
     An imported empty cell erases a comment, so feedback is written for all rows or for none.
     """

@@ -65,8 +65,8 @@ def fill(
 ) -> list[Row]:
     """Return a `Row` for each person in the sheet, with that person's grade filled in.
 
-    Grades are scaled to `maximum`, or converted to percentages if `as_percent` is set.
-    `participants` grades the rows of a worksheet that lead to no student's team.
+    Grades are scaled to `maximum`, or converted to percentages if `as_percent` is set. Worksheet
+    rows that match no student in a team are looked up in `participants`.
     """
     index, by_person = PersonIndex(people, merged), {one.person: one for one in grades}
     named = (Meaning.FIRST, Meaning.LAST, Meaning.NAME)

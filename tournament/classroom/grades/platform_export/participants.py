@@ -32,7 +32,7 @@ class Match:
 
 
 class ParticipantIndex:
-    """An index of grades by participant number or group name.
+    """An index of grades by Moodle participant number or group name.
 
     `memberless` has the grades of the teams that played without members, by the team's ID.
     """

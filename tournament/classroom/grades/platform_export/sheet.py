@@ -103,7 +103,6 @@ class Sheet(ABC):
 
     @cached_property
     def _keys(self) -> list[str]:
-        """The normalised headings."""
         return [*map(normalise, self.header)]
 
     def columns(self, pattern: str | re.Pattern[str]) -> list[int]:
@@ -191,7 +190,7 @@ class Sheet(ABC):
         return [at for at in columns if not re.search(self.computed_pattern, self.header[at])]
 
     def only_choice(self) -> int | None:
-        """Return the column that must be filled, or None if the user has a choice."""
+        """Return the only column that can receive the grades, or None if the user has a choice."""
         return None if self.items else NEW
 
     def title(self, column: int) -> str:
@@ -220,7 +219,7 @@ class Sheet(ABC):
         return found[1] if found else ""
 
     def has_maximum(self, column: int) -> bool:
-        """Return True if the file states the column's maximum, or can state it for `NEW`."""
+        """Return True if the file states the column's maximum, or can set one for a new column."""
         return self.sets_new_maximum if column == NEW else self.most(column) is not None
 
     def most(self, column: int) -> Decimal | None:
@@ -261,7 +260,7 @@ class Sheet(ABC):
     # Messages for the instructor
 
     def column_problem(self, column: int, title: str) -> str:
-        """Return the reason why a column cannot be filled, or "". `title` is for a `NEW` one."""
+        """Return why `column` cannot be filled, or "". `title` names the column if it is new."""
         if column == NEW and (found := re.search(self.misread_title_pattern, title)):
             return (
                 f"{self.platform} would misread a column title that contains “{found[0]}”. Rename"
@@ -281,7 +280,7 @@ class Sheet(ABC):
         return iter(())
 
     def import_warnings(self, filled: Sequence[list[str]]) -> Iterator[str]:
-        """Yield warnings about importing the rows with these cells."""
+        """Yield warnings about the import. `filled` has the cells of each exported row."""
         return iter(())
 
     def unstated_maximum_warnings(self, column: int, maximum: Decimal) -> Iterator[str]:
@@ -358,7 +357,7 @@ class Sheet(ABC):
         return None
 
     def _extra_header_rows(self, column: int, at: int, new_maximum: str) -> list[dict[int, str]]:
-        """Return the rows below the header, as cells by index. The grades are written at `at`."""
+        """Return extra header rows as {column index: text}. `at` is the grade column's index."""
         return []
 
 

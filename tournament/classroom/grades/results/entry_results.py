@@ -23,9 +23,9 @@ Records = defaultdict[int, dict[int, Tally]]
 def results_by_entry(
     scheme: Scheme, sources: list[Tournament], lines: list[StandingsLine]
 ) -> dict[int, TeamResults]:
-    """Return the ranked teams' results by entry ID. `lines` are the standings of `sources[0]`.
+    """Return each ranked team's results in the tournament `sources[0]`, by entry ID.
 
-    The other sources only help to decide whether a baseline was beaten.
+    `lines` are its standings. The other sources only help to decide whether a baseline was beaten.
     """
     tournament = sources[0].in_full()
     ranked = [line for line in lines if line.rank]
@@ -64,7 +64,7 @@ def results_by_entry(
 
 
 def _records(scheme: Scheme, tournament: Tournament, last_round: int = 0) -> Records:
-    """Return the tournament's `records`, reading only the pairings that the scheme needs."""
+    """Return the results of the tournament's pairings, reading only those the scheme needs."""
     shares = [part for part in scheme.parts if part.measure in SHARES]
     if not (shares or any(part.condition for part in scheme.parts)):
         return Records(dict)

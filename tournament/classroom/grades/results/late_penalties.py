@@ -49,7 +49,7 @@ class LatePenalty(NamedTuple):
 
 
 class UploadOffer(NamedTuple):
-    """The effect that an upload or an activation would have on one tournament.
+    """Whether uploading or activating a submission would enter it late in one tournament.
 
     `field` and `label` describe the checkbox that reverses the default, or are "" if there is none.
     """
@@ -132,7 +132,7 @@ class Statements:
 
 
 def penalties_of(agent: Agent) -> list[LatePenalty]:
-    """Return the statements about a submission that has entered late, or can still do so."""
+    """Return a late-penalty message for each tournament that `agent` did or can enter late."""
     if agent.state == AgentState.REJECTED:
         return []
     entered = Entry.objects.filter(

@@ -20,7 +20,7 @@ class Earned(NamedTuple):
 
 
 def earned_by(earlier: ReplacedSubmission, run: Tournament, gradings: Sequence[Grading]) -> Earned:
-    """Return the rank and marks, after any late penalty, if `earlier` were restored."""
+    """Return a team's rank and marks, after any late penalty, with its `earlier` code restored."""
     preview, entry = run.as_restored(earlier), earlier.entry_id
     extension = run.extensions.filter(team=earlier.agent.team_id).first()
     late = {entry: days_late_with(extension, earlier.agent)} if extension else {}

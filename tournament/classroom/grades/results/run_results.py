@@ -64,7 +64,7 @@ def results_of(runs: Sequence[Tournament], grading: Grading | None = None) -> di
 
 
 def has_marks(grading: Grading, run: Tournament) -> bool:
-    """Return True if `grading` grades the run and needs no ratings, which pages never fit."""
+    """Return True if `grading` grades `run` without ratings, which pages never calculate."""
     return grading.is_for(run) and not grading.terms_of(run.pk).needs_ratings
 
 

@@ -103,7 +103,7 @@ class _Registration(DynamicRegistration):
         return ["iss", "sub", "name", "given_name", "family_name", "email"]
 
     def lti_registration_data(self) -> dict[str, Any]:
-        """Add what Canvas needs to send names and to offer a link. Moodle ignores both."""
+        """Add the settings that make Canvas send names and show a link. Moodle ignores them."""
         data = super().lti_registration_data()
         link = {"type": "LtiResourceLinkRequest", "label": self.client_name}
         # By default, the link would be in the menu of every course of the institution.

@@ -26,7 +26,7 @@ _MALFORMED = (ValueError, LookupError, TypeError, AttributeError)
 
 
 def verified_claims(platform: Platform, id_token: str) -> dict[str, Any]:
-    """Return the claims of a link's launch that this platform signed for this site.
+    """Verify that `platform` signed this launch token for this site, and return its claims.
 
     The platform's keys are fetched every time, so a new or revoked key takes effect at once.
     """

@@ -120,7 +120,7 @@ class Client:
             return dict(map(messages.read_result, self._grades.get_grades(LineItem({"id": url}))))
 
     def send(self, url: str, user_id: str, value: Decimal, maximum: Decimal, comment: str) -> None:
-        """Send a grade. Any status but fully graded, or an empty comment, would erase data."""
+        """Send a grade as "FullyGraded". Another status, or an empty comment, would erase data."""
         grade = Grade().set_user_id(user_id).set_comment(comment).set_extra_claims(_NO_SUBMISSION)
         grade.set_score_given(float(value)).set_score_maximum(float(maximum))
         grade.set_activity_progress("Completed").set_grading_progress("FullyGraded")

@@ -50,7 +50,7 @@ def platform_errors(name: str) -> Iterator[None]:
 
 
 def _reason(error: LtiServiceException) -> str:
-    """Return the end of the sentence that reports an error."""
+    """Return the platform's quoted reason, or just ".", to append to an error message."""
     with suppress(ValueError, RecursionError):
         if reason := read_error(error.response.json()):
             return f": “{reason}”"

@@ -88,7 +88,6 @@ def _values(receipt: Entry | None) -> list[str]:
 
 
 def _submitter(prefix: str, attempts: dict[str, _Attempt]) -> Person:
-    """Return the submitter according to the newest readable receipt."""
     for time in sorted(attempts, reverse=True):
         values = _values(attempts[time].receipt)
         if values and (found := _SUBMITTER.fullmatch(values[0])):
@@ -99,7 +98,7 @@ def _submitter(prefix: str, attempts: dict[str, _Attempt]) -> Person:
 
 
 def _guess_login(prefix: str, titles: Collection[str], prefixes: Collection[str]) -> str:
-    """Split `TITLE_LOGIN` without a receipt. `titles` are from other receipts and end in `_`."""
+    """Guess the login in a `TITLE_LOGIN` prefix. `titles` come from receipts and end in `_`."""
     if known := [title for title in titles if prefix.startswith(title) and title != prefix]:
         return prefix.removeprefix(max(known, key=len))
     shared = os.path.commonprefix(list(prefixes))  # noqa: RUF071 (not paths)

@@ -89,7 +89,7 @@ def _readings(name: str) -> list[_File]:
 
 
 def _plausibility(part: _File, usual: Counter[int]) -> tuple[bool, bool, int, bool]:
-    """Score one way to split a name. `usual` counts the lengths of the unambiguous file IDs."""
+    """Score one way to split a file name. `usual` counts unambiguous file IDs by their length."""
     is_year = re.fullmatch(r"20[1-4]\d", part.user) is not None
     digits = min(len(part.user), len(part.file_id), 3)
     return part.late, usual[len(part.file_id)] > 0, digits, not is_year

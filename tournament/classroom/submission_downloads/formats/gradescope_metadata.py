@@ -63,8 +63,6 @@ def _text(value: object) -> str:
 
 
 class _Reader:
-    """Builder of strings, lists and dictionaries from YAML events."""
-
     def __init__(self, events: Iterator[yaml.Event]) -> None:
         self._events = events
         self._anchors: dict[str | None, object] = {}

@@ -47,7 +47,7 @@ def has_group_key(key: str) -> bool:
 
 
 def group_key(participant_key: str) -> str:
-    """Return the key of the group whose ID equals the number in a participant's key."""
+    """Convert a participant's key, such as "moodle:42", to the key of the group with that ID."""
     return _GROUP_KEY + participant_key.removeprefix("moodle:")
 
 
@@ -56,7 +56,7 @@ def is_anonymous(team_name: str) -> bool:
 
 
 def cleaned_name(name: str) -> str:
-    """Return a name without the characters that a download loses, for comparisons."""
+    """Return a name without the characters that Moodle drops from file names, for comparisons."""
     return " ".join(_unescaped(name).translate(_REMOVED).split())
 
 

@@ -60,12 +60,12 @@ def submission(entry: Entry, files: Iterable[DownloadFile]) -> Submission:
 
 
 def is_named_after_entry(found: Submission) -> bool:
-    """Return False for a submission that a learning platform identifies."""
+    """Return True if a file or folder name identifies the team, rather than a platform's ID."""
     return found.key.startswith(_KEY_PREFIX)
 
 
 def newest(found: Iterable[Submission]) -> Iterator[Submission]:
-    """Yield the submissions, keeping only the newest of those with one ID and a timestamp."""
+    """Yield the submissions. Of timestamped ones with the same key, yield only the newest."""
     stamped: dict[str, list[Submission]] = defaultdict(list)
     for one in found:
         if one.submitted_at:

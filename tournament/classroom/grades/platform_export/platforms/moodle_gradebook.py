@@ -113,7 +113,7 @@ class MoodleGradebook(Sheet):
             )
 
     def instructions(self, column: int, title: str, *, with_feedback: bool) -> str:
-        """Moodle asks for each column's meaning, and refuses two columns with the same meaning."""
+        """Return the import steps. Moodle needs each column mapped, each to a different field."""
         columns = {meaning: at for at, meaning in self.identifying.items()}
         key = next(one for one in _FIELDS if one in columns)
         steps = [
