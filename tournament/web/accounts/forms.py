@@ -222,8 +222,6 @@ def _require_mail_server() -> None:
 
 
 class EmailForm(forms.Form):
-    """A form for changing the email address, which requires the current password."""
-
     email = forms.EmailField(label="New email address", max_length=254)
     password = forms.CharField(
         label="Current password",
@@ -248,7 +246,7 @@ class EmailForm(forms.Form):
 
 
 class DeleteForm(forms.Form):
-    """Confirms an account's deletion with the password, or with the username if there is none."""
+    """Confirms deleting an account. Asks for the password, or the username if there is none."""
 
     proof = forms.CharField(label="Current password", widget=forms.PasswordInput, strip=False)
 

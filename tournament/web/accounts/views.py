@@ -59,9 +59,9 @@ def _next_page_context(request: HttpRequest, target: str, offer: Offer | None) -
 
 
 def _continue(request: HttpRequest, target: str, offer: Offer | None) -> HttpResponse:
-    """Redirect a user who has just signed up or in, after accepting the offer if they agreed to.
+    """Redirect a user who has just signed up or in, first joining the team in `offer` if asked.
 
-    If the user cannot join, the offer's page at `target` explains why.
+    If joining fails, the invitation page at `target` explains why.
     """
     if offer and "join" in request.POST:
         with suppress(Refusal):

@@ -62,9 +62,10 @@ def queue_position(check: Check) -> QueuePosition | None:
 
 
 def seconds_until_start(running: Iterable[float], ahead: int, durations: Sequence[float]) -> float:
-    """Estimate the seconds until a check starts that has `ahead` checks before it in the queue.
+    """Estimate the seconds until a check starts, if `ahead` checks are queued before it.
 
-    `running` has the elapsed seconds of the checks in progress, and `durations` of recent ones.
+    `running` has the elapsed seconds of each check in progress. `durations` has the total seconds
+    of recently finished checks.
     """
     free = [_remaining_seconds(age, durations) for age in running] or [0.0]
     heapify(free)
@@ -76,7 +77,7 @@ def seconds_until_start(running: Iterable[float], ahead: int, durations: Sequenc
 def _remaining_seconds(age: float, durations: Sequence[float]) -> float:
     """Estimate the remaining seconds of a check that has been running for `age` seconds.
 
-    This uses the median of the `durations` above `age`, or else assumes that it is half finished.
+    The check is assumed to take the median of the `durations` above `age`, or else twice `age`.
     """
     longer = [seconds for seconds in durations if seconds > age]
     return median(longer) - age if longer else age

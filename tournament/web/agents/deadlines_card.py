@@ -30,7 +30,7 @@ class ClosedDeadline:
 
     @property
     def participation(self) -> str:
-        """The rest of a sentence that begins with the name of a tournament that has started."""
+        """Text to follow a started tournament's name, such as "was played with ... v3"."""
         verb = "was played" if self.deadline.tournament.has_ended else "is being played"
         if self.deadline.played:
             return f"{verb} with your submission v{self.deadline.played}."
@@ -41,7 +41,7 @@ class ClosedDeadline:
 
     @property
     def imminent_start(self) -> str:
-        """The rest of a sentence that begins with the tournament's name, if it is starting."""
+        """Text to follow the tournament's name, such as "is about to start; ...", or ""."""
         entrant = self.deadline.entrant
         if entrant is None or self.deadline.tournament.state != TournamentState.STARTING:
             return ""
@@ -52,9 +52,9 @@ class ClosedDeadline:
 
 @dataclass(frozen=True)
 class DeadlinesCard:
-    """A team's deadlines. `late` is set if the `newest` submission missed one.
+    """A team's deadlines. `late` is set if the `newest` submission missed a deadline.
 
-    `penalties` are the late penalties of the newest submission, or else of a chosen one.
+    `penalties` pairs the newest submission, or else one that the team chose, with its penalties.
     """
 
     deadlines: Sequence[TeamDeadline]
@@ -71,10 +71,10 @@ class DeadlinesCard:
 
     @property
     def upcoming(self) -> list[tuple[TeamDeadline, str, bool]]:
-        """(deadline, note on the submission that will play, flag) for each open deadline.
+        """A tuple (deadline, note on which submission will play, flag) for each open deadline.
 
-        The flag is set if the upload form or an earlier row already shows the late penalty.
-        Deadlines that `penalties` describe are left out.
+        The flag is True if the upload form or an earlier row already shows the late penalty.
+        Deadlines of the tournaments in `penalties` are left out.
         """
         described = {one.tournament for _, own in self.penalties for one in own}
         rows, prices = [], set()
@@ -88,7 +88,7 @@ class DeadlinesCard:
 
     @property
     def next_chance(self) -> str:
-        """The words before the tournament in which a late submission plays instead."""
+        """Text such as "It will play in", shown before a late submission's next tournament."""
         return "It plays in" if self._must_qualify else "It will play in"
 
     @property

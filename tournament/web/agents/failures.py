@@ -1,4 +1,4 @@
-"""The errors that the check report, *My team* and the API show before anything else."""
+"""A submission's errors, which the check report, *My team* and the API show most prominently."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ class Failure:
 
     @property
     def debug_url(self) -> str:
-        """The editor with the match that had the error, or else the editor at the error's line."""
+        """The editor URL that opens the match with this error, or else the failing source line."""
         frame = last_own(self.error.fault["traceback"])
         query = {"file": frame["file"], "line": frame["line"]} if frame else None
         return self.error.debug_url or reverse("play:version", args=[self.agent.pk], query=query)
 
 
 def failures_of(agent: Agent) -> list[Failure]:
-    """Return a submission's errors, one for each cause, and the most costly first."""
+    """Return a submission's errors, one per cause, starting with those that cost the team most."""
     if agent.state == AgentState.CHECKING:
         return []
     found = _in_matches(agent) if agent.state == AgentState.READY else []
@@ -63,7 +63,7 @@ def open_failures(latest: Agent | None, active: Agent | None) -> list[Failure]:
 
 
 def from_forfeits(summary: forfeits.ForfeitSummary | None, entry: Entry | None) -> list[Failure]:
-    """Describe the forfeits of a tournament's `entry`, or of trial matches if that is None."""
+    """Return a `Failure` for each error in `summary`. `entry` is None for trial matches."""
     if summary is None:
         return []
     noun = "match" if summary.played == 1 else "matches"
@@ -81,7 +81,7 @@ def from_forfeits(summary: forfeits.ForfeitSummary | None, entry: Entry | None) 
 
 
 def _in_recheck(agent: Agent, found: list[Failure]) -> list[Failure]:
-    """Return `found`, preceded by any error that a change of the course's game has caused."""
+    """Put before `found` any error from rechecking `agent` after the course's game changed."""
     recheck = getattr(agent, "recheck", None) if agent.state == AgentState.READY else None
     if not (recheck and recheck.fault):
         return found

@@ -190,7 +190,7 @@ class UploadForm(forms.Form):
 
     @property
     def known_version(self) -> int | None:
-        """The newest version that the user built on or agreed to replace, if the form says so."""
+        """The higher of the version numbers in `based_on` and `replace`, or None without either."""
         versions = (self.cleaned_data[name] for name in ("based_on", "replace"))
         return max((version for version in versions if version is not None), default=None)
 

@@ -39,7 +39,7 @@ class FigureRow(NamedTuple):
 
 @dataclass(frozen=True)
 class MainPattern:
-    """The mistake that cost the most over all losses, and an example with its tip, if any."""
+    """The kind of mistake that cost the most in recent losses, with an example and any tip."""
 
     label: str
     frequency: str

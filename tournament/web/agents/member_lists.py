@@ -84,7 +84,6 @@ class TeammateRow:
 def teammate_rows(
     members: list[Membership], user_id: int | None, *, teams_are_open: bool
 ) -> list[TeammateRow]:
-    """Return the rows as the member with `user_id` sees them."""
     is_lead = any(one.is_lead and one.user_id == user_id for one in members)
     return [
         TeammateRow(

@@ -79,7 +79,7 @@ def from_join_link(slug: str, secret: str) -> Offer | None:
 
 
 def offer_at(url: str) -> Offer | None:
-    """Return the valid offer that `url` presents, or None. Only the URL's path is used."""
+    """Return the offer behind an invitation or join link, or None. Only the URL's path is read."""
     try:
         path = split_course_prefix(urlsplit(url).path)[1]
         found = resolve(f"{path.rstrip('/')}/")

@@ -40,9 +40,9 @@ class RecentLosses:
 
 
 def recent_losses(active: Agent | None, pairings: Sequence[PairingResult]) -> RecentLosses | None:
-    """Return the active submission's losses, or else those of the last submission that lost.
+    """Return the active submission's losses or, if it has none, those of the last one that lost.
 
-    `pairings` is the only source of tournament matches, and must have only public results.
+    Tournament matches are taken only from `pairings`, which must contain only public results.
     """
     if active is None:
         return None

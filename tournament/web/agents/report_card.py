@@ -58,7 +58,7 @@ class ReportCard:
 
     @property
     def shows_replacement(self) -> bool:
-        """True if another submission replaces this one, and no error card already says so."""
+        """True if the report must say that this submission was replaced, as no error card does."""
         return self.replaced_by is not None and not self.failures
 
     @property
@@ -68,7 +68,7 @@ class ReportCard:
 
     @property
     def trial_matches(self) -> list[TrialRow]:
-        """The matches to list for a trial from an earlier release, which has no ladder."""
+        """The played matches of an old trial, stored before trials had a ladder, or else []."""
         return self.trial.played if self.trial and not self.trial.ladder else []
 
     @property

@@ -22,10 +22,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class NewestCard:
-    """The newest submission, while it is not the `active` one.
+    """The card for a team's newest submission, shown while another submission is `active`.
 
-    `passed_over` is the newest submission that passed its check. It is set only if the team has
-    selected the active submission itself. `late_offers` has the entries that it can replace.
+    If the team selected the active submission itself, `passed_over` is the newest one that passed
+    its check. `late_offers` lists the tournament entries that `passed_over` could replace.
     """
 
     agent: AgentWithPriority
@@ -68,7 +68,7 @@ class ActiveCard:
 
     @property
     def headline(self) -> str:
-        """The headline of a card that has no `next_to_beat`."""
+        """The card's headline when there is no next opponent to beat, such as "Submission v3"."""
         if self._exact_level:
             return "You beat every opponent"
         if self.trial and self.trial.live:
@@ -77,7 +77,7 @@ class ActiveCard:
 
     @cached_property
     def changes(self) -> str:
-        """A phrase that says why the level is out of date, or ""."""
+        """The reason why the submission's level is outdated, such as "the game changed", or ""."""
         return describe_changes(changes_since(self.trial.trial)) if self.trial else ""
 
     @property

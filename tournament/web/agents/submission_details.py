@@ -52,10 +52,10 @@ class SubmissionDetails:
 
 @dataclass(frozen=True)
 class SubmissionRow:
-    """`may_choose` is true if the visitor may change the team's active submission.
+    """A submission's table row. `may_choose` is true if the visitor may activate submissions.
 
-    `changes` says why the level cannot be compared with the previous one, or is "".
-    `late_offers` has the entries that making the submission active can replace.
+    `changes` says why its level cannot be compared with the previous submission's, or is "".
+    `late_offers` lists the tournament entries that activating this submission could replace.
     """
 
     agent: Agent

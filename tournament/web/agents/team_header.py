@@ -65,7 +65,7 @@ class TeamHeader:
         return next((one for one in self.deadlines if not self._is_optional(one)), None)
 
     def _is_optional(self, deadline: TeamDeadline) -> bool:
-        """Return True for a late window in which the team keeps its entry."""
+        """Return True if `deadline` ends a late window, not extra time, and the team entered."""
         if not (deadline.is_late_window and deadline.is_overtime):
             return False
         offer = deadline.offer or offer_to(self.team.pk, deadline.tournament, timezone.now())
@@ -81,7 +81,7 @@ class TeamHeader:
 
     @property
     def is_rated(self) -> bool:
-        """True if the stored rating is that of the active submission, and it has played."""
+        """True if the team has a leaderboard rating that its active submission earned."""
         rating = self.line.rating if self.line and self.line.is_rated else None
         return bool(rating and self.active and rating.version == self.active.version)
 

@@ -68,7 +68,7 @@ class PairingResult:
 
     @property
     def note(self) -> str:
-        """The reason for an annulment, or else a remark on how a close pairing was decided."""
+        """The reason why the pairing was annulled, "on score difference" for a tie-break, or ""."""
         if self.job.annulled:
             return self.job.annulled
         return "on score difference" if self.counts and self.is_decided_by_score else ""

@@ -90,12 +90,12 @@ class TrialProgress:
 
     @cached_property
     def ladder(self) -> list[LadderStep]:
-        """The opponents, weakest first. A trial of an earlier release has none."""
+        """The trial's opponents, weakest first. Empty for a trial stored before ladders existed."""
         return [self._step(record) for record in records_of(self.trial.report)]
 
     @property
     def even_note(self) -> str:
-        """The legend for an opponent that is too close to call, or "" if there is none."""
+        """The legend for the "too close to call" symbol, or "" if no opponent has that symbol."""
         even = [step.record for step in self.ladder if step.record.verdict == Verdict.EVEN]
         if not even:
             return ""
@@ -119,7 +119,10 @@ class TrialProgress:
 
     @property
     def tip(self) -> str:
-        """The next opponent's weakness, or "" if the team's errors are its real problem."""
+        """A tip for beating the next opponent on the ladder, or "".
+
+        There is no tip if the team forfeited at least half of its matches against that opponent.
+        """
         step = next((step for step in self.ladder if step.is_next), None)
         return next_tip(self.trial.report, step.record) if step else ""
 
@@ -137,12 +140,11 @@ class TrialProgress:
 
 
 def describe_changes(found: Sequence[Change]) -> str:
-    """Return a phrase such as "the game changed", or "" if nothing did."""
+    """Join the changes in `found` into a phrase such as "the game changed". Return "" for none."""
     return f"{' and '.join(_CHANGES[one] for one in found)} changed" if found else ""
 
 
 def trial_progress(agent: Agent) -> TrialProgress | None:
-    """Return the progress of the submission's trial matches, or None if it has no trial."""
     trial: Trial | None = getattr(agent, "trial", None)
     if trial is None:
         return None

@@ -67,10 +67,10 @@ def caller_of(request: HttpRequest) -> Caller:
 
 
 class BearerToken(HttpBearer):
-    """The check that a request may access `resource`, and that its token has `scope`.
+    """An endpoint's `auth`: the user must have access to `resource`, and the token needs `scope`.
 
-    The default scope is `staff` for the staff's resources, and `read` for others. An endpoint must
-    check a resource that belongs to a team, such as `Resource.LOGS`, itself.
+    The default scope is `staff` for staff-only resources, and `read` for others. If a resource
+    belongs to a team, as `Resource.LOGS` does, the endpoint must check that permission itself.
     """
 
     openapi_description = "A personal access token. Create one on your account page."
@@ -191,7 +191,6 @@ def token_required() -> Problem:
 
 
 def forbidden(request: HttpRequest) -> Problem:
-    """Return the problem for a request that raised `PermissionDenied`."""
     if caller_of(request).lacks_staff_scope:
         return _missing_scope(TokenScope.STAFF)
     if tournament := vars(request).get("withheld"):

@@ -22,7 +22,7 @@ from .problems import Problem, generic_problem
 
 
 def cleaned_data(form: BaseForm, names: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """Return the cleaned data of one of the pages' forms, or raise a Problem with its errors.
+    """Return a Django form's cleaned data, or raise a Problem with the form's errors.
 
     `names` maps the form's field names to the API's, where they differ.
     """

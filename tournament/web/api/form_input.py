@@ -1,4 +1,4 @@
-"""Helpers for endpoints that pass a JSON body to one of the pages' forms."""
+"""Helpers for API endpoints that validate a JSON body with one of the website's Django forms."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def initial_values(form: BaseForm) -> dict[str, Any]:
 
 
 def team_keys(course: Course, field: str, slugs: Iterable[str]) -> list[int]:
-    """Return the primary keys of the course's teams, or raise a Problem about `field`."""
+    """Return the IDs of the teams with these slugs. An unknown slug is a Problem for `field`."""
     known = dict(Team.objects.filter(course=course).values_list("slug", "pk"))
     wanted = list(slugs)
     if unknown := [ascii(slug) for slug in wanted if slug not in known]:
@@ -85,7 +85,7 @@ def query_dict(values: Mapping[str, object]) -> QueryDict:
 
 
 def person_of(course: Course, field: str, key: int) -> Enrolment:
-    """Return one of the course's people, or raise a Problem about `field`."""
+    """Return the course's enrolment with the ID `key`, or raise a Problem that names `field`."""
     if found := course.enrolments.filter(pk=key).first():
         return found
     raise invalid((field, "This course has no person with this ID."))
@@ -98,6 +98,6 @@ def form_values(given: Mapping[str, Any], names: Mapping[str, str]) -> dict[str,
 
 
 def confirmation_required(consequence: str) -> Problem:
-    """Return the problem for an action about which the page would warn first."""
+    """Return a 409 Problem that states `consequence` and asks the client to send `confirm`."""
     detail = f'{consequence} Nothing was changed. To proceed, send "confirm": true.'
     return Problem(409, "confirmation-required", detail)

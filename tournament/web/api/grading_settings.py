@@ -1,4 +1,4 @@
-"""The body of a request for a new grading, and its conversion to the page's form."""
+"""The API request body for a new grading, validated with the website's grading form."""
 
 from __future__ import annotations
 

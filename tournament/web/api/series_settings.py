@@ -1,4 +1,4 @@
-"""The bodies of requests for a series, and their conversion to the page's form."""
+"""The API request bodies that create or change a series, and their conversion to `SeriesForm`."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ class NewSeries(SeriesChanges):
 
 
 def validated_form(body: SeriesChanges, course: Course, series: Series | None = None) -> SeriesForm:
-    """Return the page's form for a new or changed series, or raise a Problem."""
+    """Return a valid `SeriesForm` that creates a series or changes `series`, or raise a Problem."""
     defaults, given = initial_values(SeriesForm(course=course)), _given(body, course)
     data = initial_values(SeriesForm(course=course, series=series)) if series else dict(defaults)
     if series is None and given.get("layouts") is not None:
@@ -95,7 +95,7 @@ def validated_form(body: SeriesChanges, course: Course, series: Series | None = 
 
 
 def _given(body: SeriesChanges, course: Course) -> dict[str, Any]:
-    """Return the settings that the body mentions, as the form names and reads them."""
+    """Return the settings sent in `body`, converted to the names and formats of `SeriesForm`."""
     sent = body.model_dump(exclude_unset=True)
     if "limits" in sent:
         every = {one.api.name: None for one in SETTINGS.values() if one.is_limit}

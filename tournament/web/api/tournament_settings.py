@@ -1,4 +1,4 @@
-"""The body of a request for a new tournament, derived from the table of settings."""
+"""The API request body for a new tournament, whose fields are generated from `SETTINGS`."""
 
 from __future__ import annotations
 
@@ -122,7 +122,7 @@ def api_path(name: str) -> str:
 
 
 def reject_ignored_settings(body: Any, choices: SettingChoices) -> None:
-    """Raise a Problem for settings that the page would hide, and that `validate` would ignore."""
+    """Raise a Problem for settings that would have no effect. The web form hides such fields."""
     errors = []
     if body.teams is not None and body.baselines is not None:
         errors.append(("baselines", "Omit this setting, and list the baselines in `teams`."))

@@ -111,7 +111,6 @@ def create_account(request: HttpRequest) -> HttpResponse:
 
 
 def _authenticate(email: str, password_hash: str) -> Volunteer | None:
-    """Return the active volunteer with this email address and password hash, or None."""
     people = Volunteer.objects.filter(user__is_active=True).select_related("user")
     found = people.filter(user__email=email).first()
     # Compute a hash for unknown email addresses too, so that the timing reveals nothing.

@@ -30,7 +30,10 @@ from .learning_platform import platform_of
 
 
 def first_step(items: Iterable[TodoItem]) -> TodoItem | None:
-    """Return the first item that the instructor can act on. Items with advice are for others."""
+    """Return the first to-do item that the instructor can act on now, or None.
+
+    Items with `advice` are skipped, because somebody else must act on them.
+    """
     return next((one for one in items if one.url and not (one.advice or one.can_wait)), None)
 
 
@@ -61,7 +64,10 @@ class Agenda:
 
     @cached_property
     def releases(self) -> list[TodoItem]:
-        """A to-do item per due release. For speed, obstacles are checked up to the first step."""
+        """A to-do item for each due release of results or grades.
+
+        For speed, obstacles are looked up only until the instructor can act on one of the items.
+        """
         items: list[TodoItem] = []
         for one in self._due:
             items.append(_release_item(one, "" if first_step(items) else one.obstacle()))
@@ -93,7 +99,7 @@ class Agenda:
 
     @property
     def idle_step(self) -> TodoItem | None:
-        """The next step to suggest if the to-do list has none. See also `is_idle`."""
+        """A suggestion such as "Export grades", for when the to-do list has no step to take."""
         for draft in (one for one in self.unsettled if one.state == TournamentState.DRAFT):
             deadline = draft.submissions_close_at
             if not (draft.starts_itself or (deadline and is_open(deadline))):

@@ -32,7 +32,7 @@ class StepRow:
 
 @dataclass(frozen=True)
 class CheckSteps:
-    """The steps that `steps_of()` returns."""
+    """The steps of a submission's automatic check, as returned by `steps_of()`."""
 
     steps: Sequence[Mapping[str, Any]]
 

@@ -42,7 +42,7 @@ class NavItem:
 
     @property
     def word_class(self) -> str:
-        """The CSS classes of a `word` that `short` replaces on phones."""
+        """The CSS classes of the full label, `word`, when phones show `short` instead."""
         return "nav-word-wide nav-name" if self.apart else "nav-word-wide"
 
 
@@ -103,7 +103,7 @@ class Frame:
 
     @property
     def brand(self) -> str:
-        """The name in the header: the site's, or the course's if no other banner shows it."""
+        """The header's title: the course's name, or the site's if the course is named elsewhere."""
         access = current_access(self.request)
         is_named = access.is_visible and access.course.name != INITIAL_NAME
         return access.course.name if is_named and not self.shows_course else "Pacman Tournament"

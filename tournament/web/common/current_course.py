@@ -109,7 +109,7 @@ def _course_id_of_object(request: HttpRequest) -> int | None:
 
 
 def course_id_at(url: str) -> int | None:
-    """Return the course that a URL's object or prefix names, without requesting the URL."""
+    """Return the ID of the course that `url` refers to by its object or its prefix, or None."""
     slug, rest = split_course_prefix(urlsplit(url).path)
     segment = rest.removeprefix("/").partition("/")[0]
     if segment in _MODELS_BY_SEGMENT:
@@ -120,7 +120,7 @@ def course_id_at(url: str) -> int | None:
 
 
 def course_id_of(segment: str, given: Mapping[str, Any]) -> int | None:
-    """Return the course of the object that a URL identifies, or None if there is no such object.
+    """Return the course ID of the object that a URL identifies, or None if there is no object.
 
     `segment` is the URL's first path segment, and `given` has the URL's arguments.
     """

@@ -10,7 +10,7 @@ from tournament.domain.tournaments.team_deadlines import TeamDeadline
 
 
 def closing_words(deadline: TeamDeadline) -> str:
-    """Return the start of a sentence that continues with the deadline's date."""
+    """Return the text before a deadline's date, such as "Due" or "Your extra time ends on"."""
     extension = deadline.extension
     if extension is None:
         return "Due"

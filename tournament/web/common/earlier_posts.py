@@ -25,10 +25,10 @@ _FIRST_COURSE_FIELDS = {"name", "access", "time_zone", "students_choose_teams"}
 def course_settings(
     posted: QueryDict, stored: Mapping[str, Any], fields: Iterable[str]
 ) -> tuple[dict[str, Any], set[str]]:
-    """Return a post with today's `fields`, and the names of the settings that must not be saved.
+    """Complete a posted course settings form. Return the data and the field names not to save.
 
-    Browsers also omit unticked boxes, so the hidden field `complete` tells the two cases apart.
-    The stored values fill the gaps, in case the form is shown again with errors.
+    Browsers omit unticked boxes, so the hidden field `complete` tells these from boxes that an old
+    form lacks. `stored` values fill the gaps, in case the form is shown again with errors.
     """
     newer = _PRACTICE_LIMITS if "complete" in posted else {"is_private", *fields}
     kept = newer - _FIRST_COURSE_FIELDS - posted.keys()
@@ -40,7 +40,10 @@ def course_settings(
 
 
 def new_course(posted: QueryDict, followed: Iterable[Course]) -> dict[str, Any]:
-    """Derive `access` from an old post's `anyone_joins` and `is_private`. It copies no plan."""
+    """Return a new course's POST data, with `access` derived from an old form's two checkboxes.
+
+    These are `anyone_joins` and `is_private`. An old form copies no plan from an earlier course.
+    """
     anyone_joins, access = _is_ticked(posted, "anyone_joins"), None
     automatic = not anyone_joins or any(one.is_private for one in followed)
     is_private = {"": automatic, "on": True, "off": False}.get(posted.get("is_private", ""))
@@ -66,7 +69,10 @@ def new_series(posted: QueryDict, repeat: str) -> None:
 
 
 def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[str, Any]:
-    """Return the `values` to save. An old form without a weekly release keeps the stored one."""
+    """Return the `values` to save for a series.
+
+    If an old form without a weekly release was posted, the stored release time is left unchanged.
+    """
     withholds = posted.get("results") in ("frozen", "hidden")
     if "release" in posted or "publish_weekday" in posted or not withholds:
         return values
@@ -74,7 +80,7 @@ def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[s
 
 
 def grading_settings(posted: Mapping[str, Any], stored: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the stored settings that a post from an old form, which lacks `seen`, must keep."""
+    """Return the `stored` settings that an old grading form cannot post. Old forms lack `seen`."""
     newer = () if "seen" in posted else ("source", "is_shown_to_students")
     return {name: stored[name] for name in newer if name not in posted}
 
@@ -85,7 +91,7 @@ def has_late_penalty(form: forms.Form) -> bool:
 
 
 def allows_no_layout(cleaned: Mapping[str, Any]) -> bool:
-    """Return True for an old game form, which lacks `shown`. There, ticking no layout meant all."""
+    """Return True for an old game form (no `shown` field), where ticking no layout meant all."""
     return not cleaned.get("shown")
 
 

@@ -11,7 +11,7 @@ Item = TypeVar("Item")
 
 @dataclass(frozen=True)
 class Excerpt(Generic[Item]):
-    """A view of the first `limit` of the `items`, which knows how many it omits."""
+    """An iterable over the first `limit` of `items`, which also counts the omitted items."""
 
     items: Sequence[Item]
     limit: int

@@ -40,7 +40,10 @@ def get_platform(request: HttpRequest) -> Platform:
 def sent_grades(
     request: HttpRequest, *keys: int | None, book: Gradebook | None = None
 ) -> dict[int | None, status.Progress]:
-    """Return the progress of sending each grading in `keys`, by default every sent grading."""
+    """Return the progress of sending grades to the learning platform, by grading ID.
+
+    `keys` limits the result to these IDs. The key None stands for the course total.
+    """
     if not _all_sections(request):
         return {}
     return status.progress(course_of(request), keys or None, book)

@@ -50,9 +50,9 @@ class LockRetryMiddleware:
 
 
 def may_have_stored(request: HttpRequest, error: BaseException | None) -> bool:
-    """Return False only if the request, which has failed with `error`, surely changed nothing.
+    """Return True if a request that failed with `error` may still have changed the database.
 
-    A connection can be lost after the server has committed, and before it has said so.
+    A connection can be lost after the server has committed, but before it has confirmed the commit.
     """
     commits = vars(request).get("commits", _Commits())
     return commits.any or (commits.has_tried and database_outage(error) == DATABASE_UNREACHABLE)

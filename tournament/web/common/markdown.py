@@ -98,7 +98,6 @@ def _fit_headings(tokens: Sequence[Token], top_level: int) -> None:
 
 
 def _anchor_headings(tokens: Sequence[Token], prefix: str) -> None:
-    """Give each heading an ID, and point the text's own links to these IDs."""
     starts = [at for at, token in enumerate(tokens) if token.type == "heading_open"]
     titles = ("".join(one.content for one in tokens[at + 1].children or ()) for at in starts)
     ids = {}

@@ -67,7 +67,10 @@ def _consequence(request: HttpRequest, error: BaseException | None) -> str:
 
 
 def _activity(request: HttpRequest, kind: Kind) -> str:
-    """Return the `outages` reporter name for requests whose success would end this outage."""
+    """Return the name under which the request's outage is reported, such as "serving pages".
+
+    Requests share a name if the success of one of them would show that the outage has ended.
+    """
     if kind == Kind.DATABASE or request.resolver_match is None:
         return "serving pages" if request.method in READING_METHODS else "storing changes"
     return f"answering {request.method} {request.resolver_match.view_name}"

@@ -18,7 +18,7 @@ class OutputStream:
 def output_streams(
     log: Mapping[str, Any], *, stdout: tuple[str, str], stderr: tuple[str, str]
 ) -> list[OutputStream]:
-    """Return the streams of `log` that have text. Each keyword gives an element ID and a title."""
+    """Return the non-empty streams of `log`. `stdout` and `stderr` are (element ID, title)."""
     return [
         OutputStream(element_id, title, log[key], bool(log.get("truncated")))
         for key, (element_id, title) in (("stdout", stdout), ("stderr", stderr))

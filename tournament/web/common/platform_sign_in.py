@@ -24,9 +24,10 @@ class PlatformLink(NamedTuple):
 
 @dataclass(frozen=True)
 class PlatformSignIn:
-    """Sign-in links to a platform. `links` is empty unless the page is for a connected course.
+    """Sign-in links to a learning platform. `links` is empty unless the course is connected to it.
 
-    `course_pages` still work if an activity was hidden or deleted, which this site cannot detect.
+    `course_pages` still work if the platform's activity was hidden or deleted, which this site
+    cannot detect.
     """
 
     name: str
@@ -61,7 +62,7 @@ def platform_sign_in(
 
 
 def _course_at(request: HttpRequest, target: str) -> Course | None:
-    """Return the course that `target` names, the only active one, or the last visited one."""
+    """Return the course in the URL `target`, else the only active course, else the last visited."""
     accesses = course_access(request.user).values()
     courses = {one.course.pk: one.course for one in accesses if not one.course.deleted_at}
     active = [one for one in courses.values() if not one.archived_at]

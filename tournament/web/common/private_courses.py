@@ -91,7 +91,7 @@ class PrivateCourseMiddleware:
 def private_course_page(request: HttpRequest) -> HttpResponse:
     """Tell an outsider that the course is private, and offer to sign in or to join it.
 
-    The home page has status 200 and names the scheduler, because BOINC clients read it.
+    At `/`, the page has status 200 and contains the scheduler's URL, because BOINC clients read it.
     """
     course, user, is_home = course_of(request), request.user, request.path_info == "/"
     context: dict[str, object]

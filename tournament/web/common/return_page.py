@@ -1,4 +1,4 @@
-"""Returning to the page on which a form was sent, for forms that several pages have."""
+"""The redirect back to the page that posted a form, for forms that appear on several pages."""
 
 from __future__ import annotations
 

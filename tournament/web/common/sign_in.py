@@ -47,8 +47,8 @@ def ask_to_sign_in(request: HttpRequest) -> HttpResponse:
 def _return_url(request: HttpRequest) -> str:
     """Return the URL to go back to after signing in, for a form posted while signed out.
 
-    This is the referrer, or *My team* if that is on another site or below `/my-team/`, where forms
-    with errors are shown at URLs that accept only POST.
+    This is normally the referrer. It is *My team* if the referrer is on another site or below
+    `/my-team/`, where forms with errors are shown at URLs that accept only POST.
     """
     referrer = urlsplit(request.headers.get("Referer", ""))
     is_same_site = referrer.netloc == request.get_host()

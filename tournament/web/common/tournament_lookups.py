@@ -61,7 +61,10 @@ def get_job(request: HttpRequest, pk: int) -> Job:
 
 
 def get_match(request: HttpRequest, pk: int, matches: QuerySet[Match] | None = None) -> Match:
-    """Return a match with its job, tournament and teams preloaded, or as `matches` loads it."""
+    """Return a match that the visitor may see, with its job, tournament and teams preloaded.
+
+    Pass the queryset `matches` to preload something else instead.
+    """
     if matches is None:
         related = ("job__tournament", "job__first__team", "job__second__team")
         matches = Match.objects.select_related(*related).defer("job__spec")
@@ -107,9 +110,10 @@ def _staffed_courses(request: HttpRequest) -> list[int]:
 
 
 def _refuse(request: HttpRequest, staffed: list[int]) -> NoReturn:
-    """Raise 403 while the visitor knows of any hidden results, and otherwise 404.
+    """Raise 403 if the visitor can see a course with hidden results, and otherwise 404.
 
-    The answer depends only on the visitor, never on the job or match that was requested.
+    The courses in `staffed` do not count. The answer depends only on the visitor, never on the job
+    or match that was requested.
     """
     accesses = course_access(request.user).items()
     courses = [pk for pk, one in accesses if one.is_visible and pk not in staffed]

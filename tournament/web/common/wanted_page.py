@@ -1,7 +1,7 @@
-"""The page that a visitor wanted before signing in through a learning platform.
+"""A cookie with the page that a visitor wanted before signing in through a learning platform.
 
-A launch cannot carry it, so a cookie does. It is set when the sign-in page is shown, because the
-visitor may open the platform without following that page's link.
+The platform's LTI launch cannot carry the URL. The cookie is set when the sign-in page is shown,
+because the visitor may open the platform without following that page's link.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ def remember(request: HttpRequest, target: str) -> None:
 
 
 def update_cookie(request: HttpRequest, response: HttpResponse) -> None:
-    """Store the wanted page, or delete it after another kind of sign-in, or a sign-out."""
+    """Store the wanted page in the cookie. Delete the cookie on sign-out or non-LTI sign-in."""
     value = quote(vars(request).get("_wanted_page", ""), safe="")
     session = request.session
     is_new_session = session.session_key != request.COOKIES.get(settings.SESSION_COOKIE_NAME)

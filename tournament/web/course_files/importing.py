@@ -60,10 +60,11 @@ class Imported:
 
 @transaction.atomic
 def import_file(file: CourseFile, *, course: Course, actor: User, is_preview: bool) -> Imported:
-    """Set the game, and add the file's layouts and built-in baselines. Raises DocumentError.
+    """Set the course's game from `file`, and add the file's layouts and built-in baselines.
 
-    A setting of the game that the file lacks gets the default, as in `run`. A preview takes the
-    same steps and rolls them back, so it cannot disagree with the import.
+    Game settings that the file omits get their defaults, as in the `run` command. With
+    `is_preview`, the same steps are rolled back, so a preview cannot differ from the import. Raises
+    DocumentError.
     """
     done, options = Imported(), file.options
     texts = {name: options[option] for name, option in _OPTIONS.items() if option in options}
@@ -126,7 +127,7 @@ def _add_layouts(own: dict[str, str], course: Course, done: Imported) -> dict[st
 
 
 def _layouts(values: list[str], own: dict[str, str], course: Course) -> list[str]:
-    """Return the course's names for the layouts. A path stands for the layout of that name."""
+    """Translate a course file's layout names and paths into the course's layout names."""
     offered = {one.name.lower(): one.name for one in offered_layouts(course=course)}
     names = []
     for value in values:

@@ -52,7 +52,7 @@ class NameAndAccessForm(forms.Form):
         self._offer_access(self.initial.get("access"))
 
     def _offer_access(self, *kept: object) -> None:
-        """Limit the access options shown. All four stay valid, as older forms post them."""
+        """Show the usual `access` options and those in `kept`. Old forms may post all four."""
         self.fields["access"].widget.choices = Access.offered(*kept, self.data.get("access"))
 
     def clean_name(self) -> str:
@@ -87,8 +87,6 @@ class CourseForm(NameAndAccessForm):
 
 
 class CourseSettingsForm(CourseForm, PracticeLimitsForm):
-    """The settings of an existing course."""
-
     ADVANCED = ("hides_names", "teams_lock_at", *PracticeLimitsForm.base_fields)
 
     complete = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)

@@ -38,7 +38,10 @@ class PlanItem(NamedTuple):
 
 @dataclass(frozen=True)
 class PlanCard:
-    """The preview of a copied plan. Up to `best` published submissions become extra baselines."""
+    """The preview of the tournaments and gradings that a new course copies from an earlier one.
+
+    Up to `best` of the earlier course's published submissions become extra baselines.
+    """
 
     plan: TermPlan
     best: int

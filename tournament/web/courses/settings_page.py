@@ -1,4 +1,4 @@
-"""The *Settings* page, which both of its forms show again if they have errors."""
+"""Rendering of a course's *Settings* page, shared by the views of the page's two forms."""
 
 from __future__ import annotations
 

@@ -15,7 +15,7 @@ _MAX_LAYOUTS = 20
 
 
 class UpcomingTerms(NamedTuple):
-    """A draft's deadline, and how its `game` differs from the course's, for students to read."""
+    """An upcoming tournament's deadline. `game` says how its game differs from the course's."""
 
     deadline: TeamDeadline
     game: str

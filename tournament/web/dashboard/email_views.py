@@ -63,7 +63,7 @@ def write(request: SignedInRequest) -> HttpResponse:
 
 
 def _send(request: SignedInRequest, form: MessageForm, shown: Filter, to: Recipients) -> None:
-    """Queue the emails and flash the outcome. Raises Refusal if `to` is not the list shown."""
+    """Queue the emails to `to`. Raises Refusal if the page showed different recipients."""
     is_repeat = staff_messages.was_sent(form.cleaned_data["form_key"])
     if not is_repeat and request.POST.get("recipients") != to.digest:
         raise Refusal(LIST_CHANGED)

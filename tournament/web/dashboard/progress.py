@@ -89,7 +89,7 @@ def _next_and_last(course: Course) -> tuple[Tournament | None, Tournament | None
 
 
 def _team_rows(course: int, is_native: bool) -> QuerySet[Team, Any]:
-    """Return (ID, name, slug, active submission, is being checked, plays) for each student team."""
+    """Return (ID, name, slug, active submission ID, is being checked, plays) per student team."""
     own = Agent.objects.filter(team=OuterRef("pk"))
     ready = own.filter(Q() if is_native else Q(native_only=False), state=AgentState.READY)
     competes = Q(Exists(Membership.objects.filter(team=OuterRef("pk"))))

@@ -26,7 +26,7 @@ class Recipient:
 
 @dataclass(frozen=True)
 class Recipients:
-    """The people on a list, and the names of the teams that the sender must be warned about."""
+    """The recipients of an email to a dashboard list, and the teams to warn its sender about."""
 
     reachable: list[Recipient]
     unreachable: list[Recipient]
@@ -35,7 +35,7 @@ class Recipients:
 
     @property
     def digest(self) -> str:
-        """A value that changes whenever the reachable people do."""
+        """A hash of the reachable people's IDs, to detect a change before the email is sent."""
         return sha256(str(sorted(one.person.pk for one in self.reachable)).encode()).hexdigest()
 
     @property

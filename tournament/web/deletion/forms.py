@@ -10,7 +10,7 @@ from tournament.domain.accounts.names import same_name_key
 
 
 class ConfirmNameForm(forms.Form):
-    """Asks for the name of a tournament or course. Case, spaces and Unicode forms may differ."""
+    """Has the user type a tournament's or course's name. Ignores case, spaces and Unicode form."""
 
     name = forms.CharField(
         widget=forms.TextInput({"autocomplete": "off", "spellcheck": "false"}),

@@ -9,7 +9,7 @@ from tournament.domain.tournaments.models import Tournament
 
 @dataclass(frozen=True)
 class TournamentEffects:
-    """Text on what is deleted and kept. With `has_contents`, it follows a list of deletions."""
+    """Sentences on what a deletion removes and keeps. `has_contents` means a list precedes them."""
 
     tournament: Tournament
     has_contents: bool

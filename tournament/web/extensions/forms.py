@@ -39,9 +39,9 @@ Target = Tournament | FutureRun
 
 
 class ExtensionForm(forms.Form):
-    """Extra time in a tournament that the caller has identified.
+    """A form for a team's extra time in one tournament, which the caller selects.
 
-    Without `hours` and `until`, the team enters a started tournament now.
+    If `hours` and `until` are both blank, the team enters a started tournament immediately.
     """
 
     hours = IntegerField(
@@ -127,7 +127,7 @@ class ExtraTimeForm(ExtensionForm):
 
     @cached_property
     def offers_counting_for_all(self) -> bool:
-        """True if `counts_for_all` is shown: only if it is ticked, or an open extension has it."""
+        """True if the `counts_for_all` box is shown: if ticked, or used by an open extension."""
         if self["counts_for_all"].value():
             return True
         if self.fixed_team or self.student or not isinstance(self._source, Tournament):
@@ -212,7 +212,7 @@ def bracket_warning(tournaments: Iterable[Tournament]) -> str:
 
 
 def _targets(course: Course, source: Target | None) -> dict[str, list[Target]]:
-    """Return the tournaments on offer by group, the one with the next deadline first."""
+    """Return the menu's tournaments by heading ("Upcoming", "Started"), or only `source` if set."""
     if source:
         return {"": [source]}
     tournaments = course.tournaments.filter(incremental=False)
@@ -228,7 +228,7 @@ def _deadline(target: Target) -> datetime | None:
 
 
 def _target_key(target: Target) -> str:
-    """Return a tournament's value in the menu. A run keeps its value when its draft is created."""
+    """Return a tournament's value in the menu. A run's value is the same before it has a draft."""
     if isinstance(target, FutureRun):
         return f"{target.series.pk}/{target.day}"
     return f"{target.series_id}/{target.night}" if target.night else str(target.pk)

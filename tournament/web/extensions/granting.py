@@ -22,9 +22,9 @@ from tournament.web.extensions.forms import ExtraTimeForm
 
 
 def grant(request: SignedInRequest, form: ExtraTimeForm, back: str) -> HttpResponse | None:
-    """Give the extra time and go `back`, or show a preview if other teams' results can change.
+    """Grant the extra time in `form` and redirect to `back`, or return None if that fails.
 
-    Return None if the form must be shown again.
+    If other teams' results can change, return a preview page instead until the user confirms.
     """
     if not form.is_valid():
         return None

@@ -96,7 +96,7 @@ def rows_of_course(course: Course) -> list[ExtraTimeRow]:
 
 
 def rows_of_source(source: Tournament | Series) -> list[ExtraTimeRow]:
-    """Return the extra time in a tournament or in its runs, and that for every deadline."""
+    """Return rows for the extensions in a tournament or series, and the course's accommodations."""
     if isinstance(source, Tournament):
         rows = _rows(source.course, Q(tournament=source), Q(pk=None), Q())
         url = source.get_absolute_url()

@@ -61,7 +61,7 @@ def too_large_message() -> str:
 
 
 def read_library(file: UploadedFile[Any], game: CourseGame) -> tuple[Library, list[str]]:
-    """Return the library in an upload, and notes. Raises ValidationError with a message."""
+    """Read an uploaded library, and return it with notes for the user. Raises ValidationError."""
     startup = TimeLimits.parse(game.limits).startup if settings.SANDBOX == "wasm" else None
     elsewhere = packages_elsewhere(native=settings.NATIVE_TRUSTED)
     try:
@@ -150,7 +150,7 @@ class GameForm(forms.Form):
         return data
 
     def _may_follow(self, ticked: list[str]) -> bool:
-        """Return True if the ticked layouts can be stored as "all", which includes future ones."""
+        """Return True if a fully ticked list can be stored as "all", including future layouts."""
         is_offered = set(ticked) <= {*game_layout_names(CourseGame(course_id=self.game.course_id))}
         return is_offered and set(ticked) != set(self.game.layouts)
 

@@ -67,7 +67,7 @@ class GamePage:
 
     @property
     def has_lost_file(self) -> bool:
-        """True if a valid library must be chosen again, because other fields had errors."""
+        """True if the user must pick the library file again, because other fields had errors."""
         return bool(self.form.errors and self.form.cleaned_data.get("library"))
 
     @property
@@ -128,7 +128,7 @@ class RechecksCard:
 
     @cached_property
     def rows(self) -> list[RecheckRow]:
-        """The submissions worth a look. Those that passed before and still pass are left out."""
+        """A row for each rechecked submission, except those that passed both before and now."""
         done = self.status.done
         groups = (
             (done(was_rejected=False, passes=False), "Now fails", "tone-bad"),

@@ -26,7 +26,7 @@ class ColumnStatus:
 
     @cached_property
     def text(self) -> tuple[str, str]:
-        """A label, and the sentences that explain it."""
+        """A label for the grades' release status, and the sentences that explain the status."""
         label, sentence = self._release
         if hidden := selectors.hidden_runs_note(self.overview.grading):
             return "Hidden results." if label == _RELEASED else label, hidden

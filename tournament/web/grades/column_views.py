@@ -63,7 +63,10 @@ def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpRespo
 def _save(
     request: SignedInRequest, form: ColumnForm, grading: Grading | None
 ) -> tuple[Grading, Plan | None]:
-    """Save the grading and any import. Call in a transaction: an unconfirmed import raises."""
+    """Save a manual grading, and import any grades. An unconfirmed import raises an exception.
+
+    Call this in a transaction, so that the exception also undoes the save.
+    """
     data = form.cleaned_data
     fields = {"name": data["name"], "maximum": data["maximum"], "actor": request.user}
     if grading:

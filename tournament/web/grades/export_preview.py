@@ -42,6 +42,6 @@ class ExportPreview:
 
     @property
     def overwritten_ending(self) -> str:
-        """The end of the sentence that lists the `overwritten` grades."""
+        """The end of the list of overwritten grades: a full stop, or "and 3 more in ..."."""
         omitted = self.overwritten.omitted
         return f" and {omitted} more in the table below." if omitted else "."

@@ -50,7 +50,6 @@ def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
 def fill_total(request: HttpRequest) -> HttpResponseBase:
-    """Fill the term's totals into a file from a learning platform."""
     course, as_zero = course_of(request), request.POST.get("missing") == "zero"
     return _fill(
         request,

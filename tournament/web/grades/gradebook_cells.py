@@ -61,7 +61,7 @@ class RowWriter:
         )
 
     def cell(self, row: Row, grading_id: int) -> str:
-        """Return a cell's link. The script reads the value to edit from the end of its text."""
+        """Return a cell as an HTML link. Its text must end in the grade, which JavaScript reads."""
         cell, most = row.cells.get(grading_id), self.maxima[grading_id]
         link = f'<a href="{self.url.format(grading_id, row.person.pk)}"'
         if version := self.versions.get((grading_id, row.person.pk)):

@@ -31,7 +31,7 @@ class Choice(NamedTuple):
 
 @dataclass(frozen=True)
 class Chart:
-    """The distribution of the column `key`. `without` counts the students that it leaves out."""
+    """The histogram of gradebook column `key`. `without` is the number of students not in it."""
 
     key: str
     name: str

@@ -22,7 +22,7 @@ from .gradebook_display import Heading
 
 
 class Link(NamedTuple):
-    """`label` replaces `text` for screen readers."""
+    """A link in the gradebook. Screen readers announce `label` instead of `text`."""
 
     url: str
     text: str
@@ -85,7 +85,7 @@ class ColumnLinks:
 
 @dataclass(frozen=True)
 class Column:
-    """A gradebook column. `refused_field` is its weight in a form that could not be saved."""
+    """A gradebook column. `refused_field` is its weight's input if saving the weights failed."""
 
     grading: Grading
     book: Gradebook

@@ -51,9 +51,9 @@ class GradingForm(MarksForm):
 
     @property
     def first_regraded_day(self) -> date | None:
-        """The day from which a valid form regrades, or None.
+        """The date of the first run to regrade, or None to regrade nothing. Needs a valid form.
 
-        Choosing the first run gives `date.min`, to cover earlier runs that the same edit adds.
+        Choosing the first run gives `date.min`, to cover any earlier runs that the same edit adds.
         """
         data = self.cleaned_data
         if day := data.get("regrade_from"):

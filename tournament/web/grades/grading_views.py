@@ -35,7 +35,7 @@ from .views import get_grading, render_grades_tab
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def new(request: SignedInRequest) -> HttpResponse:
-    """With `?copy=PK`, create a grading with the rules of another, for any tournament."""
+    """Create a grading for any tournament, with the rules of the grading in `?copy=PK`."""
     if request.method != "POST" and not request.GET.get("copy"):
         return redirect("tournaments:create")
     return _add(request, Grading(course=course_of(request)))
@@ -74,7 +74,10 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
 
 
 def _grade(request: SignedInRequest, source: Tournament | Series) -> HttpResponse:
-    """Show the form that grades `source`, unless it is graded and `?add` is missing."""
+    """Show the form that adds a grading to a tournament or series.
+
+    If `source` is already graded, redirect to its grading, unless the URL has `?add` or `?copy`.
+    """
     is_wanted = request.method == "POST" or request.GET.keys() & {"add", "copy"}
     if not is_wanted and (existing := source.gradings.first()):
         return redirect(existing)
@@ -103,7 +106,10 @@ def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
 
 
 def _effect_to_confirm(form: GradingForm, since: date | None) -> Effect | None:
-    """Return the effect to preview, or None if nothing is regraded and no grade changes."""
+    """Return the effect of saving `form` on the grades, for the user to confirm.
+
+    Return None if no run is regraded and no grade changes. `since` is the first day to regrade.
+    """
     if not (since or changes_maximum_of_runs(form.grading, form.settings)):
         return None
     effect = effect_of(form.grading, form.settings, since)

@@ -29,7 +29,7 @@ def _percent(label: str, help_text: str) -> DecimalField:
 
 
 def is_edited_with_window(grading: Grading) -> bool:
-    """Return True while the late window can change. The penalty is then edited beside it."""
+    """Return True if the late penalty is edited with the late window, as that can still change."""
     if grading.pk and grading.series:
         return grading.series.next_at is not None
     tournament = grading.tournament
@@ -56,7 +56,7 @@ class LateRateFields(forms.Form):
         return penalty_doubts(*(_decimal(values.get(name)) for name in RATE_FIELDS))
 
     def ask_about(self, doubts: list[str], grading: Grading) -> None:
-        """Show each new warning in `doubts` as an error, until the user ticks `as_typed`."""
+        """Add an error for each doubtful late penalty that is new, unless `as_typed` is ticked."""
         if self.asks_about_doubts and not self.cleaned_data["as_typed"]:
             for text in doubts:
                 if text not in grading.terms.doubts:

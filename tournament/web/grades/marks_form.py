@@ -156,7 +156,10 @@ class MarksForm(PartsForm, LateRateFields):
 
     @property
     def chosen_options(self) -> list[forms.BoundField]:
-        """The option fields for a new tournament. Rare ones appear only if set by a course file."""
+        """The grading options to show for a new tournament.
+
+        Rarely used options are shown only if an imported course file has set them.
+        """
         offered = ("last_day", *_ADVANCED)
         names = [name for name in offered if name in self.fields and name not in RATE_FIELDS]
         usual = ("absent_get_zero", "is_shown_to_students")

@@ -44,7 +44,10 @@ class ChangeCard:
 
 @dataclass(frozen=True)
 class ReleaseOffer:
-    """The button that releases the page's grades. `blocker` applies to the whole grading."""
+    """The button that releases the grades on this page.
+
+    `blocker` is the reason why none of the grading's grades can be released, or "".
+    """
 
     changes: Sequence[Change]
     blocker: str
@@ -69,7 +72,7 @@ class ReleaseOffer:
 
 @dataclass(frozen=True)
 class OverrideCard:
-    """The form's card. `override` is the override that the form would replace."""
+    """The card with the override form. `override` is the existing one, which the form replaces."""
 
     grading: Grading
     target: Target
@@ -77,14 +80,14 @@ class OverrideCard:
 
     @property
     def summary(self) -> str:
-        """The current override. In a manual grading it is the grade, which is shown anyway."""
+        """The current override as text. Empty for a manual grading, whose grade is the override."""
         if self.override is None or self.grading.is_manual:
             return ""
         return describe(self.override, self.grading.most)
 
     @property
     def earlier_maximum(self) -> Decimal | None:
-        """The maximum from which the override is scaled, if the grading's has changed since."""
+        """The grading's maximum when the override was set, or None if it needs no scaling."""
         override = self.override
         if override is None or override.kind == Override.Kind.EXCUSE:
             return None

@@ -1,4 +1,4 @@
-"""The editor's parts as the text in their inputs, so that adding or removing one loses no typing.
+"""The parts of a marking scheme as raw input text, so that adding or removing one loses no typing.
 
 A part's inputs are named `part_NUMBER_KEY`, and those of its table `part_NUMBER_KEY_ROW`.
 """
@@ -29,7 +29,10 @@ _CONDITION_KEYS = ("condition", "condition_rate")
 
 @dataclass
 class PartText:
-    """A part's inputs as text. A *brief* part shows only its marks, earned in proportion."""
+    """The text in the inputs of one part of a marking scheme.
+
+    A *brief* part awards marks in proportion to the result, and shows only the input for its marks.
+    """
 
     measure: Measure
     values: dict[str, str] = field(default_factory=dict)

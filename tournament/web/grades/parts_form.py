@@ -184,7 +184,7 @@ class PartsForm(forms.Form):
         self.initial["baselines"] = list(shared.baselines) if shared else []
 
     def _show(self, parts: Sequence[Part], values: Any, prefix: str = "") -> list[PartText]:
-        """Return the parts' text, and put the marks for the best baseline into `values`."""
+        """Return each part's input text, and write each baseline's marks into `values`."""
         for part in parts:
             if part.measure is Measure.BASELINES:
                 worth = part.baseline_marks
@@ -260,7 +260,7 @@ class PartsForm(forms.Form):
 
     @property
     def _scaled_sum(self) -> Decimal | None:
-        """The parts' total if scaled to a changed maximum, or None if they need no scaling."""
+        """The sum of the parts' marks if scaled to the new maximum, or None if that is needless."""
         old, new = self.grading.scheme, self._scheme
         if not (self.grading.pk and self.is_from_editor and old.most and new.reachable):
             return None
@@ -289,7 +289,7 @@ class PartsForm(forms.Form):
     def _fields_for(
         self, problem: SchemeProblem, read: Sequence[tuple[PartFields, Part | None]]
     ) -> Iterator[str]:
-        """Yield the fields that could show a problem, the most fitting one first."""
+        """Yield the names of the fields that could show `problem` as an error, best first."""
         parts = self._scheme.parts
         if problem.part is None:
             yield "for_points" if "for_points" in self.fields and not parts else problem.key

@@ -29,7 +29,7 @@ PER_PAGE = 20  # keeps the pages under 150 kB, of which shared styles and script
 @require_safe
 @requires(Resource.STAFF)
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
-    """Show the grades that a release would give now. Those of a series are in its season table."""
+    """Show the grades as they would be released now. For a series, redirect to its season table."""
     grading = get_grading(pk)
     if grading.series:
         return redirect(f"{grading.series.season_url}?column={pk}")
@@ -45,7 +45,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def _table(overview: Overview, number: str | None) -> dict[str, Any]:
-    """Return one page of grades. A grade's parts are omitted if one part is the whole grade."""
+    """Return the context for page `number` of the grades. A one-part grade gets no breakdown."""
     page = Paginator(overview.groups, PER_PAGE).get_page(number)
     changes = {row.person.pk: row for row in overview.rows(list(chain(*page)))}
     grades = []

@@ -38,7 +38,6 @@ def parse_page(source: str) -> GuidePage:
 
 
 def _plain(inline: Token) -> str:
-    """Return the text of a paragraph or heading without markup."""
     breaks = ("softbreak", "hardbreak")
     return "".join(" " if c.type in breaks else c.content for c in inline.children or ())
 

@@ -9,7 +9,7 @@ from tournament.web.guide.links import site_url
 
 
 def _moved_to(page: str, *anchors: str) -> dict[str, str]:
-    """Return the entries of sections that kept their headings. Spaces separate their anchors."""
+    """Map each of the space-separated `anchors` to the same anchor on the guide page `page`."""
     return {anchor: f"{page}.md#{anchor}" for anchor in " ".join(anchors).split()}
 
 

@@ -71,7 +71,6 @@ def _differences(request: HttpRequest) -> str:
 
 @require_safe
 def search(request: HttpRequest) -> HttpResponse:
-    """Render the sections of the guide that best answer the question in the `q` parameter."""
     question = request.GET.get("q", "").strip()[:MAX_QUESTION_LENGTH]
     visitor = Reader.INSTRUCTOR if may(request, Resource.STAFF) else Reader.STUDENT
     query, results = ranking.search(question, visitor)

@@ -40,7 +40,7 @@ class _FilesInput(forms.FileInput):
 
 
 def batch_files(files: MultiValueDict[str, Any]) -> list[Member]:
-    """Return the uploaded files if there are several or one is a zip, and otherwise none.
+    """Return the uploaded files if there are several or one is a zip, and otherwise [].
 
     A single layout file goes through `LayoutForm`, where the user can correct it.
     """

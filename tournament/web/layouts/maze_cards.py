@@ -1,4 +1,4 @@
-"""The mazes on the page of layouts: those of the game, or one seed's in every dialect."""
+"""Maze cards for the layouts page: the course's mazes, or each generator's maze for one seed."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class MazeCards:
 
     @classmethod
     def of(cls, game: CourseGame, typed: str) -> MazeCards:
-        """Return the mazes for a `typed` seed or maze name, or the game's mazes if it is empty."""
+        """Return the mazes for the seed or maze name in `typed`. If it is blank, use the game's."""
         if not (typed := typed.strip()):
             cards = [LayoutCard(load_layout(name)) for name in game.layouts if is_maze(name)]
             return cls(cards, "The course's game has these mazes.")

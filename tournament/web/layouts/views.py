@@ -93,7 +93,6 @@ def _try_to_add(request: SignedInRequest, form: LayoutForm) -> bool:
 @require_POST
 @requires(Resource.MANAGE)
 def preview(request: HttpRequest) -> HttpResponse:
-    """Render a live preview of the layout being edited, with its errors and warnings."""
     if batch_files(request.FILES):
         return render(
             request,

@@ -75,5 +75,5 @@ def archive(request: HttpRequest, sha256: str) -> HttpResponseBase:
 
 @lru_cache(maxsize=2)
 def _gzipped(sha256: str) -> bytes:
-    """Compress a library, whose canonical zip is not compressed."""
+    """Return a library's archive gzipped, because the stored zip file is uncompressed."""
     return gzip.compress(store.get(sha256), compresslevel=6, mtime=0)

@@ -53,7 +53,7 @@ class Scope(NamedTuple):
 
 @dataclass(frozen=True)
 class _Snapshot:
-    """The tournaments that have a feed or have just ended, and their courses."""
+    """Cached access data for the tournaments that are live or just ended, and their courses."""
 
     scopes: dict[tuple[str, str], Scope]  # by the URL's course and tournament slugs, or ""
     members: frozenset[tuple[int, int]]  # (course, user), for private courses
@@ -75,7 +75,7 @@ def granted_scope(request: HttpRequest, course_slug: str, tournament_slug: str) 
 
 
 def expect_polls(request: HttpRequest) -> None:
-    """Remember the user of a page that will poll, so that the first poll needs no query either."""
+    """Cache the session's user now, so that the page's first poll needs no database query."""
     if request.user.pk and request.session.session_key:
         _remember(request.session.session_key, request.user.pk)
 

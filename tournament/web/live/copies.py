@@ -36,7 +36,10 @@ _GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))", re.IGNORECASE)
 
 @dataclass(frozen=True)
 class Copy:
-    """A response body in both encodings. `cost` is its CPU time in seconds, charged to `kind`."""
+    """A live feed's response body, both plain and gzipped.
+
+    `cost` is the CPU seconds that rendering took, and `kind` is the name of the table rendered.
+    """
 
     plain: bytes
     compressed: bytes

@@ -36,8 +36,6 @@ class TableChoice(NamedTuple):
 
 
 class Parts(NamedTuple):
-    """The HTML of a feed's fragments."""
-
     strip: str = ""
     header: str = ""
     table: str = ""

@@ -39,7 +39,10 @@ DISCONNECTED = (
 @require_http_methods(["GET", "POST"])
 @launch_step
 def enter(request: HttpRequest) -> HttpResponse:
-    """Sign the launching user in, or create their account. A POST confirms that they have none."""
+    """Sign in the user of an LTI launch, or create an account for them.
+
+    If they may already have an account, ask first. A POST confirms that they have none.
+    """
     launch, platform = waiting_launch(request)
     owner = owner_of(platform, launch.member)
     if launch.member.is_staff and _is_for_connecting(launch, owner or request.user):
@@ -79,7 +82,10 @@ def link(request: SignedInRequest) -> HttpResponse:
 
 
 def _is_for_connecting(launch: Launch, user: User | AnonymousUser) -> bool:
-    """Return True if the launch's course is unconnected, or archived without this user in it."""
+    """Return True if the platform's course needs connecting to a course on this site.
+
+    This includes a connection to an archived course in which `user` has no role.
+    """
     if not ((connection := connections.of_launch(launch)) and connection.is_connected):
         return True
     course = connection.course

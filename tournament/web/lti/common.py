@@ -1,4 +1,4 @@
-"""The launch that waits in a session, and the pages that may appear in a platform's frame."""
+"""Helpers that keep an LTI launch in the session, and render pages for a platform's iframe."""
 
 from __future__ import annotations
 
@@ -66,9 +66,9 @@ def sign_out(request: HttpRequest, launch: Launch) -> None:
 
 
 def framed_page(title: str, text: str, *, status: int = 200, **context: Any) -> HttpResponse:
-    """Render a page that any site may frame. It knows no session, so a click can change nothing.
+    """Render a page that any site may frame. It uses no session, so a click can change nothing.
 
-    Its form may redirect to the platform, which the usual `form-action` would block.
+    Its form may redirect to the platform, which the usual CSP `form-action` would block.
     """
     html = render_to_string("lti/framed.html", {"title": title, "text": text, **context})
     response = HttpResponse(html, status=status)
@@ -98,7 +98,7 @@ def shows_refusals(title: str) -> Callable[[View], View]:
 
 
 def launch_step(view: View) -> View:
-    """Decorate a view of a launch. It does not exist on a site without a platform."""
+    """Make an LTI view show a Refusal as a page, and answer 404 if no platform is registered."""
 
     @wraps(view)
     def guarded(request: HttpRequest) -> HttpResponse:

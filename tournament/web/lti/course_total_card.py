@@ -58,7 +58,7 @@ class CourseTotalCard:
 
     @property
     def columns(self) -> str:
-        """This course's columns in the platform after the sending."""
+        """The names of the platform's columns that this course will have filled, as one text."""
         names = [
             f"“{column.label}”" + (f" ({plain(column.maximum)})" if column.maximum else "")
             for part in self.plan.sections
@@ -68,7 +68,10 @@ class CourseTotalCard:
 
     @property
     def example(self) -> str:
-        """A sentence about the student whose totals differ most, or else with the most points."""
+        """A sentence with one student's predicted total on the platform.
+
+        The student is the one whose total differs most from this site's, or else has most points.
+        """
         if not is_known(self.plan):
             return "The result is not shown, because some of these columns could not be read now."
         totals = self.totals.items
@@ -96,7 +99,7 @@ class CourseTotalCard:
 
     @property
     def overlap_warning(self) -> tuple[str, str]:
-        """A warning and the start of its reason, which ends with the overlapping columns' names."""
+        """Two phrases that warn of wrongly counted marks. The columns' names follow them."""
         others = (one.grading for part in self.plan.sections for one in part.overlaps)
         own = self.plan.selection.grading
         if any(one == own or (part := one or own) is None or part.weight for one in others):
@@ -105,7 +108,7 @@ class CourseTotalCard:
 
     @property
     def rule(self) -> str:
-        """The way in which the platform adds up its columns, as far as that is known."""
+        """The start of a sentence such as "By default, Moodle adds up the points in ..."."""
         platform = self.plan.sections[0].section.platform
         start = {
             Product.MOODLE: f"By default, {platform} adds up",
@@ -116,7 +119,7 @@ class CourseTotalCard:
 
     @property
     def unused(self) -> str:
-        """The columns that this course does not fill, but that its students' totals include."""
+        """The names of platform columns that count in its totals, but get no grades from here."""
         labels = (f"“{one.label}”{self._origin(one)}" for one in self._prediction.unused)
         return listed(list(dict.fromkeys(labels)))
 

@@ -76,7 +76,10 @@ def sent(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 
 
 def _selection(request: HttpRequest, pk: int | None, given: QueryDict) -> Selection:
-    """Return the grades to send. By default, a total treats missing grades as it did last time."""
+    """Select grading `pk`, or the totals if it is None, for sending to the learning platform.
+
+    Unless `given` has `missing`, totals count missing grades as zero if they did so last time.
+    """
     grading = None if pk is None else get_object_or_404(Grading, pk=pk)
     course = course_of(request)
     if "missing" in given:

@@ -32,7 +32,7 @@ def land(request: HttpRequest, visitor: Visitor, person: Enrolment | None) -> Ht
 
 
 def _in_course(url: str, course: Course) -> str:
-    """Return `url` for `course`, with the course's prefix if needed, or "" for another course."""
+    """Return `url` with the prefix of `course` if it needs one, or "" if it is another course's."""
     if named := course_id_at(url):
         return url if named == course.pk else ""
     parts = urlsplit(url)

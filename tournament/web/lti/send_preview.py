@@ -49,7 +49,7 @@ def earlier_course_note(column: Column, tag_prefix: str) -> str:
 
 @dataclass(frozen=True)
 class Destination:
-    """The column in one section. `most` is the maximum of the grades here."""
+    """The platform column that gets one section's grades. `most` is their maximum on this site."""
 
     part: SectionPlan
     most: Decimal
@@ -57,7 +57,7 @@ class Destination:
 
     @property
     def kind(self) -> str:
-        """The words before the column's name."""
+        """The text shown before the column's name: "the column" or "a new column,"."""
         return "the column" if self.part.column.url else "a new column,"
 
     @property
@@ -90,7 +90,7 @@ class Destination:
 
 @dataclass(frozen=True)
 class TickList:
-    """Grades that are sent only if ticked. `value` is the value of the "Send all" box."""
+    """Grades that are sent only if the user ticks them. The "Send all" checkbox posts `value`."""
 
     every: list[Row]
     value: str

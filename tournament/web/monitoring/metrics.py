@@ -65,7 +65,7 @@ class SiteCollector(Collector):
 
 
 def database_metrics() -> list[Metric]:
-    """Return the metrics that come from the database. Queries do not increase with the rows."""
+    """Return the metrics that come from the database, using a fixed number of queries."""
     return [*_queues(), *_matches(), *_hosts(), _heartbeats(), _outages()]
 
 

@@ -15,7 +15,6 @@ from .metrics import SiteCollector
 
 @require_safe
 def healthz(request: HttpRequest) -> HttpResponse:
-    """Report that this web process answers requests."""
     return _text("ok")
 
 
@@ -44,7 +43,6 @@ def readyz(request: HttpRequest) -> HttpResponse:
 @require_safe
 @gzip_page
 def metrics(request: HttpRequest) -> HttpResponse:
-    """Return the site's metrics in Prometheus's text format."""
     if not settings.METRICS_TOKEN:
         return _text("Metrics are disabled. Set METRICS_TOKEN to enable them.", status=404)
     if not _has_token(request):

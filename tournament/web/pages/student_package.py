@@ -38,7 +38,6 @@ _INSTALLER_FILES = {"INSTALLER", "REQUESTED", "direct_url.json", "uv_cache.json"
 @require_safe
 @requires(Resource.IMAGE)
 def get_started(request: HttpRequest) -> HttpResponse:
-    """Render the instructions for installing the package, playing a match and submitting."""
     wheel_url = f"{settings.SITE_URL}{reverse('kit', args=[WHEEL])}"
     context = {
         "wheel": wheel_url,

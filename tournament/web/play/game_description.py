@@ -45,7 +45,7 @@ class GameDescription:
 
     @property
     def differences(self) -> str:
-        """What differs from the game that the guide describes, such as "full sight", or ""."""
+        """How the course's game differs from the default, such as "full sight", or ""."""
         length, is_usual = self.game.length, self._limits == DEFAULT_GAME.limits
         parts = (
             text.changes_phrase(self._rules),

@@ -40,10 +40,10 @@ class Opponent:
 def page_context(
     course: AnyCourse, rules: Rules, layouts: Collection[str], team: Team | None
 ) -> dict[str, Any]:
-    """Return the context for the match settings and the comparison dialog.
+    """Return the *Play* page's context for the match settings and the comparison dialog.
 
-    This shows the team's level, which browser matches do not change. The visitor must be allowed to
-    see it.
+    Pass `team` only if the visitor may see its level, which is shown. Browser matches do not change
+    the level.
     """
     built_in, published = _built_in(rules), _published(course)
     steps = {one["opponent"]: one for one in (course_ladder(team) if team else [])}

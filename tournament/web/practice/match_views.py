@@ -58,7 +58,7 @@ def get_match(request: HttpRequest, pk: int, number: int) -> PracticeMatch:
 
 
 def stored_logs(match: PracticeMatch, side: Side) -> dict[Side, StoredLog]:
-    """Return the log of the requesting team, which played on `side`, and that of any partner."""
+    """Return the logs by side: the requesting team's under `side`, and any partner team's."""
     logs = {side: StoredLog(match.practice.team, match.logs)}
     if match.practice.partner:
         logs[side.other] = StoredLog(match.practice.partner, match.partner_logs)

@@ -16,7 +16,6 @@ class Privacy:
 
     @property
     def has_agreed(self) -> bool:
-        """True if the visitor's team has agreed to make the matches public."""
         practice = self.practice
         return practice.team_publishes if self.is_requester else practice.partner_publishes
 

@@ -13,7 +13,7 @@ from tournament.core.plurals import counted
 
 @dataclass(frozen=True)
 class ProgressCard:
-    """A practice run's progress. `queue` is None once it ends. `tally` is from `tally_text()`."""
+    """A practice run's progress. `queue` is None after the run. `tally` is its results as text."""
 
     practice: Practice
     queue: QueueStatus | None

@@ -52,7 +52,7 @@ def _team(entry: Entry) -> Document:
 
 
 def _standings_row(tournament: Tournament, line: StandingsLine) -> Document:
-    """Return a team's row. The group format omits points, which could contradict the ranks."""
+    """Return a team's standings row. Group play omits points, which could contradict the ranks."""
     points = "" if tournament.system == System.GROUPS else line.points_phrase
     return {"rank": line.rank, "team": line.entry.number, "figure": points}
 

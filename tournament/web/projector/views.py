@@ -60,7 +60,10 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def report_progress(request: SignedInRequest, slug: str) -> HttpResponse:
-    """Reveal results to students. Posting `hide` or `release` hides or releases all results."""
+    """Reveal to students the results that the projector has shown so far.
+
+    Posting `hide` hides the revealed results again, and posting `release` releases all results.
+    """
     tournament = get_tournament(request, slug)
     if "release" in request.POST:
         return _release_results(request, tournament)

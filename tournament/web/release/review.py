@@ -52,9 +52,9 @@ def review_context(
     *,
     is_column: bool,
 ) -> dict[str, Any]:
-    """Return the *Release* page's context. `posted` has an earlier selection to show again.
+    """Return the *Release* page's context. `posted` has the ticked boxes to show again.
 
-    `is_column` is true if the user came for this grading, rather than for the tournament.
+    `is_column` is true if the user opened the page from the grading rather than the tournament.
     """
     grading = grading and release.after_release(grading, [])
     offered = _choices(offer.runs, grading, is_column=is_column)
@@ -87,7 +87,10 @@ def review_context(
 
 
 def _choices(runs: list[Tournament], grading: Grading | None, *, is_column: bool) -> list[Choice]:
-    """Return what may be released, default first. Grades alone must reveal no hidden results."""
+    """Return which of results, grades or both may be released, with the default choice first.
+
+    Grades alone are offered only if they would reveal no hidden results.
+    """
     if grading is None or not runs:
         return [Choice.GRADES if grading else Choice.RESULTS]
     has_grades = grading.published_at or graded_tournaments(grading)

@@ -1,6 +1,6 @@
-"""The teams that are ticked on the *Release* page, and the kept grades that are to be lowered.
+"""The boxes ticked on the *Release* page: teams to release, and grades that may be lowered.
 
-The buttons that change the page post the whole form, so a selection survives them.
+The buttons that change the page post the whole form, so that the boxes stay ticked.
 """
 
 from __future__ import annotations

@@ -60,9 +60,10 @@ class Line:
 
 
 class GradeTable:
-    """One page of the table. `other_only` and `other_lower` carry the other pages' selection.
+    """One page of the *Release* page's table of teams and their grades.
 
-    Unless `has_all_boxes`, only a team that has an issue or is left out has a box.
+    `other_only` and `other_lower` keep the boxes ticked on other pages. Unless `has_all_boxes` is
+    set, a team has a checkbox only if it has an issue or is left out of the release.
     """
 
     def __init__(
@@ -138,7 +139,7 @@ class GradeTable:
 
 
 def _order(group: Group) -> tuple[bool, bool, bool]:
-    """Sort key: changed grades first, led by those that need a decision, then those that fall."""
+    """Sort key: changed grades first. Those that need a decision lead, followed by lowered ones."""
     is_kept = any(row.is_kept for row in group.rows)
     falls = any(row.is_lowered for row in group.rows)
     return not (is_kept or group.changes), not (is_kept or group.issues), not falls

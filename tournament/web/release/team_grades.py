@@ -21,9 +21,10 @@ _Runs = Mapping[tuple[int, int], int]
 
 
 class TeamGrades(NamedTuple):
-    """`shared` has the students with the team's grade, and is empty if no grade is the team's.
+    """A team's students, split into those who have the team's grade (`shared`) and `others`.
 
-    Each of the `others` comes with a label that says why the grade differs, or "" if none is known.
+    `shared` is empty if no grade stands out as the team's. Each of the `others` comes with a label
+    that says why the grade differs, or "" if no reason is known.
     """
 
     group: Group
@@ -61,7 +62,10 @@ def _runs_played(grading: Grading, teams: list[int]) -> _Runs:
 
 
 def _separate(grading: Grading, group: Group, parts: list[list[Change]], runs: _Runs) -> TeamGrades:
-    """Pick the team's grade: the one with no reason to differ, or else the most common one."""
+    """Split a team's students. `parts` groups them by grade, and one part becomes `shared`.
+
+    A part with a student who has no reason to differ is preferred, and then the largest part.
+    """
     if not (team := group.team):
         return TeamGrades(group, [], [(row, "") for row in group.rows])
     if all(row.person.has_left for row in group.rows):

@@ -41,7 +41,7 @@ def of_grading(request: SignedInRequest, pk: int) -> HttpResponse:
 
 
 def _first_due(source: release.Source, runs: list[Tournament]) -> Grading | None:
-    """Return the grading to show, preferring one for `runs`, then one with grades to release."""
+    """Return the grading to show. Prefer one that grades `runs`, then one due for release."""
     states = due_releases.GradingStates(source.gradings.select_related("tournament", "series"))
     has_choice = len(states.gradings) > 1
     return min(

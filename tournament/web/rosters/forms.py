@@ -129,7 +129,7 @@ class ReviewForm(forms.Form):
 
     @classmethod
     def of_members(cls, sections: Sequence[Connection]) -> ReviewForm:
-        """Return the form for a platform's member lists. Their students need no invitation."""
+        """Return the form for a learning platform's members, who need no invitation."""
         table, origin = roster.fetch(sections)
         data = _initial_data(table, roster.COLUMNS)
         data["members"] = signing.dumps(origin, salt=_members_salt(data), compress=True)
@@ -182,5 +182,5 @@ def _initial_data(table: Table, meanings: Iterable[Meaning]) -> QueryDict:
 
 
 def _members_salt(data: QueryDict) -> str:
-    """Bind the user IDs to their table, so that they cannot be paired with other rows."""
+    """Return a salt that ties the signed user IDs to their roster table, and to no other rows."""
     return f"{_SALT}.origin.{data['table']}"

@@ -37,7 +37,7 @@ class StaffChoice(NamedTuple):
 
     @property
     def identifier_note(self) -> str:
-        """The person's first identifier as a further detail, unless it serves as the `name`."""
+        """A comma and the person's first identifier, or "" if that is already shown as `name`."""
         return f", {self.line.keys[0][1]}" if self.line.name else ""
 
 
@@ -99,9 +99,10 @@ class RosterReview:
 
     @property
     def shows_values_card(self) -> bool:
-        """True if the roles and statuses get their own card.
+        """True if the roster's role and status values get a card of their own.
 
-        Doubtful ones are shown among the questions instead, and a sync has a box in each row.
+        Doubtful values are shown among the questions instead. A platform sync has a checkbox per
+        row.
         """
         return bool(self.values) and not (self.values_are_doubtful or self.is_sync)
 
@@ -112,7 +113,7 @@ class RosterReview:
 
     @cached_property
     def offers_roles(self) -> bool:
-        """True if the rows of a sync have boxes that make teaching assistants."""
+        """True if the rows have checkboxes that make a person a teaching assistant."""
         promotes = any(one.can_be_promoted for one in self.plan.steps)
         return promotes or (self.is_sync and bool(self.plan.staff))
 
@@ -176,7 +177,7 @@ class RosterReview:
 
     @cached_property
     def steps(self) -> Excerpt[Step]:
-        """The people to import or to tick. Staff come first, and then those with changes."""
+        """The rows of the preview, one per person. Staff come first, then people with changes."""
         steps = [one for one in self.plan.steps if not (self.is_sync and one.makes_assistant)]
         steps += self.plan.staff if self.is_sync else []
         steps.sort(key=lambda one: (not one.line.is_staff, not one.description))

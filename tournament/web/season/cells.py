@@ -34,10 +34,10 @@ def marks_text(marks: Decimal, *, has_decimals: bool) -> str:
 
 @dataclass(frozen=True)
 class Column:
-    """One run as the visitor may see it. `results` is None if there are none to show.
+    """One run's column in the season table. `results` is None if the visitor may see none.
 
     `extended` has a note for each team that can still enter, as far as the visitor may know.
-    `grading_note` says that the run is not graded, or differently from the one before.
+    `grading_note` says that the run is not graded, or is graded differently from the previous run.
     """
 
     run: Run
@@ -54,7 +54,7 @@ class Column:
 
     @property
     def status(self) -> str:
-        """The word below the date. For staff, "Playing" takes precedence over "Hidden"."""
+        """The label below the run's date, such as "Next". Staff see "Playing" before "Hidden"."""
         started = self.run.started
         if self.run.is_cancelled:
             return "Cancelled"

@@ -75,7 +75,10 @@ class OwnMarks(NamedTuple):
 
 @dataclass(frozen=True)
 class SeasonTable:
-    """Teams by runs. Cells show ranks, or the marks of `grading`. `own_grades` are a student's."""
+    """A table with a row per team and a column per run. Cells show ranks, or marks of `grading`.
+
+    `own_grades` has the visitor's grades if the visitor is a student.
+    """
 
     series: Series
     runs: list[Run]
@@ -184,7 +187,7 @@ class SeasonTable:
 
     @property
     def kept(self) -> list[tuple[str, str]]:
-        """The parameters that a search keeps."""
+        """The query parameters that the search form passes on, as (name, value) pairs."""
         names = ("column", "sort", "from")
         return [(name, value) for name in names if (value := self.query.get(name))]
 
@@ -198,7 +201,6 @@ class SeasonTable:
 
     @cached_property
     def _first(self) -> int:
-        """The index of the first run that is shown."""
         if since := self.query.get("from"):
             first = sum(run.day.isoformat() < since for run in self.runs)
         else:
@@ -224,7 +226,10 @@ class SeasonTable:
         return self.url_with(**{"from": self.runs[max(first, 0)].day.isoformat()})
 
     def _teams(self) -> QuerySet[Team]:
-        """Return the teams to list. Only staff can search by member, or see which were selected."""
+        """Return the teams to list.
+
+        Only staff can search by a member's name, or see which other teams were selected to play.
+        """
         series = self.series
         entries = Entry.objects.filter(tournament__in=self._visible(self.runs))
         selected = [pk for pk in series.teams if self.visitor.is_staff or pk == self.visitor.team]
@@ -240,7 +245,7 @@ class SeasonTable:
         return teams.filter(pk__in=folding.search(teams, ["name"], self.search))
 
     def _extended(self) -> defaultdict[object, dict[int, str]]:
-        """Return the notes for the teams that can still enter, by the run's date."""
+        """Return a note such as "extra time" by run date and team ID, for teams yet to enter."""
         own = Q() if self.visitor.is_staff else Q(team=self.visitor.team or 0)
         given = active_extensions().filter(own, tournament__series=self.series)
         planned = self.series.planned_extensions.filter(own).values_list("day", "team")
@@ -278,7 +283,7 @@ class SeasonTable:
 
 
 def _meaning(terms: Terms) -> tuple[object, ...]:
-    """Return a key for comparing terms, without `Scheme.is_exact`, which only upgrades set."""
+    """Return a key for comparing grading terms, without the upgrade-only `Scheme.is_exact`."""
     return terms.scheme.parts, terms.scheme.most, terms.scheme.confidence, terms.late
 
 

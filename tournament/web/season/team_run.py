@@ -50,7 +50,7 @@ OTHERS = "others"
 
 @dataclass(frozen=True)
 class TeamRun:
-    """One team's results in one run. Except for staff, the run must have started and be public."""
+    """One team's results in one run. Only staff may see a run that is unstarted or not public."""
 
     run: Run
     team: Team
@@ -164,7 +164,7 @@ class TeamRun:
         return Entry.objects.get(tournament=self.run.started, team=self.team)
 
     def _note(self, pairing: PairingResult) -> str:
-        """Return a pairing's note. Only staff and the team learn why it is one-sided."""
+        """Return a pairing's note. Only staff and the team learn why it counts for one side."""
         job, own = pairing.job, self._entry
         if pairing.note or pairing.counts:
             return pairing.note
@@ -179,7 +179,7 @@ class TeamRun:
 
     @cached_property
     def line(self) -> TeamRow | None:
-        """The team's row with its entry and students. Only instructors get one."""
+        """The team's entry and students in this run. None unless the visitor is an instructor."""
         if not (self.visitor.manages and self.run.started and self._result):
             return None
         (row,) = team_rows(self.run.started, [self.team])
@@ -209,7 +209,7 @@ class TeamRun:
 
     @cached_property
     def add_label(self) -> str:
-        """The label of the button that enters the active submission, or "" if that is pointless."""
+        """The label of the button that enters the active submission, such as "Add team", or ""."""
         ready = self.team.agents.filter(state=AgentState.READY)
         own = active_versions(Team.objects.filter(pk=self.team.pk), ready)
         active = own.first() if self.run.started else None

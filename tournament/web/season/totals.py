@@ -31,7 +31,10 @@ _NO_BASIS = Basis({}, 1)
 
 
 class Total(NamedTuple):
-    """A row's total. `change` is a release's effect, and `note` says why it is not an average."""
+    """The last cell of a season table row. `change` is "up" or "down" if a release would move it.
+
+    `note` says why the total is not the average of the runs, for example "override".
+    """
 
     text: str = NONE
     change: str = ""
@@ -40,7 +43,7 @@ class Total(NamedTuple):
 
 
 class Line(NamedTuple):
-    """A team's total or a student's. `counted` and `marks` are keyed by the runs' IDs."""
+    """A team's or student's total, with the IDs of the `counted` runs and the `marks` by run ID."""
 
     total: Total = Total()
     url: str = ""
@@ -93,9 +96,9 @@ class GradeTotals:
         self.has_decimals = any(self._latest(one).value % 1 for one in people)
 
     def lines(self, teams: Collection[int]) -> dict[int, list[Line]]:
-        """Return each team's line, followed by those of the members who have another grade.
+        """Return by team ID the team's line, then a line for each member with a different grade.
 
-        A team has the grade of a member who played exactly its runs, so that its row adds up.
+        A team shows the grade of a member who played exactly the team's runs, so its row adds up.
         """
         members = {team: self._members[team] for team in self._members.keys() & teams}
         stored = self._grading.calculated.filter(person__in=list(chain(*members.values())))

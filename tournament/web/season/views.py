@@ -1,4 +1,4 @@
-"""Views of the season table, of the menu of a future run, and of one of its cells."""
+"""Views for a league's season table, the page behind each cell, and changes to a future run."""
 
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ def _next_step(request: HttpRequest, series: Series, status: dict[str, Any]) -> 
 
 
 def _shown_column(gradings: list[Grading], runs: list[Run], wanted: str) -> Grading | None:
-    """Return the grading that was asked for, or else the first that grades the latest run."""
+    """Return the grading with the ID `wanted`, else one for the latest run. None means ranks."""
     latest = max((run.day for run in runs if run.started), default=date.min)
     chosen = sorted(gradings, key=lambda one: (str(one.pk) != wanted, not one.covers(latest)))
     return chosen[0] if chosen and wanted != RANKS else None

@@ -100,7 +100,7 @@ class SeriesForm(TournamentForm):
 
     @cached_property
     def dates(self) -> Series | None:
-        """A series with the entered, stored or suggested dates, or None if they are invalid."""
+        """A `Series` that holds the form's current schedule, or None if the dates are invalid."""
         if self.is_bound:
             is_valid = not self.errors.keys() & SCHEDULE_FIELDS
             return Series(course=self.of_course, **self._date_values()) if is_valid else None

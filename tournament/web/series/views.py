@@ -132,7 +132,7 @@ def to_season(request: HttpRequest, pk: int) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def teams(request: SignedInRequest, pk: int) -> HttpResponseBase:
-    """Pass requests for a former tab to the form for extra time, so that old pages still work."""
+    """Forward a request for the removed *Teams* tab to the extra time view, so old pages work."""
     _series(pk)
     return extension_views.give(request)
 

@@ -47,7 +47,7 @@ class Excerpt(NamedTuple):
 
     @property
     def label(self) -> str:
-        """The location and the first line, which alone is often just `def chooseAction`."""
+        """The passage's location and first line. The line alone is often `def chooseAction`."""
         where = f"{basename(self.passage.file)}:{self.passage.first}-{self.passage.last}"
         return " ".join([where, *self.text.strip().splitlines()[:1]])
 
@@ -61,9 +61,9 @@ class GroupRow(NamedTuple):
 
 
 class Circumstances(NamedTuple):
-    """The facts besides the code that help to judge a pair or a match.
+    """Facts besides the code that help staff to judge why two sources are similar.
 
-    `paths` says where the reference has the code, and `people` have been in both teams.
+    `paths` locates the code in a reference solution. `people` have been members of both teams.
     """
 
     paths: str
@@ -142,7 +142,10 @@ class Findings:
         }
 
     def has_page(self, first: int, second: Upload) -> bool:
-        """Return True only for two teams or a listed match. Other courses' code stays private."""
+        """Return True for two of these teams, or for a team and a reference solution it resembles.
+
+        No other comparison has a page, so that other courses' code stays private.
+        """
         if isinstance(second, str):
             return any((one.team, one.reference) == (first, second) for one in self.result.matches)
         return self.entries.keys() >= {first, second}

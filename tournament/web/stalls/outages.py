@@ -1,4 +1,4 @@
-"""The outages that the master process has reported, and the reason why it reports nothing."""
+"""Stalls for the outages that the master process has reported, and for its missing heartbeat."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def unwritable_database(master: MasterStatus) -> Stall | None:
 
 
 def missing_heartbeat(master: MasterStatus) -> Stall:
-    """Explain why no master has a valid lease, which need not mean that none is running."""
+    """Return a `Stall` that explains the master's missing heartbeat. It may still be running."""
     if stall := unwritable_database(master):
         return stall
     if master.is_alive_here:

@@ -136,7 +136,7 @@ def _overdue(name: str, since: datetime | None) -> list[str]:
 def _shortage_and_progress_stalls(
     tournament: Tournament, since: datetime | None, no_host: Stall | None
 ) -> list[Stall]:
-    """Return `no_host`, the `Stall` for a shortage of hosts, and one for waiting too long.
+    """Return `no_host`, a `Stall` about a host shortage, and a `Stall` if the wait is too long.
 
     `since` is when the tournament began to wait for the master, or None. The wait is not reported
     if `no_host.is_error`, because the shortage explains it.

@@ -110,7 +110,10 @@ def _describe_stall(tournament: Tournament, since: datetime) -> Stall:
 
 
 def ready_since(tournament: Tournament) -> datetime | None:
-    """Return since when a requested start has had no checks to wait for, or None."""
+    """Return the time since which the tournament could have started.
+
+    Return None if nobody has requested the start, or if the tournament still waits for checks.
+    """
     asked_at = tournament.start_asked_at
     if asked_at is None or awaited_agents(tournament):
         return None

@@ -20,7 +20,7 @@ _NOTES = {
 
 
 class Slot(NamedTuple):
-    """One line of a card. Without an `entry`, `placeholder` stands for the team."""
+    """One team's line in a bracket card. `placeholder` is the text shown if there is no `entry`."""
 
     entry: Entry | None
     placeholder: str

@@ -38,7 +38,7 @@ class ComparedTeam:
 
 @dataclass(frozen=True)
 class RecentPairing:
-    """A pairing of the two teams. `score` and `submissions` name the stronger team first."""
+    """A pairing of the compared teams. `score` and `submissions` put the stronger team first."""
 
     job: Job
     score: str

@@ -138,7 +138,7 @@ def cells_of(jobs: Iterable[Job], jobs_with_gif: Container[int]) -> Cells:
 
 
 def cell_of(job: Job, *, first: bool) -> Cell:
-    """Return a cell with only one job, for the job's first or second team."""
+    """Return a cell for one job, seen by its first team if `first` is true, or else its second."""
     cell = Cell()
     _add_job(cell, job, has_gif=False, first=first)
     return cell

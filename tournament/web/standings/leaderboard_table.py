@@ -48,7 +48,7 @@ class Row:
 
     @property
     def missing_rating_text(self) -> str:
-        """The text in place of the interval of a team that has never had a rating."""
+        """The label, such as "Unrated", for a team that has never had a rating."""
         tally = self.line.tally
         return "Rating in progress" if tally.jobs > tally.void else "Unrated"
 

@@ -18,7 +18,7 @@ LAST_RANK = 3
 
 
 class Step(NamedTuple):
-    """A team on the podium. `figure` is the text of the points or the rating behind its rank."""
+    """A team on the podium. `figure` is the text shown with it: its points, rating or seed."""
 
     rank: int
     team: Team
@@ -106,9 +106,9 @@ def _knockout_podium(
 def _deciding_stage(
     tournament: Tournament, tables: Mapping[str, list[StandingsLine]]
 ) -> tuple[list[StandingsLine], str]:
-    """Return the table that decides first place, and its description.
+    """Return the standings that decide first place, and a phrase such as "in the final".
 
-    Until the final of several groups has been drawn, there is no such table.
+    With several groups, the standings are empty until the final's teams are known.
     """
     if FINAL_TITLE in tables:
         return tables[FINAL_TITLE], "in the final"

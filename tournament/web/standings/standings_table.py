@@ -31,7 +31,7 @@ class Cell:
 
 @dataclass(frozen=True, kw_only=True)
 class StandingsColumn(Column):
-    """A column and its cells. A removed team has a blank cell unless `applies_to_removed`."""
+    """A standings column. `cell` builds a row's cell, for removed teams if `applies_to_removed`."""
 
     cell: Callable[[StandingsRow], Cell]
     applies_to_removed: bool = False

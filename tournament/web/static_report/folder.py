@@ -30,7 +30,7 @@ class FolderError(Exception):
 
 @dataclass(frozen=True)
 class FolderKind:
-    """A kind of output folder. The process's umask applies to both modes."""
+    """A kind of output folder. The process's umask applies to `file_mode` and `folder_mode`."""
 
     description: str
     format: str

@@ -214,7 +214,7 @@ class TopPairing:
 
 
 def top_pairing(contents: Contents, links: MatchFiles) -> TopPairing | None:
-    """Return the best team's pairing against its best opponent that can be watched."""
+    """Return the winner's pairing with the best-ranked opponent for which there is a replay."""
     best = next((line.entry for line in contents.lines if line.rank), None)
     for pairing in contents.pairings_of[best.pk] if best else ():
         job, url = pairing.job, links.pairing_url(pairing)

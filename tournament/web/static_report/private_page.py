@@ -35,7 +35,6 @@ class CheckedSubmission:
 
     @cached_property
     def steps(self) -> list[dict[str, Any]]:
-        """The check's steps, or nothing if the check reported none."""
         return steps_of(self.check) if self.check and self.report.get("steps") else []
 
     @property

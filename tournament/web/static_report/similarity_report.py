@@ -15,7 +15,7 @@ _STYLE_SHEET = "assets/style.css"
 
 
 def write_similarity_report(name: str, findings: Findings, folder: Path) -> None:
-    """Replace the pages in `folder`. `name` is the tournament's."""
+    """Replace the pages in `folder` with the similarity pages of the tournament called `name`."""
 
     def page(body: str, context: dict[str, Any]) -> OutputFile:
         shared = {"tournament": {"name": name}, "assets": {"style": _STYLE_SHEET}}

@@ -36,7 +36,7 @@ class MatchCell(TypedDict):
 
 
 class PairingRow(TypedDict):
-    """One pairing. Only the private page fills `log`, and only the public one the other URLs."""
+    """A pairing's row. Only the private page sets `log`, and only the public one the other URLs."""
 
     opponent: str
     details: str

@@ -1,4 +1,4 @@
-"""Pages for importing a download, and for uploading on behalf of a team.
+"""Pages for importing submissions downloaded from a learning platform, and uploading for a team.
 
 Start with `views.py`. The logic is in `tournament/classroom/submission_import/`.
 """

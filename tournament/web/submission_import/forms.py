@@ -1,4 +1,4 @@
-"""Forms for uploading a download, assigning one of its submissions, and uploading for a team."""
+"""Forms for importing a downloaded batch of submissions, assigning one, or uploading for a team."""
 
 from __future__ import annotations
 

@@ -52,7 +52,7 @@ class TokenForm(forms.Form):
     )
 
     def __init__(self, user: User, data: QueryDict | None, query: QueryDict) -> None:
-        """`query` may suggest a `name` and `scopes`. It never ticks the consent."""
+        """Prefill `name` and `scopes` from the URL's `query`, but never the consent checkbox."""
         super().__init__(data, initial=_suggestions(user, query))
         self.offers_staff = any(
             access.role in STAFF and not access.course.deleted_at

@@ -46,7 +46,7 @@ _CSS_CLASSES = {"Points": "of-points", "release_all_at": "if-weekly"}
 
 @dataclass(frozen=True)
 class SettingRow:
-    """A field, and the help that follows a few of the fields."""
+    """One field of the tournament form, with any extra help that is shown after it."""
 
     form: TournamentForm
     name: str
@@ -92,13 +92,13 @@ class FoldedSection:
 
     @property
     def groups(self) -> list[tuple[bool, list[SettingRow]]]:
-        """The rows, in runs that are either all numbers (True) or all other fields (False)."""
+        """The rows in consecutive groups, as pairs of (whether the fields are numbers, rows)."""
         return [(key, list(rows)) for key, rows in groupby(self.rows, lambda row: row.is_number)]
 
 
 @dataclass(frozen=True)
 class FormLayout:
-    """The parts of the form that are shown or unfolded. Only a new tournament has `marks`."""
+    """Decides which form sections are shown or expanded. Only a new tournament has `marks`."""
 
     form: TournamentForm
     marks: MarksForm | None = None
@@ -119,7 +119,7 @@ class FormLayout:
 
     @property
     def series_rate(self) -> str:
-        """The late penalty of a run's series, which is not edited here."""
+        """A read-only sentence on the late penalty that a run gets from its series, or ""."""
         run = self.form.tournament
         is_graded = any(one.series_id for one in self.form.gradings)
         return rate_sentence(run) if run and is_graded else ""

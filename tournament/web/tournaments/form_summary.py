@@ -47,7 +47,7 @@ def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
 
 
 def _scoring(form: TournamentForm) -> str:
-    """Return a sentence about the points, unless they are the usual ones."""
+    """Return a sentence on how points are awarded, or "" for the default scoring or a knockout."""
     rules = RankingRules(Tournament(**{name: form.value(name) for name in SCORING}))
     is_usual = rules.scoring == BY_PAIRINGS or form.value("system") == System.KNOCKOUT
     return "" if is_usual else f" {rules.points}"

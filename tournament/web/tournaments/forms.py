@@ -130,7 +130,7 @@ class TournamentForm(ReleaseFields):
 
     @property
     def game_fields(self) -> GameFields:
-        """The entered game. An invalid field counts with its initial value."""
+        """The game settings entered in the form. An invalid field gives its initial value."""
         layouts, seeds = (self.value(name) or () for name in ("layouts", "mazes"))
         limits = {name: float(self.value(name)) for name in LIMITS}
         entered = {
@@ -142,7 +142,7 @@ class TournamentForm(ReleaseFields):
         return self._following(self.choices.game_fields.replaced(entered))
 
     def _following(self, entered: GameFields) -> GameFields:
-        """Update `entered` with any change of the course's game since the form was opened."""
+        """Return `entered`, updated with changes to the course's game since the form was opened."""
         try:
             seen = signing.Signer(salt=_GAME_SALT).unsign_object(self.data.get("game") or "")
         except signing.BadSignature:
@@ -234,7 +234,7 @@ class TournamentForm(ReleaseFields):
         return []
 
     def _selected(self, value_of: Any) -> dict[str, list[int] | None]:
-        """Return the settings `teams` and `baselines`. A list that the page hides is ignored."""
+        """Return the selected `teams` and `baselines`. A list that the form hides becomes None."""
         return {
             name: (value_of(name) or []) if value_of("field") == participants else None
             for name, participants in (("teams", CHOSEN), ("baselines", WITH_BASELINES))
@@ -289,8 +289,6 @@ def _participants(settings: Mapping[str, Any]) -> str:
 
 
 class RemoveEntryForm(forms.Form):
-    """A request to withdraw or disqualify a team from a tournament."""
-
     state = forms.ChoiceField(
         choices=[("withdrawn", "Withdraw"), ("disqualified", "Disqualify")],
         widget=forms.HiddenInput,

@@ -153,7 +153,11 @@ def _release_button(source: Source, gradings: list[Grading]) -> dict[str, Any]:
 
 
 def _projector_button(tournament: Tournament) -> dict[str, Any]:
-    """Return the projector button's context. A hidden knockout is projected before its release."""
+    """Return the context of the header's projector button, or {} if the button is not shown.
+
+    A knockout with hidden results is meant to be projected first, so its release is not shown as
+    due.
+    """
     if tournament.state != TournamentState.FINISHED:
         return {}
     button = {"projector_url": reverse("tournaments:projector", args=[tournament.slug])}

@@ -13,7 +13,7 @@ from tournament.domain.tournaments.models import Tournament
 
 @dataclass(frozen=True)
 class HiddenResultsNote:
-    """A note that reads `headline`, then `rule`, and then `release_at` if there is one."""
+    """A note such as "Results are hidden" (`headline`) "until" (`rule`) a date (`release_at`)."""
 
     headline: str
     rule: str

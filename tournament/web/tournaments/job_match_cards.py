@@ -47,7 +47,7 @@ class MatchCard:
 
     @property
     def versions_suffix(self) -> str:
-        """The end of the list that describes the match's environment, with its leading comma."""
+        """Text such as ", engine 1.2, rules version 3" to end the match's details, or ""."""
         tournament = self.match.job.tournament
         if not tournament.engine_version:
             return ""

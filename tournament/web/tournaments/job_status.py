@@ -40,7 +40,7 @@ class JobStatus:
 
     @property
     def shows_hosts(self) -> bool:
-        """True if the notes list the hosts. Once matches exist, hosts are listed beside them."""
+        """True if the status lists the volunteers' hosts. Later they appear beside the matches."""
         return self.attempts is not None and not self.has_matches
 
     @property

@@ -63,7 +63,7 @@ def _penalty(rates: set[LateRate]) -> str:
 
 
 def _is_public(form: TournamentForm, deadline: datetime, end: datetime) -> bool:
-    """Return True if the results of the run with this deadline are shown before `end`."""
+    """Return True if the form's settings make the results for `deadline` public by `end`."""
     choice, public_at = form.value("release"), form.value("public_at")
     if form.releases_at_once or (choice in (AT_A_TIME, WEEKLY) and public_at and public_at <= end):
         return True

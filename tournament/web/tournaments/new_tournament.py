@@ -32,10 +32,10 @@ class _Switches(forms.Form):
 
 
 class NewTournament:
-    """The page's three forms: two switches, the settings and the marks.
+    """The three forms that create a tournament: repeat and grade switches, settings, and marks.
 
-    The page always has the fields of the marks, so that *Graded* needs no JavaScript. They are
-    validated and saved only if it is ticked.
+    The page always contains the fields for marks, so that the *Graded* switch needs no JavaScript.
+    These fields are validated and saved only if *Graded* is ticked.
     """
 
     def __init__(

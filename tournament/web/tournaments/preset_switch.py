@@ -21,7 +21,7 @@ _SUGGESTED = ("name", "release", "rounds")
 
 
 def switched(posted: QueryDict, *, course: Course, preset: Preset) -> NewTournament:
-    """Return the form of `preset`, with every value that the user changed in the earlier one.
+    """Return the form for `preset`, keeping the values that the user changed in the `posted` form.
 
     The values that define a preset are always replaced, so that it does what its description says.
     """

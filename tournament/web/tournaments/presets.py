@@ -25,7 +25,10 @@ _BY_RANK = Grading.fields_for(proportional(rank=80, participation=20))
 
 @dataclass(frozen=True)
 class Preset:
-    """A kind of tournament. `marks` are `Grading` fields. By default, beating baselines counts."""
+    """Starting values for a new tournament. `marks` overrides fields of its default `Grading`.
+
+    By default, a grading awards marks for beating baselines.
+    """
 
     name: str
     repeats: bool = False
@@ -70,7 +73,10 @@ OFFERED = (
 
 
 def _only_season(course: Course) -> str:
-    """Return the seed source if the course has one series, or "". A guess could change marks."""
+    """Return the `seeded_from` key of the course's only series, or "" if it has none or several.
+
+    Guessing which series seeds a knockout could change marks.
+    """
     leagues = list(course.series.values_list("pk", flat=True))
     return season_key(leagues[0]) if len(leagues) == 1 else ""
 

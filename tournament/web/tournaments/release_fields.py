@@ -1,4 +1,4 @@
-"""The one choice of when results are released, for every form that has it."""
+"""The form fields that choose when a tournament's results are released, shared by several forms."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ class ReleaseFields(forms.Form):
 
 
 class VisibilityForm(ReleaseFields):
-    """The release of a tournament that has started."""
+    """The form that changes when a started tournament's results become public."""
 
     results = form_field(SETTINGS["results"])
     frozen_at = form_field(SETTINGS["frozen_at"])

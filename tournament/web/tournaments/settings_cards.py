@@ -58,12 +58,12 @@ class DetailsCard:
 
     @property
     def seeds_lead(self) -> str:
-        """The words before the source of a knockout's seeds."""
+        """The label before the link to a knockout's seeding source: "The top 8 of" or "From"."""
         return f"The top {self.tournament.top} of" if self.tournament.top else "From"
 
     @property
     def seeds_link(self) -> tuple[str, str]:
-        """The words and the URL of the source of the seeds, unless that is the leaderboard."""
+        """The text and URL of the link to a knockout's seeding source, if not the leaderboard."""
         key = self.tournament.seeded_from
         if series := season_in(key):
             return "a league's season", reverse("series:season", args=[series])
@@ -79,7 +79,7 @@ class DetailsCard:
 
     @cached_property
     def limits(self) -> dict[str, float]:
-        """All time limits. A tournament need not store those that have their default."""
+        """All time limits by name, with defaults for those that the tournament does not store."""
         stored = self.tournament.limits
         return {name: stored.get(name) or value for name, value in TimeLimits().document().items()}
 

@@ -78,7 +78,7 @@ class StartCard:
 
     @property
     def notes(self) -> list[Note]:
-        """The things to know before starting a tournament that is ready."""
+        """The notes and warnings shown beside the start button once the tournament is ready."""
         notes = (
             Note(self.tournament.draw_rule),
             Note(self.tournament.unplayed_layouts_note, is_warning=True),
@@ -90,7 +90,7 @@ class StartCard:
 
     @property
     def warnings(self) -> list[str]:
-        """The things to know about a knockout, even before it is ready."""
+        """Warnings about a knockout's seeding and extra time, shown even before it can start."""
         return list(filter(None, (*self.plan.seeding_warnings, self._extra_time_warning())))
 
     @property
@@ -129,7 +129,7 @@ class StartCard:
         return f"Submissions are open until {until}. {effect}"
 
     def _extra_time_warning(self) -> str:
-        """Name the teams of a knockout that can still change their entries after its start."""
+        """Return a warning that names a knockout's teams that still have extra time, or ""."""
         run, out = self.tournament, NotPlayingReason.NOT_QUALIFIED
         extra = late_code_in([run])[run].submitting if run.is_knockout else ()
         left_out = {one.team.pk for one in self.plan.left_out if one.reason == out}

@@ -25,7 +25,6 @@ from tournament.domain.tournaments.visibility_settings import visibility_setting
 
 
 def summary(tournament: Tournament) -> str:
-    """Return a summary of the tournament's size, format and rules."""
     parts = [
         *_size_and_format(tournament),
         "" if tournament.is_knockout else counted(tournament.rounds, "round"),

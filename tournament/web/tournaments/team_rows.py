@@ -46,12 +46,11 @@ class TeamRow:
 
     @property
     def previews_bracket(self) -> bool:
-        """True in a knockout, even if the bracket would not change."""
+        """True if the row previews effects on the bracket: in every knockout, even without any."""
         return self.effects is not None
 
     @property
     def _open_entry(self) -> Entry | None:
-        """The entry, unless its tournament was cancelled."""
         entry = self.entry
         return entry if entry and entry.tournament.state != TournamentState.CANCELLED else None
 

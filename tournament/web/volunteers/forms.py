@@ -24,6 +24,4 @@ class DeviceForm(forms.Form):
 
 
 class ReasonForm(forms.Form):
-    """An instructor's reason for blocking a host."""
-
     reason = forms.CharField(max_length=MAX_REASON_LENGTH)

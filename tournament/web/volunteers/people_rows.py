@@ -21,7 +21,7 @@ class PersonRow:
 
     @property
     def approval_note(self) -> str:
-        """The reason why the volunteer is approved, or ""."""
+        """Why the volunteer is approved: "instructor", "by NAME", or ""."""
         volunteer = self.volunteer
         if not volunteer.is_in:
             return ""

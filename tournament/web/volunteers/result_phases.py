@@ -47,7 +47,6 @@ _ROWS: tuple[tuple[Phase, ServerState | None, Outcome | None, ValidateState | No
 
 
 def phase_of(server_state: int, outcome: int, validate_state: int) -> Phase:
-    """Return the phase of a result, given BOINC's numeric state codes."""
     for phase, *wanted in _ROWS:
         seen = zip(wanted, (server_state, outcome, validate_state), strict=True)
         if all(want is None or want == state for want, state in seen):
@@ -58,7 +57,6 @@ def phase_of(server_state: int, outcome: int, validate_state: int) -> Phase:
 
 
 def in_phase(phase: Phase) -> Q:
-    """Return a filter that selects the `Result` rows in the given phase."""
     found = Q()
     for row, *wanted in _ROWS:
         if row == phase:

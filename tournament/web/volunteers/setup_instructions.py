@@ -100,7 +100,6 @@ class Platform:
 
 
 def systems(*, url: str, key: str, platforms: Collection[Platform]) -> list[System]:
-    """Return the setup instructions for each operating system, in display order."""
     attach = f"--project_attach {url} {key or YOUR_KEY}"
 
     def published(*names: str) -> tuple[Platform, ...]:

@@ -25,7 +25,7 @@ from tournament.web.courses.settings_page import render_settings
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
 def index(request: HttpRequest) -> HttpResponse:
-    """Add a baseline on POST. The list is a section of *Settings*."""
+    """Add a baseline on POST. A GET redirects to the list of baselines on the *Settings* page."""
     if request.method != "POST":
         return _to_list()
     course, form = course_of(request), BaselineForm(request.POST, request.FILES)

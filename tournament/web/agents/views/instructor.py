@@ -1,4 +1,4 @@
-"""The export of a course's teams, and the former URL of their list."""
+"""Staff views that export a course's teams, and that redirect the team list's former URL."""
 
 from __future__ import annotations
 

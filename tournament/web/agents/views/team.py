@@ -86,7 +86,6 @@ def no_team_page(
     link_form: PastedLinkForm | None = None,
     status: int = 200,
 ) -> HttpResponse:
-    """Render the page on which a user without a team can create or join a team."""
     course = course_of(request)
     excluded = "" if current_access(request).role else exclusion_reason(course, request.user)
     closed = ARCHIVED.format(course) if course.archived_at else excluded
@@ -214,7 +213,7 @@ def status(request: SignedInRequest) -> HttpResponse:
 
 
 def upload_offers(request: HttpRequest, statements: Statements) -> list[UploadOffer]:
-    """Return the upload form's late-entry boxes, ticked as posted so that a retry keeps them."""
+    """Return the upload form's checkboxes for late entries, ticked as they were in the POST."""
     return [
         one._replace(is_ticked=one.slug in request.POST.getlist(one.field))
         for one in statements.for_upload()
@@ -222,7 +221,7 @@ def upload_offers(request: HttpRequest, statements: Statements) -> list[UploadOf
 
 
 def late_boxes(request: HttpRequest) -> dict[str, Any]:
-    """Return the posted `late` and `keep` boxes as arguments for an upload or an activation."""
+    """Return the tournament slugs ticked under `late` and under `keep`, as keyword arguments."""
     return {name: request.POST.getlist(name) for name in ("late", "keep")}
 
 

@@ -77,9 +77,9 @@ def _recorded_match(agent: Agent, number: int) -> dict[str, Any] | None:
 
 
 def _same_match_of_others(agent: Agent, found: dict[str, Any]) -> Iterator[tuple[Agent, int]]:
-    """Yield the team's other submissions that played this match, with its number in their trial.
+    """Yield (submission, match number) for the team's other submissions that played match `found`.
 
-    The numbers differ, because the results decide the order of the matches.
+    The numbers differ, because each trial's results decide the order of its matches.
     """
     others = agent.team.agents.exclude(pk=agent.pk).exclude(trial=None).select_related("trial")
     for other in others.order_by("-version"):

@@ -93,7 +93,10 @@ def _store_upload(request: SignedInRequest, team: Team, form: UploadForm) -> Age
 
 @require_POST
 def choose_late(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Enter a submission late in the tournament posted as `use`. With `keep`, keep the entry."""
+    """Enter submission `pk` late in the tournament whose slug is posted as `use`.
+
+    If the slug is posted as `keep` instead, the team keeps its current entry there.
+    """
     agent, user = get_submission_for(request, pk, Resource.UPLOAD), request.user
     with flash_result(request):
         if slug := request.POST.get("keep"):
@@ -153,7 +156,6 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
 @require_safe
 @sign_in_reason(TEAM_ONLY_REASON)
 def source(request: HttpRequest, pk: int) -> HttpResponse:
-    """Send a submission's files as a zip archive."""
     agent = get_submission_for(request, pk, Resource.SOURCE)
     name = f"{agent.team.slug}-v{agent.version}.zip"
     return _file_response(agent.sha256, "application/zip", name)

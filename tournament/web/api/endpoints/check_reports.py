@@ -236,9 +236,9 @@ def _trial(progress: TrialProgress) -> TrialMatches:
 
 
 def _game_options(progress: TrialProgress) -> list[str] | None:
-    """Return the options with which `play` has the trial's game instead of the course's.
+    """Return the options that make the `play` command use the trial's game, not the current one.
 
-    Return None if no options give that game, because of an earlier library or earlier limits.
+    Return None if no options can, because the trial used an earlier library or earlier limits.
     """
     played = game_document(progress.trial.report)
     now = game_of(progress.trial.agent.team.course_id).document()

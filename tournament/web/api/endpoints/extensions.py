@@ -122,7 +122,10 @@ def revoke_extension(request: SignedInRequest, slug: str, team: str) -> Status[N
 def confirmed_terms(
     body: NewExtension, course: Course, tournament: models.Tournament | None
 ) -> dict[str, Any]:
-    """Return the arguments for `extend`, or raise a Problem. A future run has no `tournament`."""
+    """Validate a requested extension, and return the arguments for `extend` or raise a Problem.
+
+    `tournament` is None for a future run of a series.
+    """
     if body.hours is None and "deadline" not in body.model_fields_set:
         raise invalid(("deadline", "Send either `hours` or `deadline`."))
     if body.hours is not None and body.deadline is not None:

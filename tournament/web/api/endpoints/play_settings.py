@@ -1,4 +1,4 @@
-"""The endpoints for the settings and the library with which local matches equal the site's."""
+"""Endpoints for the settings and library that students need to play locally as the site does."""
 
 from __future__ import annotations
 

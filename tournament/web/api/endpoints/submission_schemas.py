@@ -119,7 +119,7 @@ def describe_level(level: Level | None) -> SubmissionLevel | None:
 
 
 def summarise(agent: Agent, active: Collection[int], failing: Collection[int]) -> SubmissionSummary:
-    """Describe a submission. `active` and `failing` contain the primary keys of submissions."""
+    """Summarise a submission. `active` and `failing` are the IDs of submissions in those states."""
     return SubmissionSummary(
         id=agent.pk,
         version=agent.version,
@@ -147,7 +147,7 @@ def summarise_all(agents: Sequence[Agent]) -> list[SubmissionSummary]:
 
 
 def _late_penalty(penalty: late_penalties.LatePenalty, agent: Agent) -> LatePenalty:
-    """Terminals of earlier releases print only the `message`, so it must say how to choose."""
+    """Convert a penalty. Old command-line clients print only `message`, so advice goes there."""
     url, advice = absolute_url(agent.get_absolute_url()), ""
     if penalty.needs_choice:
         advice = f" To choose it, open {url} or run an up-to-date `pacman-engine submit --late`."

@@ -75,7 +75,7 @@ def _create(form: NewCourseForm, owner: User) -> Course:
 
 
 def _obstacle(plan: TermPlan | None, seen: str | None) -> str:
-    """Return the reason not to copy a plan whose preview had the digest `seen`, or ""."""
+    """Return why `plan` cannot be copied, or "". `seen` is the digest of the previewed plan."""
     if plan and plan.problems:
         return "Nothing was created, because some dates cannot be used. They are marked below."
     if plan and seen not in (None, plan.digest):
@@ -108,7 +108,7 @@ def settings(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def confirm_name_and_access(request: SignedInRequest) -> HttpResponse:
-    """Save the first step of the dashboard's checklist."""
+    """Save the course's name and who may join it, the first step of the setup checklist."""
     with flash_result(request, "Course settings saved."):
         data = {"time_zone": course_of(request).time_zone, **request.POST.dict()}
         given = validated_data(NameAndAccessForm(data))

@@ -77,7 +77,10 @@ def index(request: HttpRequest) -> HttpResponse:
 
 
 def _rows(request: HttpRequest, people: list[Enrolment]) -> list[PersonRow]:
-    """Return the table's rows. Only `?change=ID` gets a form, because each form lists all teams."""
+    """Return a table row for each person.
+
+    Only the person named in `?change=ID` gets the form for changing teams, as it lists all teams.
+    """
     course, may_manage, rows = course_of(request), may(request, Resource.MANAGE), []
     if course.archived_at or not may(request, Resource.TEAMS):
         return list(map(PersonRow, people))
@@ -92,7 +95,7 @@ def _rows(request: HttpRequest, people: list[Enrolment]) -> list[PersonRow]:
 
 
 def _hands_out_links(request: HttpRequest) -> bool:
-    """Return True if the user may give out invitation links, which a platform makes needless."""
+    """Return True if the user may give out invitation links. A learning platform replaces them."""
     return may(request, Resource.MANAGE) and platform_of(request) is None
 
 

@@ -116,7 +116,7 @@ def find_headings(expression: str) -> list[tuple[int, str]]:
 
 
 def unmatched_words(expression: str) -> dict[str, str]:
-    """Return each heading that matches an FTS5 query, mapped to its unmatched words."""
+    """Map each heading that matches an FTS5 query to its text without the matched words."""
     rows = _execute(
         "SELECT heading, highlight(headings, 1, ?, ?) FROM headings WHERE headings MATCH ?",
         *(_OPEN, _CLOSE, expression),

@@ -50,8 +50,6 @@ class Term:
 
 @dataclass(frozen=True)
 class Query:
-    """A parsed search question, with its terms, spelling corrections and unknown words."""
-
     terms: tuple[Term, ...]
     words: tuple[str, ...]
     """The known and the corrected words in their order, including stop words."""

@@ -32,10 +32,10 @@ if TYPE_CHECKING:
 
 
 def standings_table(tournament: Tournament, user: Person | None) -> str:
-    """Return the standings, or a knockout's bracket.
+    """Return the HTML of the standings, or of a knockout's bracket.
 
-    After the tournament ends, the standings name the members that `user` may see. Nobody is named
-    if `user` is None or on the staff, who see the members on the teams tab.
+    Once the tournament has ended, each team's row names the members that `user` may see. No members
+    are named if `user` is None or on the staff. Staff find the names on the teams tab.
     """
 
     if tournament.is_knockout:
@@ -135,6 +135,5 @@ def nearest_blocks(
 
 
 def highlight_team(table: str, team: int | None) -> SafeString:
-    """Highlight the rows and columns of the visitor's team in a table's HTML."""
     own = f'data-team="{team}"'
     return mark_safe(table.replace(own, f'{own} class="is-own"'))  # noqa: S308 - from a template

@@ -108,7 +108,7 @@ def _previous_result(job: Job, viewer: Visitor) -> PreviousResult | None:
 
 
 def _draws_text(job: Job) -> str:
-    """Account for the matches that neither team won, or return "" if there are none."""
+    """Return text such as "1 drawn" for the job's matches without a winner, or "" for none."""
     rest = MATCHES_PER_JOB - job.first_wins - job.second_wins
     are_draws = all(result_for(one, job.first).ruled != "void" for one in job.matches.all())
     return f"{rest} {'drawn' if are_draws else 'without a winner'}" if rest else ""

@@ -204,7 +204,6 @@ def _run_action(
     act: Callable[[], object],
     done: SuccessMessage,
 ) -> HttpResponse:
-    """Run `act`, flash a success or error message, and redirect to the target's page."""
     try:
         result = act()
     except ACTION_ERRORS as error:

@@ -201,7 +201,7 @@ def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
 def _table_context(
     request: HttpRequest, tournament: Tournament, table: TableChoice
 ) -> dict[str, Any]:
-    """Return a tab's table. A spectator's table, header and banner come from the live feed."""
+    """Return the context for a tab's table. For spectators, it reuses the cached live feed."""
     parts = None
     if tournament.has_feed and not may(request, Resource.STAFF):
         expect_polls(request)

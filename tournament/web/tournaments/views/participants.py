@@ -1,4 +1,4 @@
-"""The correction of one team's participants. Its form is now on each student's page."""
+"""The view that corrects which students count for a team. Its form is on each student's page."""
 
 from __future__ import annotations
 

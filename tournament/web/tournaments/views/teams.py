@@ -1,4 +1,4 @@
-"""The *Teams and extra time* tab of a tournament. A run has it only for its baselines."""
+"""A tournament's *Teams and extra time* tab. A league's run uses this page only for baselines."""
 
 from __future__ import annotations
 

@@ -55,7 +55,7 @@ class Attempt:
 
     @property
     def note(self) -> str:
-        """The explanation of the status, or "" for provisional results, which share one note."""
+        """The attempt's status, explained. Empty for provisional results, which share one note."""
         return "" if self.row.phase == Phase.PROVISIONAL else self.row.description
 
 

@@ -62,7 +62,7 @@ class HostRow:
 
     @property
     def summary(self) -> str:
-        """The host's system and processor, after its account key if that has a different name."""
+        """The host's OS and CPU, preceded by its account key's label unless both have one name."""
         host, key = self.host, self.host.device
         parts = [
             key.label if key and key.name != host.domain_name else "",
@@ -88,7 +88,6 @@ def devices_of(user: User) -> list[Device]:
 
 
 def volunteer_of(user: User) -> Volunteer | None:
-    """Return the user's `Volunteer` row, or None if the user has never volunteered."""
     return Volunteer.objects.filter(user=user).select_related("user").first()
 
 

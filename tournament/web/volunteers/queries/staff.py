@@ -103,7 +103,6 @@ def all_hosts(*, show: str = "", course: AnyCourse) -> QuerySet[Host]:
 
 
 def host_rows(hosts: list[Any]) -> list[HostRow]:
-    """Build table rows from hosts returned by `all_hosts`."""
     return [build_host_row(host, [], admitted=host.is_in) for host in hosts]
 
 
@@ -159,7 +158,6 @@ def result_counts(course: AnyCourse) -> dict[Phase, int]:
 
 
 def queue_rows(workunits: list[Workunit], course: AnyCourse, *, master: bool) -> list[QueueRow]:
-    """Build the queue's table rows, with each workunit's results, job and wait reason."""
     results = _result_lines(workunits)
     jobs = jobs_by_key(workunit.key for workunit in workunits)
     present, apps = online_hosts(course), playable_apps()

@@ -129,7 +129,6 @@ def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
 
 
 def _no_results_message(host: Host) -> str:
-    """Return the message to show when a host has no results to list."""
     if host.valid or host.invalid or host.errors or host.missed:
         return "No recent results. Records of older results have expired."
     return "This computer has not finished any jobs yet."

@@ -210,7 +210,6 @@ def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
 
 
 def _render_tab(request: HttpRequest, current: str, **context: Any) -> HttpResponse:
-    """Render one tab of the instructors' volunteer pages, with the shared tab bar."""
     waiting = staff.waiting_people(course_of(request))
     context["parts"] = [
         {

@@ -160,7 +160,6 @@ def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> Http
 
 
 def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
-    """Return the part of the Volunteer page's context that belongs to the signed-in user."""
     volunteer = own_hosts.volunteer_of(request.user)
     keys = own_hosts.devices_of(request.user)
     device = _selected_device(request, keys)
@@ -182,8 +181,8 @@ def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
 def _selected_device(request: HttpRequest, found: list[Device]) -> Device | None:
     """Return the account key (a `Device`) whose setup instructions to show, or None.
 
-    `found` lists the user's keys, oldest first. `?device=ID` selects one. The default is the
-    newest, unless a computer has used it or it is the key for signing in by email address.
+    `found` lists the user's keys, oldest first, and `?device=ID` selects one. The default is the
+    newest key, but only if it is unused and is not the key for signing in by email address.
     """
     wanted = request.GET.get("device", "")
     named = [device for device in found if str(device.pk) == wanted]
