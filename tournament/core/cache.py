@@ -62,10 +62,10 @@ class TimedCache(Generic[K, T]):
         _timed_caches.add(self)
 
     def get(self, key: K, compute: Callable[[], T], *, refresh_after: float) -> T:
-        """Return the value for `key`, calling `compute` if it is `refresh_after` seconds old.
+        """Return the cached value for `key`, recomputing it after `refresh_after` seconds.
 
-        While one thread computes, the others get the previous value. They wait only if there is
-        none, or if it is older than `max_age`.
+        While one thread calls `compute`, the others get the previous value. They wait only if there
+        is no previous value, or if it is older than `max_age`.
         """
         if _is_bypassed.get():
             return compute()
@@ -90,7 +90,6 @@ class TimedCache(Generic[K, T]):
         return entry[1] if entry else None
 
     def put(self, key: K, value: T, *, age: float = 0.0) -> None:
-        """Store a value as if it had been computed `age` seconds ago."""
         self._store(key, monotonic() - age, value)
 
     def values(self) -> list[T]:
@@ -123,7 +122,8 @@ class TimedCache(Generic[K, T]):
 def bypassed() -> Iterator[None]:
     """Bypass the caches in this thread, while it makes changes that will be rolled back.
 
-    Otherwise a version based on a row count could match again after a different change.
+    Otherwise a value cached from the rolled-back data could be served later, because a cache
+    version based on a row count can recur.
     """
     token = _is_bypassed.set(True)
     try:

@@ -17,13 +17,16 @@ _all_cores: set[int] = set()
 
 
 def core_count() -> int:
-    """Return the number of cores that the site may use, even in a process that stays on one."""
+    """Return the number of cores that the site may use, even if this process is pinned to one."""
     with any_core():
         return usable_cpus()
 
 
 def least_used_core(used: Sequence[int]) -> int:
-    """Return the core that is least often in `used`. The PID breaks ties, to spread sites out."""
+    """Return the CPU core that occurs least often in `used`.
+
+    The PID breaks ties, so that several sites on one machine choose different cores.
+    """
     cores = sorted(os.sched_getaffinity(0))
     first = os.getpid() % len(cores)
     return min(cores[first:] + cores[:first], key=used.count)

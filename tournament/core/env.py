@@ -25,7 +25,7 @@ _variables: Mapping[str, str] = os.environ
 
 
 def use_only(variables: Mapping[str, str]) -> None:
-    """Read settings from `variables` only. Call this before the settings are imported."""
+    """Read settings from `variables`, not the environment. Call before importing the settings."""
     global _variables
     _variables = variables
 
@@ -159,7 +159,10 @@ def bearer_token(name: str) -> str:
 
 
 def secret_key(name: str, path: Path) -> str:
-    """Read a secret key from the variable, or else from `path`, which is created if missing."""
+    """Return the secret key in the variable `name`, or else in the file `path`.
+
+    If neither exists, the file is created with a random key.
+    """
     value = text(name)
     if value:
         if len(value) < 32:

@@ -17,7 +17,7 @@ def exact(number: float | Decimal) -> Exact:
 
 
 def to_places(number: Exact, places: int) -> Decimal:
-    """Round halves away from zero, as people do."""
+    """Round `number` to `places` decimal places, with halves rounded away from zero."""
     digits = floor(abs(number) * 10**places + Fraction(1, 2))
     return Decimal(digits if number >= 0 else -digits).scaleb(-places)
 
@@ -32,5 +32,5 @@ def to_text(number: Exact) -> str:
 
 
 def to_plain(number: Exact) -> int | float:
-    """Return the number with at most two decimals, for JSON, TOML or a spreadsheet."""
+    """Return an int, or a float rounded to two decimals, for JSON, TOML or a spreadsheet."""
     return int(number) if number.denominator == 1 else float(to_hundredths(number))

@@ -14,7 +14,6 @@ _WILDCARD_HOSTS = {"": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa
 
 
 def port_number(value: str) -> int:
-    """Parse a port number from 1 to 65535. For use as an argparse `type`."""
     if not (value.isascii() and value.isdigit() and 1 <= int(value) <= 65535):
         raise ArgumentTypeError(f"{value!r} is not a valid port; use a number from 1 to 65535")
     return int(value)

@@ -27,11 +27,14 @@ def live_matches() -> int:
 
 
 def match_workers() -> int:
-    """Return `MATCH_WORKERS`, or else one per core, limited to the memory that checks leave."""
+    """Return the number of matches to play at once: `MATCH_WORKERS`, if that is set.
+
+    The default is one per core, limited by the memory that submission checks leave free.
+    """
     fitting = max(1, live_matches() - settings.WORKER_PROCESSES)
     return int(settings.MATCH_WORKERS or min(core_count(), fitting))
 
 
 def lab_processes() -> int:
-    """Return how many matches a lab machine may run. Its users get the site's share of memory."""
+    """Return how many matches a lab machine may run at once, leaving memory for its own users."""
     return max(1, min(core_count(), live_matches()))

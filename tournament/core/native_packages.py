@@ -34,7 +34,7 @@ def folder_digest() -> str:
 
 
 def packages_of(archive: TeamArchive, library: Library | None) -> list[str]:
-    """Return the working packages that a team's code may import."""
+    """Return the packages in `NATIVE_PACKAGES` that the team's code may import and that work."""
     folder = packages_folder()
     files = library.beside(archive.files, archive.main) if library else archive.files
     modules = modules_to_import(files, archive.main, folder) if folder else []
@@ -42,7 +42,10 @@ def packages_of(archive: TeamArchive, library: Library | None) -> list[str]:
 
 
 def known_import_error(package: str) -> str:
-    """Return `import_error`, cached. A success is valid until the package folder changes."""
+    """Return why agents cannot import the package, or "", from a cache if possible.
+
+    A success is cached until the package folder changes.
+    """
     key = folder_digest(), package
     reason, valid_until = _tried.get(key, ("", -inf))
     if time.monotonic() >= valid_until:

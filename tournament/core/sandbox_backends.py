@@ -81,7 +81,7 @@ def offers_native() -> bool:
 
 
 def packages_elsewhere(*, native: bool) -> set[str]:
-    """Return the packages that a course's library may import even if the image lacks them."""
+    """Return the packages that a course's library may import, even if the runtime lacks them."""
     others = {*COMMON_PACKAGES, *sys.stdlib_module_names} if native else set()
     return others | ({"numpy"} if settings.NUMPY else set())
 

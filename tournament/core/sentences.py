@@ -13,7 +13,7 @@ from django.db import models
 
 
 class Part(NamedTuple):
-    """A piece of a sentence, with the keys of the rows that it is about."""
+    """A piece of a stored sentence. `subjects` identifies the rows whose personal data it is."""
 
     text: str
     subjects: tuple[str, ...] = ()
@@ -48,12 +48,12 @@ def subject_key(row: models.Model) -> str:
 
 
 def mention(*subjects: models.Model, name: str = "") -> Sentence:
-    """Return `name`, by default the first subject's, marked as personal data of `subjects`."""
+    """Return `name`, or else `str(subjects[0])`, marked as the personal data of `subjects`."""
     return Sentence.of([Part(name or str(subjects[0]), tuple(map(subject_key, subjects)))])
 
 
 def private_reason(text: str, *subjects: models.Model) -> Sentence:
-    """Return text that is removed when one of the subjects is deleted."""
+    """Mark `text` for removal from stored sentences when one of `subjects` is deleted."""
     return Sentence.of([Part(text, tuple(map(subject_key, subjects)), is_reason=True)])
 
 
@@ -73,7 +73,7 @@ class StoredSentence(models.Model):
 
     @classmethod
     def columns(cls, sentence: str) -> dict[str, Any]:
-        """Return the field values that store `sentence`, shortened to fit."""
+        """Return the `sentence` and `parts` field values. The text is cut to fit its column."""
         field: Any = cls._meta.get_field("sentence")
         parts = _parts_of(sentence)
         is_personal = any(part.subjects for part in parts)
@@ -93,13 +93,13 @@ class StoredSentence(models.Model):
 
 
 def about(rows: models.QuerySet[Any], keys: Iterable[str]) -> models.QuerySet[Any]:
-    """Return the rows with a part about one of these subjects, in the order for locking them."""
+    """Return the `rows` whose sentence is about a subject in `keys`, in lock order (by ID)."""
     wanted = [("parts__icontains", f'"{key}"') for key in keys]
     return rows.filter(models.Q(*wanted, _connector="OR")).order_by("pk") if wanted else rows.none()
 
 
 def share_mentions(rows: models.QuerySet[Any], old: models.Model, new: models.Model) -> None:
-    """Record that whatever the rows say about `old` is also about `new`, the same person."""
+    """Mark each mention of `old` in the rows' sentences as also about `new`, the same person."""
     old_key, new_key = subject_key(old), subject_key(new)
 
     def add(part: Part) -> Part:

@@ -67,7 +67,7 @@ def _missing_runtime(spec: Mapping[str, Any]) -> str:
 
 
 def _missing_package(spec: Mapping[str, Any]) -> str:
-    """Return a message if a package that a team's check used is now missing or broken, or ""."""
+    """Return an error message if a package that a team used in its check no longer imports."""
     if spec["backend"] != Backend.NATIVE:
         return ""
     for team in spec["teams"]:

@@ -75,7 +75,7 @@ def _requeue_cancelled(entry: Entry) -> int:
 
 
 def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
-    """Requeue all of a team's jobs with new specs from `spec_of`, and discard their results.
+    """Requeue each of a team's jobs with the new spec `spec_of(job)`, and discard its result.
 
     Call this inside `locked_tournament`.
     """

@@ -113,7 +113,7 @@ def announce_game(change: GameChange) -> None:
 
 
 def copy_game(*, former: Course, course: Course) -> None:
-    """Give a new course the game of the `former` one, whose layouts it already has."""
+    """Copy the game of the course `former` to `course`, which must already have its layouts."""
     game = game_of(former)
     if game.pk:
         fields = {name: getattr(game, name) for name in (*LABELS, "maze_dialect")}

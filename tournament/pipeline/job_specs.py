@@ -101,7 +101,7 @@ def _draw_of_round(
 def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> dict[str, Any]:
     """Return a copy of a spec with new seeds and first movers, but the same layouts and colours.
 
-    They are derived from the tournament's secret and `name`, so pass a `name` that is new to it.
+    The new values are derived from the tournament's secret and `name`, so pass an unused `name`.
     """
     rng = JobRandom(tournament.secret, tournament.slug, name)
     rules = Rules.named(spec["rules"])

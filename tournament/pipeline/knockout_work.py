@@ -12,7 +12,7 @@ from tournament.results.standings.knockout import Knockout
 
 @dataclass(frozen=True)
 class KnockoutWork:
-    """The jobs that a knockout must create, and its annulled or restored jobs, not yet saved.
+    """The changes that a knockout's bracket requires: `needed` jobs and unsaved `changed_jobs`.
 
     `later` counts the pairings whose teams are not known yet.
     """

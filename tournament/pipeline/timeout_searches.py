@@ -123,7 +123,7 @@ def _running() -> list[TimeoutSearch]:
 def _search_next(
     search: TimeoutSearch, release: Callable[[TimeoutSearch], None], watch: Callable[[], None]
 ) -> None:
-    """Search one fault and call `release`, or finish the search if no fault is left."""
+    """Locate one timeout and call `release(search)`, or finish the search if none is left."""
     groups = _possible_timeouts(search.entry)
     fault = next(filter(None, map(_next_fault, groups)), None)
     if fault is None:
@@ -139,7 +139,7 @@ def _search_next(
 
 
 def _finish(search: TimeoutSearch, groups: list[list[Fault]]) -> None:
-    """Give the remaining timeouts their group's most frequent line, and finish the search."""
+    """Finish the search. Unlocated timeouts get the most frequent source line of their group."""
     # `_is_timeout` may read hundreds of logs, so it must run before the tournament is locked.
     inferred = [
         ([fault for fault in group if not fault.location and _is_timeout(fault)], location)

@@ -182,7 +182,7 @@ def check_isolation(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_backends(**kwargs: Any) -> list[CheckMessage]:
-    """Warn if the backend for checks, or `native` with `NATIVE_TRUSTED` set, is unavailable."""
+    """Warn if the `SANDBOX` backend is unavailable, and likewise `native` if it is allowed."""
     required = {settings.SANDBOX: "tournament.W002"}
     if settings.NATIVE_TRUSTED:
         required.setdefault("native", "tournament.W005")
@@ -202,7 +202,6 @@ def check_backends(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security, deploy=True)
 def report_backends(**kwargs: Any) -> list[CheckMessage]:
-    """List every backend's status in the output of `check --deploy`."""
     return [Info(line, id="tournament.I001") for line in backend_lines()]
 
 

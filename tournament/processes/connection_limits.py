@@ -12,7 +12,7 @@ FILES_PER_THREAD = 4
 
 
 def raise_open_file_limit(wanted: int) -> None:
-    """Raise the soft limit, which is often only 1,024, as far as the hard limit allows."""
+    """Raise the soft limit on open files, often only 1,024, to `wanted` or the hard limit."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if soft != resource.RLIM_INFINITY and soft < wanted:
         possible = wanted if hard == resource.RLIM_INFINITY else min(wanted, hard)

@@ -19,7 +19,7 @@ _KILL_TIMEOUT = 5.0  # A process that waits for a broken disk may not die at onc
 
 
 class PeriodicCommand(ABC):
-    """A `LoopTask` that runs one command at a time. The command must be safe to kill.
+    """A `LoopTask` that regularly runs a command in a child process, which must be safe to kill.
 
     Delays are in seconds. `interval` counts from the end of a run, or from the last time that the
     command was not due. `retry_delay` replaces it after a failure.
@@ -76,7 +76,7 @@ class PeriodicCommand(ABC):
 
 
 def _start_idle(argv: list[str]) -> subprocess.Popen[bytes]:
-    """Start a child with the lowest CPU priority, from which Linux derives the idle I/O class."""
+    """Start a child with the lowest CPU priority. Linux then gives it idle I/O priority too."""
     child = subprocesses.start(argv, nice=_LOWEST_PRIORITY)
     with suppress(OSError):
         os.sched_setscheduler(child.pid, os.SCHED_IDLE, os.sched_param(0))

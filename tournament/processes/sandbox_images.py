@@ -38,7 +38,7 @@ def prepare_image(write: WriteLine) -> None:
 
 
 def prepare_numpy_image(write: WriteLine) -> None:
-    """Like `prepare_image`, for the image with numpy, whichever backend the site uses."""
+    """Build the runtime image with numpy if necessary, even if the backend is not `wasm`."""
     _build([*BUILD_COMMAND, "--numpy"], write)
 
 
@@ -89,7 +89,7 @@ class NumpyBuilder:
 
 
 class ImageRebuild(PeriodicCommand):
-    """Builds this version's image again if it has been deleted while the site was running."""
+    """Rebuilds the current runtime image if it is deleted while the site is running."""
 
     activity = "rebuilding the runtime image"
     arguments = ("image", "build")

@@ -32,8 +32,6 @@ SHUTDOWN_TIMEOUT = 15.0
 
 @dataclass
 class Service:
-    """A command that should always be running, with its current process and restart schedule."""
-
     name: str
     argv: Sequence[str]
     nice: int = 0
@@ -96,7 +94,6 @@ class Supervisor:
         self._write(service.name, f"started (process {child.pid})")
 
     def _schedule_restart(self, service: Service, child: Child) -> None:
-        """Clean up after a child that exited unexpectedly, and schedule its restart."""
         if child.age >= STABLE_UPTIME:
             service.restart_delay = INITIAL_RESTART_DELAY
         ending = describe_exit(self._reap(service, child))

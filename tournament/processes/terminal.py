@@ -32,10 +32,10 @@ def count_progress(done: int, total: int, unit: str = "") -> Reading:
 def tournament_progress(
     tournament: Tournament, *, in_matches: bool = False, reused: int = 0, with_estimate: bool = True
 ) -> Reading:
-    """Return the progress in pairings or in matches. It reaches 1 only when the tournament ends.
+    """Return a progress bar's fraction and text. The fraction is 1 only once the tournament ends.
 
-    `reused` is the number of pairings that were copied from earlier tournaments, which do not
-    count.
+    The text counts matches if `in_matches`, or else pairings. `reused` is the number of pairings
+    that were copied from earlier tournaments, which do not count.
     """
     tournament.refresh_from_db()
     found = progress(tournament)
@@ -47,7 +47,6 @@ def tournament_progress(
 
 
 def format_played_matches(tournament: Tournament) -> str:
-    """Return one line that reports how many matches were played and how long they took."""
     played = Match.objects.filter(job__tournament=tournament).count()
     if tournament.finished_at is None or tournament.started_at is None:
         return f"Played {played} matches."

@@ -74,7 +74,7 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
             super().enqueue_req(conn)
 
     def _await_first_request(self, conn: Any) -> None:
-        """Wait for a request without a thread, as browsers open connections that stay unused."""
+        """Wait for a request in the main loop, not a thread, as browsers open idle connections."""
         if not self.cfg.is_ssl:
             conn.sock = BufferedSocket(conn.sock)
         conn.timeout = time.monotonic() + FIRST_REQUEST_TIMEOUT

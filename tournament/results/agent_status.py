@@ -57,7 +57,7 @@ def failing_ids(agents: Iterable[Agent]) -> frozenset[int]:
 
 
 def failing_in_public(keys: list[int]) -> frozenset[int]:
-    """Return the submissions among `keys` that often forfeit, according to public results.
+    """Return the submission IDs in `keys` that often forfeit, according to public results.
 
     This includes those that failed their re-check after a change of the course's game.
     """
@@ -69,7 +69,7 @@ def failing_in_public(keys: list[int]) -> frozenset[int]:
 
 
 def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
-    """Return the submissions among `keys` that often forfeit, according to hidden results too.
+    """Return the submission IDs in `keys` that often forfeit, counting hidden results too.
 
     Never show the result to students. It is cached until there are new faults or rulings.
     """
@@ -90,7 +90,10 @@ def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
 
 
 def _latest_results(course: int) -> QuerySet[Course, Any]:
-    """Return a query for one row that changes with each trial, check, fault, event or deletion."""
+    """Return a query for a cache version that changes with any trial, re-check, fault or event.
+
+    Deleting a tournament changes the version too.
+    """
     trials = Trial.objects.order_by("-finished_at").values("finished_at")
     rechecks = Recheck.objects.order_by("-finished_at").values("finished_at")
     events = AuditEvent.objects.order_by("-pk").values("pk")
@@ -136,7 +139,10 @@ def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
 
 
 def _in_jobs(entries: dict[int, int], *, only_public: bool) -> Iterator[Counts]:
-    """Yield counts from the jobs of `entries`, which maps entry IDs to submission IDs."""
+    """Yield `(submission ID, matches played, matches forfeited)` from the jobs of `entries`.
+
+    `entries` maps entry IDs to submission IDs. A submission's counts must be added up.
+    """
     if not entries:
         return
     faults = Fault.objects.filter(COUNTED_FAULTS, entry__in=entries)
@@ -152,5 +158,4 @@ def _in_jobs(entries: dict[int, int], *, only_public: bool) -> Iterator[Counts]:
 
 
 def _count_by_entry(rows: QuerySet[Any], entry: str) -> Iterator[tuple[int, int]]:
-    """Yield `(tournament entry ID, row count)`, grouping `rows` by the field named in `entry`."""
     yield from rows.order_by().values_list(entry).annotate(Count("pk"))

@@ -77,7 +77,6 @@ class ForfeitSummary:
 
 
 def in_tournament(participation: Participation) -> ForfeitSummary | None:
-    """Summarise a team's forfeits in one tournament, or return None if it had none."""
     faults = Fault.objects.filter(
         COUNTED_FAULTS, public_jobs("match__job__"), entry=participation.entry
     ).exclude(match__job__one_sided=True, match__job__second=participation.entry)
@@ -93,7 +92,7 @@ def in_tournament(participation: Participation) -> ForfeitSummary | None:
 def in_trial(agent: Agent) -> ForfeitSummary | None:
     """Summarise a submission's forfeits in its trial matches.
 
-    Returns None if there are none, or once it has forfeited a public tournament match.
+    Returns None if there are none, or if the submission has forfeited a public tournament match.
     """
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
@@ -111,12 +110,11 @@ def in_trial(agent: Agent) -> ForfeitSummary | None:
 
 
 def in_check(fault: LoggedFault) -> ErrorSummary:
-    """Summarise the error of a submission's check, which has no replay."""
+    """Summarise the error that occurred in a submission's check. There is no replay to link to."""
     return _error([_Forfeit({"kind": "", "message": "", "traceback": [], **fault})])
 
 
 def trial_match_url(agent: int, number: int, match: Mapping[str, Any]) -> str:
-    """Return the URL of a trial match's page, or "" if the match has no replay."""
     return reverse("agents:match", args=[agent, number]) if "replay" in match else ""
 
 
@@ -166,7 +164,7 @@ def logged_fault(fault: Fault, match: Match) -> LoggedFault:
 
 @lru_cache(maxsize=4096)
 def _faults(logs: str) -> list[LoggedFault | None]:
-    """Return the agent error, or None, for each match in the stored log file named `logs`.
+    """Return the agent error, or None, for each match in the log file whose digest is `logs`.
 
     The result can be cached indefinitely, because a stored file never changes.
     """

@@ -18,7 +18,7 @@ def timeout_location(faults: Iterable[Fault], entry: Entry) -> Location | None:
 
 
 def log_with_location(log: LogDoc, location: Location | None) -> LogDoc:
-    """Return a team's match log with a fault that names `location`, if there is one."""
+    """Return a team's match log with the source line `location`, if any, added to its fault."""
     if not (location and log["fault"]):
         return log
     return {**log, "fault": with_location(log["fault"], location)}

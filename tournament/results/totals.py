@@ -77,7 +77,6 @@ def store_missing_totals() -> int:
 
 
 def _delete_entry_totals(tournament: Tournament) -> list[EntryTotals]:
-    """Delete the stored totals of each team in the tournament, and return the deleted rows."""
     stored = EntryTotals.objects.filter(entry__tournament=tournament)
     before = list(stored.select_related("entry"))
     EntryTotals.objects.filter(pk__in=[row.pk for row in before]).delete()

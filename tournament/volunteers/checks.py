@@ -23,7 +23,6 @@ BOINC_INTERFACES = ("boinc", "fallback")
 
 @register(Tags.security)
 def check_project(**kwargs: Any) -> list[CheckMessage]:
-    """Check the project's URL and public key, if this site sends jobs to volunteers."""
     if settings.PYMW_INTERFACE not in BOINC_INTERFACES:
         return []
     return [*_check_url(), *_check_public_key()]

@@ -45,7 +45,7 @@ def create_key(path: Path) -> SigningKey:
 
 
 def find_site_key(path: Path) -> SigningKey | None:
-    """Return the private key at `path`, or None if neither that file nor the site has a key yet.
+    """Return the private key in the file `path`, or None if no file and no site key exist yet.
 
     Raise CannotRelease if the file is not a key, or if the site uses a key that is not in the file.
     """

@@ -65,9 +65,9 @@ def native_app(wasmtime: str = WASMTIME) -> str:
 
 
 def programs() -> dict[str, tuple[str, ...]]:
-    """Map each BOINC app name under which jobs are submitted to the apps that may play them.
+    """Map each engine version's BOINC app name to the BOINC apps that may play its jobs.
 
-    There is one key per engine version. The preferred app is listed first.
+    Jobs are submitted under the key. In each value, the preferred app is listed first.
     """
     native = native_app()
     return {

@@ -31,7 +31,7 @@ def admitted(user: str = "") -> Q:
 
 
 def admitted_to(course: AnyCourse) -> Q:
-    """Return a filter for rows whose `user` may compute for this course."""
+    """Return a filter for rows whose `user` teaches the course or is admitted as its volunteer."""
     teaching = Enrolment.objects.filter(course=course, role__in=TEACHING).values("user")
     approved = Volunteer.objects.filter(courses=course, admitted=True).values("user")
     return (Q(user__in=teaching) | Q(user__in=approved)) & Q(user__is_active=True)

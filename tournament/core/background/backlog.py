@@ -40,7 +40,6 @@ class Backlog:
 
 
 def unfinished() -> list[Backlog]:
-    """Return the kinds of work that have queued, running or failed tasks."""
     rows = fetch_prepared(_all_counts, *work_queue.kinds())
     return [Backlog(*row[:-1]) for row in sorted(rows) if row[-1]]
 

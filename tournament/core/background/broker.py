@@ -69,7 +69,10 @@ def unreachable(error: Exception) -> Cause:
 
 
 def probe(url: str, options: dict[str, Any]) -> Cause | None:
-    """Connect to the broker, which can take several seconds. A file-based one is not checked."""
+    """Return why the broker is unreachable, or None if it is reachable or file-based.
+
+    Connecting can take several seconds.
+    """
     if url.startswith("filesystem:"):
         return None
     try:

@@ -69,7 +69,6 @@ class Mail(work.Work):
 
     @property
     def address(self) -> str:
-        """The recipient's email address."""
         raise NotImplementedError
 
     @property

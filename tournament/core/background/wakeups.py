@@ -26,7 +26,7 @@ _long_running: set[str] = set()
 
 
 def extend_time_limit(kind: str) -> None:
-    """Give this kind's tasks `LONG_TIME_LIMIT` instead of the limits in the settings."""
+    """Raise Celery's time limit for tasks of this `kind` to `LONG_TIME_LIMIT`."""
     _long_running.add(kind)
 
 

@@ -92,7 +92,7 @@ class Work(models.Model):
 
     @property
     def is_due(self) -> bool:
-        """True if a worker may claim this queued task now, even if a wake-up message came earlier.
+        """True if this queued task may start now. A wake-up message does not override this.
 
         A subclass can return False to delay the task, for example until an email's retry time.
         """
@@ -169,13 +169,13 @@ def back_off(row: Work, reason: str) -> None:
 
 
 def postpone(row: Work, **fields: Any) -> None:
-    """Requeue a claimed task without counting the attempt. The next `sweep` wakes a worker."""
+    """Requeue a claimed task without counting the attempt. It waits for the next `sweep`."""
     fields = {"owner": "", "lease_until": None, **fields}
     _require_lease(_transition(row, WorkState.QUEUED, attempt=row.attempt - 1, **fields), row)
 
 
 def is_backing_off(model: type[Work]) -> bool:
-    """Return True while the work stored in `model` is paused after a transient error."""
+    """Return True while `back_off` has paused all tasks of `model` after a transient error."""
     waiting = model._default_manager.filter(state=WorkState.QUEUED)
     now = timezone.now()
     return waiting.filter(

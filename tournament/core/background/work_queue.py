@@ -83,7 +83,7 @@ def has_due_rows(kind: Kind) -> bool:
 
 
 def wake(kind: str, pk: int) -> None:
-    """Notify a worker of a queued row, after the commit. A sweep repeats a lost message."""
+    """Notify a worker of a queued task. Call after the commit. `sweep` resends lost messages."""
     wakeups.send(kind, pk)
 
 
@@ -100,9 +100,10 @@ def wake_next(kind: str) -> None:
 
 
 def retry_all(kind: str) -> int:
-    """Requeue and count the failed tasks of one kind. Raises KeyError for an unknown kind.
+    """Requeue the failed tasks of one kind, and return their number.
 
-    Workers are notified of the first tasks at once, and of the rest by `sweep`.
+    Workers are notified of the first tasks at once, and of the rest by `sweep`. Raises KeyError for
+    an unknown kind.
     """
     failed = _kinds[kind].model._default_manager.filter(state=WorkState.FAILED).order_by("pk")
     queued = [row.pk for row in failed.only("state", "attempt", "owner") if work.retry(row)]
@@ -112,7 +113,7 @@ def retry_all(kind: str) -> int:
 
 
 def run(kind: str, pk: int, **options: Any) -> None:
-    """Claim a row and call its runner with `options`. Errors are stored in the row, not raised."""
+    """Claim the task `pk` and run it with `options`. Errors are stored in its row, not raised."""
     entry = _kinds[kind]
     if entry.runner is None or work.is_backing_off(entry.model):
         return
@@ -196,7 +197,7 @@ def _release_later(row: Work) -> None:
 
 
 def record_error(row: Work, error: Exception) -> None:
-    """Release a claimed row after an error. An outage of the site does not count as a failure."""
+    """Record an error on a claimed task and release it. A site outage is not the task's failure."""
     try:
         if cause := cause_of(error):
             outages.report_error(_activity(row), error)

@@ -13,7 +13,7 @@ from tournament.core.database.pool import connect_with_retry
 
 
 class DatabaseFeatures(features.DatabaseFeatures):
-    """Makes Django write UUIDs without hyphens, which it would add from MariaDB 10.7.
+    """Makes Django write UUIDs without the hyphens that it adds on MariaDB 10.7 and later.
 
     Hyphens do not fit the columns that were created before an upgrade of the server. MariaDB's own
     UUID type, which some sites have, accepts both forms.

@@ -21,7 +21,7 @@ _SITE_APP = "accounts"
 
 
 def find(connection: Any) -> list[str]:
-    """Return the leftover tables. A database without the site's migrations has none."""
+    """Return the existing tables whose migration is pending, or [] if the site never migrated."""
     loader = MigrationLoader(connection)
     if not any(app == _SITE_APP for app, _ in loader.applied_migrations):
         return []

@@ -61,7 +61,6 @@ def created_tables(connection: Any) -> set[str]:
 
 
 def remove_if_unused(connection: Any) -> None:
-    """Delete the journal, unless an unfinished migration needs it."""
     unfinished, recorder = unfinished_migrations(connection), MigrationRecorder(connection)
     if recorder.has_table():
         recorder.migration_qs.filter(app=MARKER_APP).exclude(name__in=unfinished).delete()
@@ -139,7 +138,10 @@ class _Journal:
         self._query(f"UPDATE {TABLE} SET result = 'done' WHERE {pending}", self._migration, sql)
 
     def run_code(self, place: str, code: Callable[..., None], *arguments: Any) -> None:
-        """Run a `RunPython` function once. Its changes and its record share a transaction."""
+        """Run the `RunPython` function `code`, unless an earlier attempt already has.
+
+        `place` is its index in the migration. Its changes and its journal row share a transaction.
+        """
         if not self._take(_CODE, place):
             code(*arguments)
             self._record(_CODE, place, "done")
@@ -152,7 +154,7 @@ class _Journal:
         return constraints
 
     def _take(self, kind: str, step: str) -> bool:
-        """Return True if an earlier attempt recorded the step. Each record is used once."""
+        """Use up one record of `step` from an earlier attempt. Return False if none is left."""
         if not self._recorded[kind, step]:
             return False
         self._recorded[kind, step] -= 1

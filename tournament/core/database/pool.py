@@ -83,7 +83,7 @@ class Pool:
         self._free_slot()
 
     def _next(self, deadline: float) -> Any:
-        """Wait for an idle connection, or reserve a slot for a new one and return None."""
+        """Wait for an idle connection and return it. None means the caller may open a new one."""
         ticket = object()
         with self._condition:
             self._queue.append(ticket)
@@ -185,7 +185,7 @@ class ConnectionLimit:
 
     @classmethod
     def of(cls, max_connections: int, max_user_connections: int) -> ConnectionLimit:
-        """Build the limit from these server variables. A per-user limit of 0 means unlimited."""
+        """Return the lower of these two MySQL limits. A per-user limit of 0 means unlimited."""
         return cls(min(int(max_connections), int(max_user_connections) or int(max_connections)))
 
     @property

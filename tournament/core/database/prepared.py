@@ -13,7 +13,7 @@ QueryBuilder = Callable[..., QuerySet[Any, Any]]
 
 
 def fetch_prepared(build: QueryBuilder, *arguments: Hashable) -> list[tuple[Any, ...]]:
-    """Return the current rows of the `values_list` query that `build(*arguments)` returns.
+    """Run the `values_list` query `build(*arguments)` from cached SQL, and return its rows.
 
     The query must depend only on `arguments`, and not on the current time, for example. The values
     are those of the database driver, so use only text and integer columns. A boolean is 0 or 1.

@@ -28,9 +28,10 @@ _latest: tuple[float, int] | None = None
 
 
 def try_write(write: Callable[[], object]) -> None:
-    """Raise OperationalError if writes fail or wait. Call this only if a write is already overdue.
+    """Call `write` as a test, and raise OperationalError if database writes fail or stall.
 
-    On a server, the write is rolled back, because its commit could wait indefinitely too.
+    Call this only if a real write is already overdue. On MySQL and MariaDB, the test is rolled
+    back, because its commit could stall too.
     """
     if connection.vendor != "mysql":
         write()
@@ -47,7 +48,7 @@ def try_write(write: Callable[[], object]) -> None:
 
 
 def refuse(execute: Callable[..., Any], sql: str, params: Any, many: bool, context: Any) -> Any:
-    """Execute a query, but reject writes on a stalled server, where each would block a thread."""
+    """Execute a query, but raise for a write while writes stall, as it would block a thread."""
     global _latest
     if written_table(sql) or sql.endswith("FOR UPDATE"):
         latest, now = _latest, time.monotonic()

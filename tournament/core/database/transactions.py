@@ -29,7 +29,7 @@ def atomically(work: Callable[[], T]) -> T:
 
 
 def retried(work: Callable[[], T], may_repeat: Callable[[], bool] = lambda: True) -> T:
-    """Call `work`, and again after a deadlock or lock timeout for as long as `may_repeat()`."""
+    """Call `work`, retrying after a deadlock or lock timeout while `may_repeat()` is true."""
     # The database may have rolled back the outer transaction too, so only the outer one can be
     # retried.
     attempts = 1 if connection.in_atomic_block else MAX_ATTEMPTS

@@ -46,9 +46,10 @@ def site_cause(error: BaseException) -> Cause | None:
 
 
 def _store_cause(error: BaseException) -> Cause | None:
-    """Return a cause if the file store is not mounted, or recently was not and a file is missing.
+    """Return the cause if an unmounted file store explains `error`, or else None.
 
-    The store may be mounted again by the time that a task's error is read.
+    A missing file counts if the store was unmounted recently, because the store may be mounted
+    again by the time that a task's error is read.
     """
     is_late = is_missing_file(error) and store.was_absent_within(_LATE_ERROR_SECONDS)
     return folders.absent_store() or (NOT_MOUNTED if is_late else None)

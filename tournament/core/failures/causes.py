@@ -19,7 +19,7 @@ from pymw_bridge.errors import TaskError
 
 
 class Kind(StrEnum):
-    """The kind of outage. The values are stored, and are labels of a metric."""
+    """The kind of outage. The values are stored in the database and used as metric labels."""
 
     DATABASE = "database"
     DISK = "disk"
@@ -78,9 +78,9 @@ _DATABASE_STATES: dict[str, tuple[int | str, ...]] = {  # MySQL's numbers and SQ
 
 
 def cause_of(error: BaseException | None) -> Cause | None:
-    """Return the environmental cause, such as a full disk, of `error` or a chained one, or None.
+    """Return the environmental cause of `error`, such as a full disk, or None if it has none.
 
-    `error` can also be that of a PyMW task.
+    Chained exceptions are examined too. `error` may come from a PyMW task.
     """
     while error is not None:
         if found := _cause(error):

@@ -11,7 +11,10 @@ MIN_DELAY, MAX_DELAY = 1.0, 10.0
 
 
 class Duty:
-    """Runs `action` at most once in `interval` seconds. `name` completes "while …" in the log."""
+    """A recurring `action` that runs at most once every `interval` seconds.
+
+    `name` describes the action in the log, as in "Failed while storing results".
+    """
 
     def __init__(self, name: str, action: Callable[[], object], *, interval: float = 0.0) -> None:
         self.name, self._action, self._interval = name, action, interval
@@ -22,7 +25,7 @@ class Duty:
         return time.monotonic() >= self._next
 
     def run(self, is_fatal: Callable[[Exception], bool] = lambda error: False) -> None:
-        """Call the action if it is due. Only an exception that `is_fatal` accepts is raised."""
+        """Call the action if it is due. An error is reported, or raised if `is_fatal(error)`."""
         if not self.is_due:
             return
         try:

@@ -41,7 +41,10 @@ _outages: dict[str, _Outage] = {}
 
 
 def report(reporter: str, cause: Cause, error: BaseException | None = None) -> None:
-    """Record a failure. Only a bug is logged as an error, so only a bug is emailed to `ADMINS`."""
+    """Record that the activity `reporter`, such as "storing results", has failed.
+
+    Only a bug is logged as an error, so other causes are not emailed to `ADMINS`.
+    """
     name = cause.sentence if cause.kind == Kind.BUG else f"the {cause.kind} outage"
     now = time.monotonic()
     with _lock:
@@ -71,7 +74,7 @@ def clear(reporter: str) -> None:
 
 @contextmanager
 def attempt(reporter: str) -> Iterator[None]:
-    """Report and swallow an exception in the block. Success clears the reporter's outage."""
+    """Report and swallow the block's exception. On success, clear the outage of `reporter`."""
     try:
         yield
     except Exception as error:
@@ -81,7 +84,10 @@ def attempt(reporter: str) -> Iterator[None]:
 
 
 def current(*, older_than: float = 0.0) -> list[Cause]:
-    """Return the current outages' causes, omitting a message that is the start of another."""
+    """Return the causes of the outages that have lasted at least `older_than` seconds.
+
+    A cause is omitted if its message is a prefix of another cause's message.
+    """
     with _lock:
         _end("")
         found = {

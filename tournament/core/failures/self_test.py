@@ -28,9 +28,9 @@ class StillRunning(Exception):
 
 
 def failure(seconds: float | None) -> Cause | None:
-    """Run the self-test and return why it failed, or None. Call this from one thread only.
+    """Play a short test job, and return why it failed, or None if it succeeded.
 
-    Waits up to `seconds` for a new test, then raises StillRunning. A recent result is reused.
+    Raises StillRunning after `seconds`. A recent result is reused. Call this from one thread only.
     """
     global _running, _latest
     if _latest and time.monotonic() - _latest[0] < _REUSE_SECONDS:

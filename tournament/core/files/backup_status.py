@@ -51,12 +51,12 @@ class Status:
 
 
 def space_needed(size: int) -> int:
-    """Return `size` plus `MIN_FREE_BYTES`, because a database server may share the backup disk."""
+    """Return a backup's `size` plus a reserve, because a database server may share the disk."""
     return size + disk.MIN_FREE_BYTES
 
 
 def read() -> Status:
-    """Return the record. It is blank if it is unreadable or `BACKUP_DIR` has changed."""
+    """Return the last backup's status, or a blank one if unreadable or `BACKUP_DIR` changed."""
     try:
         fields = json.loads(_path().read_bytes())
         return Status(**fields["status"]) if fields["folder"] == _folder() else Status()

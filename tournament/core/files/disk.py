@@ -30,7 +30,7 @@ class Volume:
 
 
 def volumes() -> list[Volume]:
-    """Return each file system that the site needs, once. A MySQL server's is not included."""
+    """Return the distinct file systems that hold the site's data, except a MySQL server's."""
     places = {"data": Path(settings.VAR), "store": store.root(), "images": Path(settings.IMAGES)}
     database = settings.DATABASES["default"]
     if str(database["ENGINE"]).endswith("sqlite3"):

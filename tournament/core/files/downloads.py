@@ -36,8 +36,8 @@ def download(
     """Return the file from `open_file` as an attachment called `name`.
 
     `kind` is the content type. If too many downloads are in progress, a 503 page is returned and
-    `open_file` is not called. The limit does not apply to a file that `is_shared` by all who
-    download it, if the server can send it without one of the threads that answer requests.
+    `open_file` is not called. Pass `is_shared` if all users get the same file. The limit is then
+    skipped if the server can send the file without occupying a request thread.
     """
     if is_shared and isinstance(request.META.get("gunicorn.socket"), BufferedSocket):
         whole = FileResponse(open_file(), as_attachment=True, filename=name, content_type=kind)

@@ -130,12 +130,12 @@ def path(sha256: str) -> Path:
 
 
 def paths(sha256: str) -> list[Path]:
-    """Return the paths of the forms in which this file is stored. A missing file has none."""
+    """Return the paths of the file's uncompressed and gzipped copies, whichever exist."""
     return [form for form in _forms(sha256) if form.is_file()]
 
 
 def has(sha256: str) -> bool:
-    """Return True if the store has a file with this digest, which may be empty."""
+    """Return True if the store has a file with this digest. An empty digest gives False."""
     is_stored = bool(sha256) and any(form.is_file() for form in _forms(sha256))
     if sha256 and not is_stored:
         require_mounted()
@@ -195,7 +195,7 @@ def deleting() -> Iterator[None]:
 def delete(sha256: str, *, stored_by: float) -> bool:
     """Delete a file unless it was stored after the time `stored_by`. Return True if it is gone.
 
-    Call this inside `deleting`, with a time before the search for references began.
+    Call this inside `deleting`. `stored_by` must precede the caller's search for references.
     """
     for form in paths(sha256):
         with contextlib.suppress(FileNotFoundError), _locked(form, fcntl.LOCK_EX):
@@ -214,7 +214,7 @@ def _forms(name: str) -> tuple[Path, Path]:
 
 
 def _set_time(file: Path) -> None:
-    """Set the modification time by this machine's clock, as for rows, not by a file server's."""
+    """Set the file's mtime by this machine's clock, which also dates rows, not a file server's."""
     now = time.time()
     try:
         os.utime(file, (now, now))

@@ -45,7 +45,7 @@ def uncapped_arrival_time() -> datetime:
 
 
 class ArrivalTimeMiddleware:
-    """Middleware that records a request's arrival time. List it first, as the others take time."""
+    """Records a request's arrival time. List it first, because other middleware takes time."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self._get_response = get_response

@@ -44,7 +44,6 @@ class Slots:
 
     @contextmanager
     def hold(self) -> Iterator[None]:
-        """Hold a slot for the duration of the block, or raise TooBusy."""
         self.acquire()
         try:
             yield

@@ -121,7 +121,7 @@ def _with_imports(sheet: Path) -> str:
 
 
 def _has_all(files: dict[str, bytes], folder: Path) -> bool:
-    """Return True if `folder` has exactly these bytes. Browsers would cache a damaged file."""
+    """Return True if `folder` holds all `files` intact. Browsers would cache a damaged file."""
     try:
         return all(
             (folder / name).read_bytes() == content

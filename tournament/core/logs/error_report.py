@@ -41,7 +41,7 @@ class Failure(NamedTuple):
 
 @dataclass(frozen=True)
 class ErrorReport:
-    """A logged error without users' data. `failures` lists each cause before its effect."""
+    """A logged error without users' data. `failures` is the exception chain, root cause first."""
 
     time: datetime
     logger: str

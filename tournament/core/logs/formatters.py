@@ -20,8 +20,6 @@ def timestamp(seconds: float) -> str:
 
 
 class TextFormatter(logging.Formatter):
-    """Writes the time, level, logger and message, followed by any traceback."""
-
     def format(self, record: logging.LogRecord) -> str:
         return redact(super().format(record))
 

@@ -20,7 +20,7 @@ class RateLimit:
         self._seen: set[str] = set()
 
     def allows(self, error_id: str, now: float) -> bool:
-        """Return whether to report the error at the Unix time `now`, and count the report."""
+        """Return True if the error may be reported at Unix time `now`, and if so count it."""
         period = int(now // self._seconds)
         if period > self._period:
             self._period, self._seen = period, set()

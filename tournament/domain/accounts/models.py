@@ -75,7 +75,6 @@ class User(AbstractUser):
         ordering = ["username"]
 
     def __str__(self) -> str:
-        """Return the name that is shown to other users."""
         return self.shown_name or self.username
 
     def clean(self) -> None:

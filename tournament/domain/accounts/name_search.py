@@ -44,7 +44,10 @@ class Likeness(IntEnum):
 
 @dataclass(frozen=True)
 class Identified(Generic[T]):
-    """The people that a name matches. `has_other_accents` marks a doubtful match: Hưng for Hùng."""
+    """The people that a name search found.
+
+    `has_other_accents` marks a doubtful match with different accents, such as Hưng for Hùng.
+    """
 
     people: list[T]
     has_other_accents: bool = False
@@ -83,7 +86,10 @@ class NameIndex(Generic[T]):
         self._names = [(person, _Name(text)) for person, text in names if text]
 
     def find(self, text: str, least: Likeness = Likeness.SAME) -> list[T]:
-        """Return the people who match `text` at `least` this well. Only `SAME` uses the index."""
+        """Return the people whose name matches `text` with a likeness of `least` or better.
+
+        Any level other than `SAME` scans all names instead of using the index.
+        """
         wanted = _Name(text)
         candidates = self._candidates(wanted) if least == Likeness.SAME else self._names
         return list(
@@ -188,7 +194,7 @@ class _Name:
 
     @cached_property
     def _joined(self) -> set[str]:
-        """The spellings without spaces, for each rotation of the words."""
+        """The name without spaces in each word rotation: Anna Li gives "annali" and "lianna"."""
         return {
             "".join(words[start:] + words[:start])
             for words in self._spellings()

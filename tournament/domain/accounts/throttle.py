@@ -97,7 +97,7 @@ def record_attempt(*tried: tuple[Limit, str]) -> None:
 
 
 def reset(*tried: tuple[Limit, str]) -> None:
-    """Reset each (limit, subject) counter after a success, and delete all over a day old."""
+    """Reset the given (limit, subject) counters, and delete every counter over a day old."""
     keys = [limit.key(subject) for limit, subject in tried]
     Attempts.objects.filter(key__in=keys).delete()
     Attempts.objects.filter(since__lt=timezone.now() - timedelta(days=1)).delete()

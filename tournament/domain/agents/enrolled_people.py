@@ -43,7 +43,7 @@ def people(course: AnyCourse, show: str = "", search: str = "") -> QuerySet[Enro
 
 
 def matching(found: QuerySet[Enrolment], text: str, *more_fields: str) -> set[int]:
-    """Return the IDs of the people whose details contain `text`, or whose name matches it."""
+    """Return the IDs of the enrolments in `found` whose name or other details match `text`."""
     rows = found.order_by().values_list("pk", *_NAMES)
     names = NameIndex((row[0], f"{row[at]} {row[at + 1]}".strip()) for row in rows for at in (1, 3))
     containing = folding.search(found, (*_NAMES, *_DETAILS, *more_fields), text)
@@ -69,14 +69,13 @@ def team_of(person: Enrolment) -> Team | None:
 
 
 def merges(course: AnyCourse) -> QuerySet[MergedAccount]:
-    """Return the course's merged accounts, except those that were added to the course again."""
+    """Return the course's account merges, except where the duplicate was enrolled again."""
     enrolled = Enrolment.objects.filter(course=course, user=OuterRef("user"), has_left=False)
     found = MergedAccount.objects.filter(~Exists(enrolled), person__course=course)
     return found.select_related("user", "person__user")
 
 
 def merged_into(person: Enrolment) -> Enrolment | None:
-    """Return the enrolment into which this person's account was merged, or None."""
     merge = merges(person.course_id).filter(user=person.user_id).last()
     return merge.person if merge else None
 

@@ -218,7 +218,7 @@ class Agent(models.Model):
 
     @property
     def level(self) -> Level | None:
-        """The result of the trial matches so far. Only the team and the staff may see it."""
+        """The level reached so far in trial matches, or None. Only for the team and the staff."""
         trial: Trial | None = getattr(self, "trial", None)
         if trial is None or not trial.level:
             return None
@@ -311,7 +311,7 @@ class ImportedSubmitter(models.Model):
 
     @staticmethod
     def digest(value: str | list[str]) -> str:
-        """Return the stored form of a key, or of a list of names."""
+        """Return the SHA-256 under which a submitter's key or list of names is stored."""
         return hashlib.sha256(ascii(value).encode()).hexdigest()
 
 
@@ -341,7 +341,7 @@ class MergedAccount(models.Model):
 
     @property
     def identifiers(self) -> list[tuple[str, str]]:
-        """The duplicate's identifiers, each with the name of the matching enrolment field."""
+        """The duplicate's (enrolment field, value) pairs, such as ("login", "jo42")."""
         pairs = [("email", self.email), ("login", self.login), ("number", self.number)]
         pairs.append(("email", self.user.address if self.user else ""))
         return [(name, value) for name, value in pairs if value]

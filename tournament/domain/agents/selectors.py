@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def ready_agents(course: AnyCourse) -> QuerySet[Agent]:
-    """Return the submission that plays for each team in `PLAYS`, including baselines, by name."""
+    """Return the active submission of each playing team and baseline, sorted by team name."""
     teams = Team.objects.filter(PLAYS, course=course).distinct()
     ready = Agent.objects.filter(state=AgentState.READY)
     return active_versions(teams, ready).order_by(Folded("team__name"), "team")
@@ -54,7 +54,6 @@ def playing_agents_of(teams: Iterable[int]) -> QuerySet[AgentWithPriority]:
 
 
 def latest_ready_agent(team: Team) -> Agent | None:
-    """Return the team's newest submission that passed its check."""
     return team.agents.filter(state=AgentState.READY).order_by("-version").first()
 
 
@@ -68,13 +67,12 @@ def versions(team: Team) -> QuerySet[Agent]:
 
 
 def newest_versions(teams: Iterable[Team]) -> QuerySet[Agent]:
-    """Return each team's newest submission, with its check and uploader."""
     newest = Agent.objects.filter(team=OuterRef("team")).order_by("-version").values("pk")[:1]
     return with_details(Agent.objects.filter(team__in=teams, pk=Subquery(newest)))
 
 
 def with_details(agents: QuerySet[Agent]) -> QuerySet[Agent]:
-    """Load each submission's team, uploader, check and level with it, but not the reports."""
+    """Preload the submissions' teams, uploaders, checks and trials, without their reports."""
     related = ("check_row", "trial", "uploaded_by", "added_by", "team")
     return agents.select_related(*related).defer("check_row__report", "trial__report")
 
@@ -103,7 +101,6 @@ def members_of(teams: Iterable[Team]) -> QuerySet[Membership]:
 
 
 def open_invitations(team: Team) -> QuerySet[Invitation]:
-    """Return the team's invitations that are unanswered and have not expired."""
     return _open(Invitation.objects.filter(team=team)).select_related("invitee", "team", "mail")
 
 
@@ -138,7 +135,6 @@ class TeamRow:
 
 
 def team_rows(teams: Iterable[Team]) -> list[TeamRow]:
-    """Return a `TeamRow` for each of `teams`, in the same order."""
     teams = list(teams)
     members: dict[int, list[Enrolment]] = {team.pk: [] for team in teams}
     own = Membership.objects.filter(course=OuterRef("course"), user=OuterRef("user"))

@@ -110,7 +110,6 @@ class Course(models.Model):
 
     @property
     def teams_are_open(self) -> bool:
-        """True if students can create, join and leave teams now."""
         return self.students_choose_teams and not (self.teams_are_locked or self.archived_at)
 
 
@@ -174,7 +173,7 @@ class Enrolment(models.Model):
 
     @property
     def identifier(self) -> str:
-        """A short text that tells this person from a namesake."""
+        """A login, student number, email address or username, to tell namesakes apart."""
         username = "" if self.user.is_placeholder else self.user.username
         return self.login or self.number or self.address or username
 

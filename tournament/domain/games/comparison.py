@@ -24,13 +24,13 @@ class GameFields:
 
     @classmethod
     def of(cls, game: CourseGame, offered: list[str] | None = None) -> GameFields:
-        """Read a game's fields. Pass the course's `offered` layout names to save a query."""
+        """Return the fields of `game`. Pass the course's `offered` layout names to save a query."""
         layouts = game.layouts or offered or game_layout_names(game)
         limits = TimeLimits.parse(game.limits).document()
         return cls(game.rules, game.length, limits, layouts)
 
     def replaced(self, fields: Mapping[str, Any]) -> GameFields:
-        """Return a copy with the values that a tournament's or a series' `fields` have."""
+        """Return a copy overridden by `fields`, the settings of a tournament or a series."""
         own = {name: fields[name] for name in LABELS if name in fields}
         return replace(self, **own | {"limits": self.limits | (own.get("limits") or {})})
 
@@ -40,7 +40,10 @@ class GameFields:
         return [label for name, label in LABELS.items() if mine[name] != theirs[name]]
 
     def following(self, old: GameFields, new: GameFields) -> GameFields:
-        """Return a copy in which each value that equals the `old` game's is the `new` game's."""
+        """Return a copy updated for a change of the course's game from `old` to `new`.
+
+        Only the values that were equal to those of `old` are changed.
+        """
         limits = {
             name: new.limits[name] if value == old.limits[name] else value
             for name, value in self.limits.items()

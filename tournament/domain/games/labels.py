@@ -14,7 +14,7 @@ from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS
 
 
 def rules_label(name: str) -> str:
-    """Return the text of a choice, such as "Classic: earlier Berkeley contests"."""
+    """Return the label for the named rules, such as "Classic: earlier Berkeley contests"."""
     summary = f": {PRESET_SUMMARIES[name]}" if name in PRESET_SUMMARIES else ""
     return title(Rules.named(name)) + summary
 
@@ -40,7 +40,7 @@ def difference_note(labels: Sequence[str]) -> str:
 
 
 def game_values(game: CourseGame | Tournament) -> dict[str, str]:
-    """Return the text of each setting that a game shares with a tournament, by its label."""
+    """Map the labels of the rules, match length and time limits to their values as text."""
     limits = TimeLimits.parse(game.limits).document()
     values = {
         "rules": f"“{title(Rules.named(game.rules))}”",

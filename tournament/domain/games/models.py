@@ -38,7 +38,7 @@ class CourseGame(models.Model):
         return Rules.named(self.rules)
 
     def document(self) -> dict[str, Any]:
-        """Return what the engine's `Game.document` would, without reading the library."""
+        """Return the game as JSON data, like `Game.document`, without loading the library."""
         return {
             "rules": self.rules,
             "length": self.length,

@@ -42,5 +42,5 @@ def check_layouts(game: CourseGame) -> list[Layout]:
 
 
 def load_game(document: Mapping[str, Any]) -> Game:
-    """Return the engine's form of a game's document. Raises `store.Missing`."""
+    """Build the engine's `Game` from JSON data. Raises `store.Missing` for a lost library."""
     return Game.parse(document, load_library(document.get("library", "")))

@@ -25,7 +25,7 @@ def offered_layouts(
 
 
 def listed_layouts(own: Iterable[CourseLayout], *, retired: bool) -> list[CourseLayout]:
-    """Return the course's `own` layouts that a user sees. Pass `retired` for instructors."""
+    """Filter a course's `own` layouts. Pass `retired=True`, for instructors, to keep them all."""
     return [row for row in own if retired or not row.retired]
 
 

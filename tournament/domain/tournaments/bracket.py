@@ -35,7 +35,7 @@ class JobKey(NamedTuple):
 
 
 class Played(NamedTuple):
-    """The status of a job. `winner` is a seed, or None, and `wins` counts matches by seed."""
+    """A knockout job's status. `winner` is a seed or None. `wins` maps seeds to matches won."""
 
     job: int
     is_over: bool
@@ -53,9 +53,9 @@ class DecidedBy(StrEnum):
 
 @dataclass(frozen=True)
 class Pairing:
-    """A meeting in the bracket. `position` counts from 0, and `teams` has the upper slot first.
+    """A meeting of two teams in a knockout's bracket. `position` counts from 0 in its round.
 
-    `needs` is the job that must be created next, if any.
+    `teams` has their seeds, upper slot first. `needs` is the job that must be created next, if any.
     """
 
     round: int
@@ -102,7 +102,6 @@ class Bracket:
 
     @property
     def jobs(self) -> set[int]:
-        """The IDs of the jobs that belong to the bracket."""
         return {played.job for one in self.pairings for played in one.played}
 
     def ranks(self) -> dict[int, int]:

@@ -12,14 +12,14 @@ MINUTE = timedelta(minutes=1)
 
 
 class CommonDeadline(NamedTuple):
-    """The times that can close submissions for teams without extra time. The earliest counts."""
+    """The deadline for teams without extra time, which is the earliest of these three times."""
 
     announced: datetime | None
     start_asked_at: datetime | None = None
     started_at: datetime | None = None
 
     def closes(self, extended_until: datetime | None = None) -> datetime | None:
-        """Return the deadline, if there is one. Extra time never makes it earlier."""
+        """Return the later of the common deadline and `extended_until`, if either exists."""
         return latest(min(filter(None, self), default=None), extended_until)
 
     def cutoff(self, extended_until: datetime | None = None) -> datetime | None:
@@ -36,7 +36,7 @@ class CommonDeadline(NamedTuple):
 class Grant(NamedTuple):
     """A one-off extension until `until`.
 
-    `excused_until` is the end of an earlier, penalty-free extension. It survives a revocation.
+    `excused_until` ends an earlier, penalty-free extension, which stays if this one is revoked.
     """
 
     until: datetime | None = None
@@ -46,7 +46,7 @@ class Grant(NamedTuple):
 
 
 class Window(NamedTuple):
-    """A late window that the team has used, or that would give it more time."""
+    """A period for late submissions that ends at `until`. `is_waived` waives the late penalty."""
 
     until: datetime
     is_waived: bool = False
@@ -63,7 +63,7 @@ class Deadline(NamedTuple):
 
     @property
     def extra_until(self) -> datetime:
-        """The end of the team's own extra time, or `closes` if it has none or in a late window."""
+        """The end of the team's extra time. With none, or in a late window, this is `closes`."""
         return self.own_until if self.own_until and not self.is_late_window else self.closes
 
     def closes_before(self, window_end: datetime) -> bool:
@@ -127,7 +127,7 @@ def hours_after(deadline: datetime, hours: int, zone: tzinfo) -> datetime:
 
 
 def started_days(due: datetime, moment: datetime, zone: tzinfo) -> int:
-    """Return the days from `due` to `moment`, rounded up. A clock change makes a 23 or 25 h day."""
+    """Return the days from `due` to `moment`, rounded up. A DST change gives a 23 or 25 h day."""
     if moment <= due:
         return 0
     days = max((moment - due).days, 1)

@@ -53,7 +53,10 @@ def cutoff(tournament: Tournament) -> datetime | None:
 
 
 def deadline_of(extension: Extension, window_end: datetime | None = None) -> Deadline:
-    """Return the team's deadline, as it would be in a late window if `window_end` is given."""
+    """Return the deadline and penalty terms of the team that has `extension`.
+
+    With `window_end`, answer as if the team used a late window that ends at that time.
+    """
     end = window_end or extension.window_until
     window = Window(end, extension.is_waived) if end else None
     common = common_of(extension.tournament)
@@ -81,7 +84,7 @@ def open_extensions() -> QuerySet[Extension]:
 
 
 def penalty_note(run: Tournament, penalty_after: datetime | None) -> str:
-    """Return text on when the late penalty starts and its rate, with a leading space, or ""."""
+    """Return " Code is late after DATE." and the penalty rate, or "" if there is no such date."""
     if penalty_after is None:
         return ""
     late, price = format_moment(penalty_after, run.course.zone), rate_sentence(run)

@@ -94,7 +94,6 @@ class Entrant:
 
     @property
     def version(self) -> int:
-        """The version of the `expected` submission, or 0 if there is none."""
         return self.expected.version if self.expected else 0
 
     @property
@@ -170,12 +169,18 @@ def entrant_before_deadline(team: int, backend: str) -> Entrant:
 
 
 def must_qualify(tournament: Tournament) -> bool:
-    """Return True for a knockout of only the best teams, until it starts. Reveals no result."""
+    """Return True for a knockout that takes only the top teams and has not started yet.
+
+    The answer is the same for every team, so it reveals no result.
+    """
     return tournament.has_qualification and not tournament.started_at
 
 
 def entrant_with(tournament: Tournament, chosen: Agent, otherwise: Entrant) -> Entrant:
-    """Return an entrant that plays `chosen`, or `otherwise` if that submission cannot play."""
+    """Return the team of `otherwise` with the submission `chosen`, if that can play.
+
+    If it cannot, return `otherwise` with the reason why `chosen` does not play.
+    """
     if _eligible(Tournament(backend=tournament.backend)).filter(pk=chosen.pk).exists():
         return Entrant(otherwise.team, AgentVersion.of(chosen), must_qualify=otherwise.must_qualify)
     return replace(otherwise, other=chosen, reason=_reason_of_state(chosen))

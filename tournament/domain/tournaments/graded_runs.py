@@ -18,7 +18,10 @@ from tournament.domain.tournaments.models import Tournament
 
 
 class RunKey(NamedTuple):
-    """Identifies a run. A future run has no `tournament` ID, and a one-off no `series` or `day`."""
+    """The identity of a run of a series, or of a standalone tournament.
+
+    `tournament` is None for a run not yet created. A standalone one has no `series` or `day`.
+    """
 
     tournament: int | None = None
     series: int | None = None
@@ -60,7 +63,7 @@ def graded_by(scope: Scope) -> Q:
 
 
 class Season(NamedTuple):
-    """A series' ID, with the scopes of the gradings of the series and of its single runs."""
+    """A series' ID, with the runs that each grading of the series or of a single run covers."""
 
     series: int
     scopes: Sequence[Scope]
@@ -78,7 +81,7 @@ class Season(NamedTuple):
         return cls(series, list(map(Scope._make, gradings.values_list(*Scope._fields))))
 
     def counts(self, run: RunKey) -> bool:
-        """Return True if a run counts for the season's order, and so for a final's seeds.
+        """Return True if a run counts towards the season's ranking, and so a final's seeds.
 
         Only graded runs count, unless the series has no grading of its own.
         """

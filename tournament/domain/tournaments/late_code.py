@@ -80,9 +80,9 @@ def late_code_in(runs: Iterable[Tournament]) -> dict[Tournament, LateCode]:
 
 
 def prechecked(runs: QuerySet[Tournament]) -> QuerySet[Tournament]:
-    """Annotate `may_get_late_code`, which lets `late_code_in` skip its queries for most runs.
+    """Annotate tournaments with `may_get_late_code`, so `late_code_in` can skip most queries.
 
-    It is true in more cases than `late_code_can_enter`, but Django builds it several times faster.
+    The flag is true more often than `late_code_can_enter`, but is several times faster to build.
     """
     has_extra_time = Exists(_unprocessed().filter(tournament=OuterRef("pk")))
     return runs.annotate(may_get_late_code=window_is_open() | Q(has_extra_time))
@@ -94,7 +94,10 @@ def window_is_open() -> Q:
 
 
 def late_code_can_enter() -> Q:
-    """Return the filter for `LateCode.can_enter`, on tournaments."""
+    """Return a filter for the tournaments that a late submission can still enter.
+
+    This is the query form of `LateCode.can_enter`.
+    """
     is_fixed = Q(tournament__system=System.KNOCKOUT, tournament__started_at__isnull=False)
     is_active = Exists(_entry().filter(state=EntryState.ACTIVE))
     own = active_extensions().filter(tournament=OuterRef("pk"))
@@ -107,7 +110,7 @@ def _unprocessed() -> QuerySet[Extension]:
 
 
 def _with_extensions(runs: list[Tournament]) -> list[int]:
-    """Return the IDs of the tournaments for which `_extra_time` may find something."""
+    """Return the IDs of the `runs` that may have extensions that are not processed yet."""
     checked = {run.pk: vars(run).get("may_get_late_code") for run in runs}
     found = [pk for pk, may in checked.items() if may]
     if unchecked := [pk for pk, may in checked.items() if may is None]:
@@ -130,5 +133,4 @@ def _extra_time(runs: list[int]) -> defaultdict[int, list[ExtraTime]]:
 
 
 def _entry() -> QuerySet[Entry]:
-    """Return a subquery for the entry that belongs to an outer `Extension`."""
     return Entry.objects.filter(tournament=OuterRef("tournament"), team=OuterRef("team"))

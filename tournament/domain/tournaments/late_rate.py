@@ -35,7 +35,7 @@ class LateRate(NamedTuple):
 
 
 class Price(NamedTuple):
-    """The late penalty of a grading whose maximum is `most` marks."""
+    """A grading's late penalty `rate`, with the grading's maximum number of marks, `most`."""
 
     rate: LateRate
     most: Decimal
@@ -53,7 +53,7 @@ class Price(NamedTuple):
 
 
 def in_columns(amounts: Mapping[str, object]) -> str:
-    """Return text such as "2 marks in “A” and 1 mark in “B”", or just a single amount."""
+    """Format amounts by gradebook column: "2 marks in “A” and 1 mark in “B”", or "2 marks"."""
     if len(amounts) == 1:
         return str(*amounts.values())
     return " and ".join(f"{amount} in “{name}”" for name, amount in amounts.items())
@@ -61,7 +61,7 @@ def in_columns(amounts: Mapping[str, object]) -> str:
 
 @dataclass(frozen=True)
 class Rates:
-    """The late penalties of the course with this ID, loaded once. A run may be unsaved."""
+    """The late penalties of a course's gradings, loaded once. `course` is the course's ID."""
 
     course: int
 
@@ -71,7 +71,7 @@ class Rates:
         return list(gradings.filter(course=self.course, manual_maximum=None))
 
     def of(self, run: Tournament) -> dict[str, Price]:
-        """Return the distinct late penalties that apply to `run`, by the name of a grading."""
+        """Return the distinct late penalties of `run`, which may be unsaved, by grading name."""
         graded = (one for one in self._columns if one.is_for(run))
         names = {Price(one.terms_of(run.pk).late, one.most): one.name for one in graded}
         return {name: price for price, name in names.items() if price.rate.daily}

@@ -98,18 +98,21 @@ def offered(tournament: Tournament, team: int | None, own: Extension | None) -> 
 
 
 def own_deadline(tournament: Tournament, own: Extension | None) -> datetime:
-    """Return the team's deadline without the late window. The tournament or `own` must have one."""
+    """Return the team's deadline with its extension `own`, but without the late window.
+
+    Either the tournament or `own` must have a deadline.
+    """
     return max(filter(None, (tournament.submissions_close_at, own.own_until if own else None)))
 
 
 def is_in_window(tournament: Tournament, own: Extension | None, moment: datetime) -> bool:
-    """Return True between the team's own deadline and the window's end."""
+    """Return True if `moment` is after the team's own deadline but within the late window."""
     end = tournament.late_until
     return end is not None and end_of(own_deadline(tournament, own)) < moment <= end_of(end)
 
 
 def is_in_extra_time(tournament: Tournament, own: Extension, moment: datetime) -> bool:
-    """Return True between the common deadline and the end of the team's own extra time."""
+    """Return True if `moment` is after the common deadline but within the team's extra time."""
     opens, until = deadlines.cutoff(tournament), own.own_until
     return bool(opens and until and not own.outcome and opens < moment <= end_of(until))
 
@@ -136,9 +139,9 @@ def needs_approval(tournament: Tournament, own: Extension) -> bool:
 
 
 def choice_of(tournament: Tournament, team: int, own: Extension | None) -> LateChoice | None:
-    """Return the team's choice for the late window, or None.
+    """Return the team's choice of submission for the late window, or None.
 
-    A choice is ignored while extra time or a moved deadline puts its time outside the window.
+    The choice is ignored while extra time or a moved deadline puts `chosen_at` outside the window.
     """
     choice = _stored_choice(tournament, team, is_for_extra_time=False)
     return choice if choice and is_in_window(tournament, own, choice.chosen_at) else None
@@ -152,7 +155,10 @@ def _stored_choice(
 
 
 class Options(NamedTuple):
-    """The submission that a team can keep, the one that will play, and the choice in force."""
+    """A team's submissions after the common deadline.
+
+    `kept` is the one that it can keep, `playing` will play, and `choice` is its stored choice.
+    """
 
     kept: Entrant
     playing: Entrant
@@ -228,19 +234,25 @@ def _window_options(tournament: Tournament, team: int, own: Extension | None) ->
 
 
 def options_of(tournament: Tournament, team: int, own: Extension | None) -> Options:
-    """Return the team's `Options`. If its extension `own` is None, a late window must exist."""
+    """Return the submission that the team can keep, the one that will play, and its choice.
+
+    `own` is the team's extension. If it is None, the tournament must have a late window.
+    """
     if own and not own.window_until and not (own.outcome and tournament.late_until):
         return _extra_time_options(tournament, own, deadlines.deadline_of(own).closes)
     return _window_options(tournament, team, own)
 
 
 def entrant_of(tournament: Tournament, team: int, own: Extension | None) -> Entrant:
-    """Return the team with the submission that it will have when its time has ended."""
+    """Return the team with the submission that plays once its extra time or late window ends."""
     return options_of(tournament, team, own).playing
 
 
 class Offer(NamedTuple):
-    """A late window or extra time in which a team can change its entry now. See `Options`."""
+    """A team's current chance to change its entry, in a late window or in its extra time.
+
+    `Options` explains `kept`, `playing` and `choice`.
+    """
 
     tournament: Tournament
     deadline: Deadline
@@ -294,7 +306,7 @@ def open_offers(team: Team, moment: datetime | None = None) -> list[Offer]:
 
 
 def window_note(tournament: Tournament, *, with_price: bool = True) -> str:
-    """Return text on the late window's end and penalty, with a leading space, or ""."""
+    """Return " You can submit late until DATE." or "". `with_price` adds the late penalty."""
     if tournament.late_until is None:
         return ""
     ends = deadlines.format_moment(tournament.late_until, tournament.course.zone)

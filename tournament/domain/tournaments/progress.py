@@ -58,7 +58,6 @@ class Progress:
 
 
 def progress(tournament: Tournament) -> Progress:
-    """Return the tournament's job counts and estimated time remaining."""
     counts = job_counts([tournament])[tournament.pk]
     in_progress = tournament.jobs.filter(state=JobState.RUNNING).aggregate(part=Sum("progress"))
     open_jobs, done = counts.running + counts.waiting, counts.done

@@ -42,7 +42,10 @@ def ruled_winner(winner: str, end: str, ruling: str) -> str:
 def team_result(
     is_first: bool, red_is_first: bool, winner: str, end: str, ruling: str
 ) -> TeamResult:
-    """Return the result for the job's first or second team, from a match's `MATCH_COLUMNS`."""
+    """Return a match's result for the job's first team if `is_first`, or else for its second.
+
+    The other arguments are the match's `MATCH_COLUMNS`.
+    """
     side = "red" if red_is_first == is_first else "blue"
     as_played = _result(ruled_winner(winner, end, Ruling.STANDS), side)
     ruled = _result(ruled_winner(winner, end, ruling), side)

@@ -1,4 +1,4 @@
-"""The values of `Tournament.seeded_from`: a slug, a season, or "" for the leaderboard."""
+"""A knockout's `seeded_from`: a tournament slug, "season:ID", or "" for the leaderboard."""
 
 from __future__ import annotations
 

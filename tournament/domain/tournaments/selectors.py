@@ -161,7 +161,7 @@ def _undecided(tournament: Tournament, jobs: int) -> list[TodoItem]:
 
 
 def _auto_stopped(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
-    """Return (tournament, reason) for those that the site paused or could not start. One query."""
+    """Return (tournament, reason) for each automatic pause or failed start. One query."""
     found = tournaments.filter(state__in=(TournamentState.PAUSED, TournamentState.DRAFT))
     events = AuditEvent.objects.filter(
         tournament=OuterRef("pk"), action__in=STOP_AND_RESUME_ACTIONS

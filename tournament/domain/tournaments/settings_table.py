@@ -64,7 +64,7 @@ class ComputedBy(models.TextChoices):
 
 
 class Kind(Enum):
-    """The type of a setting's value. The last three are lists."""
+    """The type of a setting's value. The last three members stand for lists of values."""
 
     TEXT = auto()
     INTEGER = auto()
@@ -98,7 +98,7 @@ class Section(StrEnum):
 
 @dataclass(frozen=True)
 class ApiKey:
-    """A setting in the REST API. The range and the default are added to the description."""
+    """A setting's name and description in the REST API, which appends the range and default."""
 
     name: str
     description: str

@@ -84,7 +84,7 @@ class TeamDeadline:
 
     @property
     def next_due(self) -> datetime | None:
-        """The deadline to count down to: the penalty-free one for as long as it can be met."""
+        """The deadline for the countdown: the penalty-free one until it passes, then `closes`."""
         return self.penalty_after if self.is_penalty_ahead else self.closes
 
     @property

@@ -42,7 +42,7 @@ class Visibility(NamedTuple):
 
     @property
     def is_restricted(self) -> bool:
-        """True until results are released, even if the freeze time hides nothing at the moment."""
+        """True if results are set to be hidden or frozen, even if the freeze hides nothing yet."""
         return self.shown_until is not None
 
     @property
@@ -91,12 +91,15 @@ def _public(moment: str, tournament: str = "") -> Q:
 
 
 def withholding() -> Q:
-    """Return the filter for `Visibility.withholds`."""
+    """Return a filter for tournaments with any hidden results, like `Visibility.withholds`."""
     return Q(shown_until__lt=F("finished_at")) | Q(finished_at=None, shown_until__lt=timezone.now())
 
 
 def not_hidden(path: str = "tournament__") -> Q:
-    """Return the opposite of `Visibility.is_hidden`, as a filter for started tournaments."""
+    """Return a filter for started tournaments whose results are not entirely hidden.
+
+    `path` is the lookup path from the queried model to the tournament.
+    """
     return _public(f"{path}started_at", path)
 
 
@@ -117,7 +120,10 @@ def public_jobs(prefix: str = "") -> Q:
 
 
 def visible_jobs_of(*tournaments: Tournament, prefix: str = "") -> Q:
-    """Return the filter for `Visibility.shows`, which includes all jobs of an `in_full()` copy."""
+    """Return a filter for the jobs of `tournaments` whose results may be shown.
+
+    This mirrors `Visibility.shows`, so all jobs of an `in_full()` copy pass.
+    """
     found = Q(**{f"{prefix}tournament__in": [one for one in tournaments if not one.cutoff]})
     for one in tournaments:
         if one.cutoff:

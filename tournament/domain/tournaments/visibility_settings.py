@@ -23,7 +23,10 @@ class HasVisibility(Protocol):
 
 
 def visibility_fields(given: Mapping[str, Any], earlier: Mapping[str, Any]) -> dict[str, Any]:
-    """Return `shown_until` and `public_at`, or raise ValidationError."""
+    """Convert the `given` visibility settings to the fields `shown_until` and `public_at`.
+
+    `earlier` has the settings before the edit. Raises ValidationError if `public_at` is too early.
+    """
     now, public_at = timezone.now(), given.get("public_at")
     frozen_at, before = given.get("frozen_at") or now, earlier.get("frozen_at")
     if before and before.replace(second=0, microsecond=0) == frozen_at:
@@ -39,12 +42,12 @@ def visibility_fields(given: Mapping[str, Any], earlier: Mapping[str, Any]) -> d
 
 
 def results_setting(shown_until: datetime | None) -> Status:
-    """Return staff's choice of "public", "hidden" or "frozen". See also `Visibility.status`."""
+    """Convert `shown_until` to "public", "hidden" or "frozen". See also `Visibility.status`."""
     return "public" if shown_until is None else "hidden" if shown_until == HIDDEN else "frozen"
 
 
 def current_fields(source: HasVisibility) -> dict[str, datetime | None]:
-    """Return `shown_until` and `public_at`, which are both None once `public_at` has passed."""
+    """Return the `shown_until` and `public_at` of `source`, or both None after `public_at`."""
     if source.public_at and source.public_at <= timezone.now():
         return {"shown_until": None, "public_at": None}
     return {"shown_until": source.shown_until, "public_at": source.public_at}

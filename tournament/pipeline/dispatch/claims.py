@@ -59,7 +59,6 @@ def owned_job_ids(*, owner: str) -> set[int]:
 
 
 def renew_leases(*, owner: str, jobs: Iterable[int]) -> None:
-    """Renew the leases that `owner` holds on the jobs with these primary keys."""
     owned = Job.objects.filter(pk__in=list(jobs), state=JobState.RUNNING, owner=owner)
     owned.update(lease_until=timezone.now() + LEASE)
 
@@ -84,7 +83,7 @@ def release(*, job: int, owner: str, reason: str = "") -> None:
 
 
 def recover(*, owner: str) -> int:
-    """Requeue and count the running jobs whose lease has expired or is not `owner`'s.
+    """Requeue running jobs whose lease has expired or is not `owner`'s, and return how many.
 
     Only the holder of the master lease may call this, because any other owner must then have gone.
     A late result from that owner is rejected, because the job's owner no longer matches.

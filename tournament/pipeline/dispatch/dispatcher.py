@@ -216,7 +216,7 @@ class Dispatcher:
         return len(self._jobs)
 
     def abandon(self) -> None:
-        """Requeue all jobs in flight. Their PyMW tasks are left to the owner of the PyMW master."""
+        """Requeue all claimed jobs. Stopping their tasks is left to the PyMW master's owner."""
         self._starter.join()
         self._jobs.clear()
         try:
@@ -265,7 +265,10 @@ class Dispatcher:
             job.check.add_done_callback(lambda _: self.wake())
 
     def _handle_failure(self, job: InFlightJob, error: BaseException, reason: str) -> None:
-        """Handle a job's error on the server. After a lab error, the job just moves elsewhere."""
+        """Record an error on this server as the job's failure, unless the site is to blame.
+
+        After an error on a lab machine, the job just moves to another machine.
+        """
         cause = blame.site_cause(error)
         if cause is None:
             log.warning("Job %s failed. %s", job.spec["job"], reason)
@@ -276,7 +279,10 @@ class Dispatcher:
             self._back_off(job, cause)
 
     def _handle_missing_backend(self, job: InFlightJob, cause: Cause) -> None:
-        """Pause the job's tournament if others use another runtime. Otherwise back off or stop."""
+        """Pause the job's tournament if other running tournaments use a different runtime.
+
+        Otherwise back off, or raise MasterStopped if somebody is waiting for the loop to end.
+        """
         if auto_pause.holds_up_others(claim=job.claim):
             auto_pause.pause_and_requeue(claim=job.claim, reason=cause.sentence)
             del self._jobs[job.claim.job_id]

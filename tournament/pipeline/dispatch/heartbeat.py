@@ -23,7 +23,10 @@ class MasterStopped(Exception):
 
 
 class Heartbeat:
-    """Renews the leases. `remote_trouble` returns why jobs do not reach other machines, or ""."""
+    """Renews the leases of the master and its jobs, and publishes the current outages.
+
+    `remote_trouble()` returns why jobs do not reach other machines, or "".
+    """
 
     def __init__(self, owner: str, remote_trouble: Callable[[], str]) -> None:
         self._owner, self._remote_trouble = owner, remote_trouble
@@ -45,7 +48,7 @@ class Heartbeat:
             )
 
     def _lasting_outages(self) -> list[Outage]:
-        """Return the outages to report. A new one is left out, as it may be a single deadlock."""
+        """Return the outages to report, except new ones, which may be just a single deadlock."""
         found = [Outage(*cause) for cause in outages.current()]
         trouble = self._remote_trouble()
         if trouble and not any(one.kind in _EXPLAIN_WORKERS for one in found):

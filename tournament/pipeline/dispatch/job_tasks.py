@@ -36,7 +36,7 @@ class PymwMaster(Protocol):
 
 
 def submit(pymw: PymwMaster, spec: dict[str, Any], key: str, task_name: str = "") -> PymwTask:
-    """Submit a job spec to PyMW, as the task `task_name` or else as `PLAY_JOB_TASK`.
+    """Submit a job spec to PyMW and return the task. `task_name` defaults to `PLAY_JOB_TASK`.
 
     Raise `store.Missing` if a team's code archive is not in the file store.
     """

@@ -46,7 +46,6 @@ class Claim:
 
     @property
     def host(self) -> str:
-        """The hostname of the master process that owns the claim."""
         return self.owner.partition("/")[0]
 
     @classmethod

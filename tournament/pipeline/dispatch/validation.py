@@ -30,7 +30,7 @@ T = TypeVar("T")
 
 
 def validate_result(spec: dict[str, Any], result: Any) -> list[str]:
-    """Return an error message for each problem with a result. A malformed one never raises."""
+    """Return an error message for each problem with a job's result, even a malformed result."""
     try:
         return check_result(spec, result)
     except Exception as error:
@@ -61,7 +61,7 @@ class Validator:
         self._processes[-1].start()
 
     def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]:
-        """Return a future for the result's error messages. It can raise as described in `run`."""
+        """Validate a job's result, and return a future for the error messages. See `run`."""
         return self.run(validate_result, spec, result)
 
     def run(self, check: Callable[..., T], *arguments: Any) -> Future[T]:
@@ -93,8 +93,6 @@ class Validator:
 
 
 class _Process:
-    """A single validation process, which is started on first use."""
-
     def __init__(self) -> None:
         self._pool = _single_process_pool()
 

@@ -141,8 +141,8 @@ def _still_to_enter(
 ) -> dict[int, list[Accommodation]]:
     """Return the accommodations that can still bring a new team into a started tournament.
 
-    A student may form a team during their extra time. Moving to another team after the start gives
-    that team no extra time.
+    A student may form a team during their extra time. A student who already takes part cannot gain
+    extra time for another team by moving to it.
     """
     running = {
         team: found

@@ -97,7 +97,7 @@ def _adopt_planned_extensions(tournament: Tournament, teams: list[Team]) -> None
 
 @transaction.atomic
 def update_draft(*, tournament: Tournament, actor: User | None, **settings: Any) -> list[str]:
-    """Call `save_draft`, notify the teams whose deadline moves, and return warnings for staff."""
+    """Save a draft's settings, notify teams whose deadline moves, and return warnings for staff."""
     before = deadlines_of(Tournament.objects.select_for_update().get(pk=tournament.pk))
     draft = save_draft(tournament=tournament, actor=actor, **settings)
     return announce(draft.course, [Move(before, deadlines_of(draft))])

@@ -30,7 +30,7 @@ class PossibleChange:
 
     @property
     def afterwards(self) -> str:
-        """The range of points as text, or "unknown" if teams are ranked by average score."""
+        """The possible points, such as "6 to 12", or "unknown" if ranked by average score."""
         if self.line.scoring.is_by_score:
             return "unknown"
         return " to ".join(map(self.line.scoring.text, sorted({self.lowest, self.highest})))
@@ -68,7 +68,7 @@ def possible_changes(tournament: Tournament, team: Team) -> list[PossibleChange]
 
 
 def _existing_pairings(own: Entry) -> Counter[int]:
-    """Count the team's pairings that belong to an opponent's results, by the opponent's entry."""
+    """Return, by opponent's entry ID, how many pairings with `own` count for that opponent."""
     jobs = own.tournament.jobs.filter(Q(first=own) | Q(second=own)).defer("spec")
     return Counter(
         entry
@@ -81,7 +81,7 @@ def _existing_pairings(own: Entry) -> Counter[int]:
 def _new_pairings(
     tournament: Tournament, team: Team, own: Entry | None, entries: list[Entry]
 ) -> Counter[int]:
-    """Count the pairings that each entry gains against a team that joins."""
+    """Return, by entry ID, how many pairings each entry gains if `team` joins the tournament."""
     system, rounds = tournament.system, tournament.rounds
     if team.is_baseline and system in (System.SWISS, System.GROUPS):
         rounds = 1

@@ -131,7 +131,7 @@ def _review_choice(extension: Extension, until: datetime, *, is_immediate: bool)
 
 
 def _effect(extension: Extension, now: datetime) -> str:
-    """Return a sentence, with a leading space, if existing code will replace the team's entry."""
+    """Return a sentence such as " v4 will replace v3, …" if the entry will change, or ""."""
     if extension.until <= now or not extension.tournament.started_at:
         return ""
     kept, playing, _ = late_window.options_of(extension.tournament, extension.team_id, extension)
@@ -146,7 +146,10 @@ def version_of(until: datetime | None) -> str:
 
 
 def check_version(team: Team, until: datetime | None, seen: str | None, zone: tzinfo) -> None:
-    """Raise EditConflict rather than replace extra time that the caller has not seen."""
+    """Raise EditConflict if the team's extra time has changed since the form was opened.
+
+    `until` is the extra time's current end, and `seen` is the form's `version_of` token.
+    """
     if seen and seen != version_of(until):
         now = f"extra time until {deadlines.format_moment(until, zone)}" if until else "none"
         raise EditConflict(
@@ -233,7 +236,7 @@ def _may_enter() -> Q:
 
 
 def settle(extension: Extension, *, ends: bool = True) -> Outcome | None:
-    """Enter the team's submission after its extension. Return None if that must wait.
+    """Process an extension by entering the team's submission. Return None if it is too early.
 
     With `ends=False`, the team keeps its remaining time, but may not change a public bracket again.
     """
@@ -296,7 +299,10 @@ def _inputs(extension: Extension, tournament: Tournament) -> tuple[object, ...]:
 
 
 def _enter(tournament: Tournament, extension: Extension, agent: Agent, image: str) -> str:
-    """Enter `agent` on the extension's terms. Late-window code never counts for the opponents."""
+    """Enter `agent` through the extension, and return a message about the effect.
+
+    A submission from the late window never counts for the opponents.
+    """
     if extension.window_until is None:
         terms = {"on_time": extension.is_on_time, "counts_for_all": extension.counts_for_all}
         return late_entry.enter(tournament, agent, image, **terms)

@@ -25,7 +25,7 @@ def follow_deadline(tournament: Tournament) -> None:
 
 
 def recalculate_extensions(tournament: Tournament) -> None:
-    """Recalculate the ends of extensions given in hours, from the deadline or else the start."""
+    """Recalculate when extensions given in hours end, counting from the deadline or the start."""
     deadline = tournament.submissions_close_at or deadlines.common_deadline(tournament)
     if deadline is None:
         return

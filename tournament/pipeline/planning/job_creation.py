@@ -78,7 +78,6 @@ def add_jobs(tournament: Tournament) -> None:
 
 
 def _count_events_and_jobs(tournament: Tournament) -> tuple[int, int]:
-    """Return the numbers of the tournament's activity log entries and jobs."""
     events, jobs = (
         Subquery(rows.order_by().values(total=Func("pk", function="COUNT")))
         for rows in (tournament.events, tournament.jobs)

@@ -183,7 +183,7 @@ def _submission_of(entry: Entry) -> dict[str, Any]:
 
 
 def _set_aside(entry: Entry, submission: dict[str, Any]) -> None:
-    """Mark the entry's pairings as those of a replaced submission."""
+    """Store `submission` as a `ReplacedSubmission`, and link the entry's current jobs to it."""
     # The new row locks its submission, so the jobs and the team must be locked first.
     lock_rows(entry_controls.jobs_of(entry))
     lock_rows(Team.objects.filter(pk=entry.team_id))

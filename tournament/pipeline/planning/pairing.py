@@ -239,9 +239,9 @@ class Pairer:
     ) -> Iterator[PlannedPairing]:
         """Yield make-up pairings for the teams in `behind`, which missed round `number`.
 
-        Each team gets an opponent that it has not played yet. The opponent closest to it in the
-        standings before that round is chosen. `met` has the pairs of the regular schedule. A
-        one-sided entry avoids only the opponents that its current submission has `faced`.
+        Each team gets the closest opponent, by the standings before that round, that it has not
+        played. `met` has the pairs that played in the regular schedule. For a one-sided (late)
+        entry, only `faced` counts, which has the opponents of its current submission.
         """
         points = self._points(number, active) if behind else {}
         for own, key in ((place, key) for place, key in enumerate(points) if key in behind):

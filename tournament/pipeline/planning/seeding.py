@@ -34,7 +34,7 @@ _GONE = "The tournament that gives the seeds was cancelled or deleted. Choose an
 class Seeding:
     """A knockout's teams, highest seed first, and those that do not play.
 
-    `problem` says why the knockout cannot start, and `warnings` what staff may not expect.
+    `problem` says why the knockout cannot start. `warnings` are messages for staff.
     """
 
     seeds: list[Team]
@@ -57,7 +57,7 @@ class Seeding:
 
 
 def leaderboard_ranks(tournament: Tournament) -> dict[int, int]:
-    """Return ranks by team ID.
+    """Return the ranks on the course's leaderboard by team ID, or {} if it is not used.
 
     An incremental tournament ignores the leaderboard, which its own earlier runs have changed.
     """
@@ -131,7 +131,7 @@ def _source_of(knockout: Tournament) -> _Source:
 
 
 def _season(knockout: Tournament, pk: int) -> _Source:
-    """Return the season ranking of the series `pk`. A hidden or unfinished run is a `problem`."""
+    """Return the season ranking of series `pk`, or a `problem` if a run is hidden or unfinished."""
     if not (series := knockout.course.series.filter(pk=pk).first()):
         return _Source(problem=_GONE)
     season, states = Season.load(pk), (TournamentState.STARTING, *STARTED_STATES)
@@ -165,7 +165,10 @@ def _unready(source: Tournament) -> str:
 
 
 def _removals(knockout: Tournament, teams: Sequence[Team]) -> list[Entry]:
-    """Return the teams' disqualified entries, and withdrawals from a series or the seed source."""
+    """Return the `teams`' removed entries that could keep them out of the knockout.
+
+    These are disqualifications, and withdrawals from a series or from the seeding tournament.
+    """
     matters = Q(state=EntryState.DISQUALIFIED) | Q(is_out_of_series=True)
     entries = Entry.objects.filter(
         matters | Q(tournament__slug=knockout.seeded_from),

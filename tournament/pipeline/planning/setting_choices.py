@@ -53,7 +53,7 @@ class SettingChoices:
 
     @cached_property
     def offered(self) -> dict[str, Mapping[Any, str]]:
-        """The label of each choice, by the name of the setting."""
+        """A `{value: label}` mapping of the available choices, for each setting by name."""
         backends = SETTINGS["backend"].choices
         rules = [*PRESETS, self.game.rules, self.earlier.get("rules") or self.game.rules]
         return {
@@ -101,7 +101,7 @@ class SettingChoices:
     def count_teams(
         self, teams: Collection[int] | None, baselines: Collection[int] | None
     ) -> tuple[int, int]:
-        """Return the numbers of student teams and of baselines that these two settings select."""
+        """Count the (student teams, baselines) that the `teams` and `baselines` settings select."""
         if teams is not None:
             chosen = set(teams) & self.offered["baselines"].keys()
             return len(set(teams) - chosen), len(chosen)
@@ -148,7 +148,7 @@ def stored_settings(tournament: Tournament) -> dict[str, Any]:
 
 
 def as_settings(fields: Mapping[str, Any]) -> dict[str, Any]:
-    """Convert a game's or tournament's stored fields to the settings in `GAME`.
+    """Convert a game's or tournament's stored fields to the form settings named in `GAME`.
 
     The maze dialect defaults to the first maze's. Mazes of other dialects are listed as layouts.
     """
@@ -166,7 +166,10 @@ def as_settings(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def with_mazes(layouts: Collection[str], seeds: Iterable[int], dialect: str) -> list[str]:
-    """Return the names of the layouts, then the mazes. The order affects which ones jobs get."""
+    """Return `layouts` plus the names of the mazes that `seeds` generate, with mazes last.
+
+    The order matters, because it affects which layouts each job gets.
+    """
     plain = [name for name in layouts if not is_maze(name)]
     return list(dict.fromkeys([*plain, *(Maze(one, dialect).name for one in seeds), *layouts]))
 

@@ -108,7 +108,7 @@ def _checked(
 
 @dataclass(frozen=True)
 class _Proposal:
-    """The settings that are valid on their own, and the rules that combine them."""
+    """A tournament's individually valid settings, with the checks that involve several."""
 
     values: dict[str, Any]
     choices: SettingChoices
@@ -222,7 +222,7 @@ class _Proposal:
             yield "draw_points", "A draw cannot give more points than a win."
 
     def check_baselines(self) -> Errors:
-        """Require a baseline if the format needs one, unless staff can add it before the start."""
+        """Yield an error if the format lacks a baseline, unless staff can still add one in time."""
         if self.values["system"] != System.BASELINES:
             return
         chosen = self.values["teams"]
@@ -290,7 +290,6 @@ _RULES: tuple[_Rule, ...] = (
 
 
 def clean_rules(text: str) -> str:
-    """Return the canonical name of the rules. Raises ValidationError."""
     try:
         return Rules.named(text).name
     except UnknownRules as error:

@@ -144,7 +144,10 @@ def request_auto_start(tournament: Tournament) -> None:
 
 
 def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
-    """Revert a waiting start to a draft. Pass `why`, for the log, if the site gave up the start."""
+    """Turn a tournament that is waiting to start back into a draft.
+
+    If the start failed, pass the reason as `why`, for the activity log.
+    """
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if row.state != TournamentState.STARTING:
@@ -229,7 +232,7 @@ def has_pending_start() -> bool:
 
 
 def _library(tournament: Tournament) -> str:
-    """Return the course's library, or the tournament's own once it is waiting to start."""
+    """Return the library's digest: the course's current one, unless the start has pinned one."""
     is_fixed = tournament.state == TournamentState.STARTING
     return tournament.library if is_fixed else game_of(tournament.course_id).library
 
@@ -319,7 +322,6 @@ def _skipped_submission_message(entrant: Entrant) -> str:
 def _create_entries(
     tournament: Tournament, agents: list[Agent], groups: dict[int, int]
 ) -> list[Entry]:
-    """Create one `Entry` per submission, and return the rows ordered by `number`."""
     entries = Entry.objects.bulk_create(
         Entry(
             tournament=tournament,

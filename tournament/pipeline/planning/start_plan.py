@@ -60,7 +60,7 @@ class Plan:
 
     @property
     def native_only(self) -> int:
-        """The number of teams whose newest submission is skipped because it is native-only."""
+        """The number of teams whose newest submission cannot play, as it needs `native`."""
         return sum(entrant.reason == NotPlayingReason.NATIVE for entrant in self.entrants)
 
     @property

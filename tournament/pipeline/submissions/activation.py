@@ -41,6 +41,5 @@ def choose(*, agent: Agent, user: User, late: Sequence[str] = (), keep: Sequence
 
 
 def use_latest(*, team: Team, user: User) -> None:
-    """Make the team's newest accepted submission active, if it has one."""
     if latest := latest_ready_agent(team):
         choose(agent=latest, user=user)

@@ -132,7 +132,7 @@ class CheckInputs:
         return settings.SANDBOX == "wasm" and imports(self.archive, "numpy", self.game.library)
 
     def numpy_step(self) -> str:
-        """Request numpy if the code uses it. Return the current build step, or "" not to wait."""
+        """Request the numpy image if needed. Return its build step, or "" if there is no wait."""
         return request_numpy() if self.uses_numpy else ""
 
     def notes(self, warnings: list[str]) -> dict[str, Any]:
@@ -156,7 +156,6 @@ class CheckInputs:
 
 
 def layouts_digest(layouts: Sequence[Layout]) -> str:
-    """Return a digest of the layouts that a check would try."""
     return repr_digest([(one.name, one.text) for one in layouts_to_try(layouts)])
 
 
@@ -208,7 +207,6 @@ def _run_engine_check(
 
 
 def apply_verdict(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
-    """Set the submission's state from the verdict of its check ("ready" or "rejected")."""
     state = VERDICTS[verdict]
     if state not in AGENT_TRANSITIONS[agent.state]:
         raise ValueError(f"an agent cannot go from {agent.state} to {state}")

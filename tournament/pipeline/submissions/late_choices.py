@@ -45,7 +45,10 @@ def choose(*, agent: Agent, slug: str, user: User) -> None:
 
 
 def store_choice(agent: Agent, slug: str, user: User | None, arrival: datetime) -> None:
-    """Do the work of `choose` inside `submitting`, which holds the tournament's lock."""
+    """Choose `agent` as the team's late entry in the tournament `slug`, as `choose` does.
+
+    Call this inside `submitting`, which holds the tournament's lock.
+    """
     offer = _offer(agent.team, slug, arrival)
     tournament, kept = offer.tournament, offer.kept.expected
     if late_window.is_same_code(offer.kept, agent):
@@ -71,10 +74,10 @@ def _active_version(offer: Offer) -> int:
 
 
 def _restore_default(offer: Offer, active: Agent, arrival: datetime) -> bool:
-    """Let the active submission enter again. Return False if nothing changes.
+    """Undo the team's choice, so that its `active` submission enters. Return False if unchanged.
 
-    An unchecked submission is stored as a choice, so that declined code stays out if its check
-    fails.
+    If `active` has not passed its check yet, it is stored as the choice instead. Code that the team
+    declined then stays out even if that check fails.
     """
     if offer.choice is None:
         return False
@@ -85,7 +88,7 @@ def _restore_default(offer: Offer, active: Agent, arrival: datetime) -> bool:
 
 
 def _store(offer: Offer, agent: Agent, arrival: datetime, last_declined: int | None = None) -> bool:
-    """Store `agent` as the team's choice. Return False if it already was."""
+    """Store `agent` as the team's late entry. Return False if that choice was already stored."""
     if offer.choice and (offer.choice.agent, offer.choice.last_declined) == (agent, last_declined):
         return False
     fields = {"agent": agent, "chosen_at": arrival, "last_declined": last_declined}
@@ -125,7 +128,10 @@ def _keep(offer: Offer, version: int, user: User | None, arrival: datetime) -> N
 
 
 def admit_activation(team: Team, arrival: datetime) -> None:
-    """Delete the choices that last only until new code arrives, as an activation counts as new."""
+    """Let a newly activated submission enter in extra time, as a new upload would.
+
+    This deletes the team's choices that apply only until new code arrives.
+    """
     if LateChoice.objects.filter(team=team).exclude(last_declined=None).exists():
         for offer in late_window.open_offers(team, arrival):
             if offer.is_extra_time and offer.takes_uploads:

@@ -46,7 +46,10 @@ def discard(course: AnyCourse) -> None:
 
 
 def queue(course: AnyCourse) -> int:
-    """Queue and count the course's re-checks. Call this after `discard`, with the course locked."""
+    """Queue re-checks of the course's submissions, and return their number.
+
+    Call this after `discard`, with the course locked.
+    """
     later = Agent.objects.filter(team=OuterRef("team"), version__gt=OuterRef("version"))
     teams = Team.objects.filter(PLAYS, course=course)
     newest = Agent.objects.filter(~Exists(later), team__in=teams)
@@ -90,7 +93,7 @@ def _running() -> list[Recheck]:
 
 
 def _is_check_waiting(at_least: timedelta) -> bool:
-    """Return True if a check has waited `at_least` for a worker. Waits for numpy do not count."""
+    """Return True if a check has been queued for `at_least`, other than in a wait for numpy."""
     waiting = Check.objects.filter(
         state=WorkState.QUEUED, started_at=None, created_at__lte=timezone.now() - at_least
     )
@@ -176,6 +179,6 @@ class RecheckStatus:
         ]
 
     def broken_among(self, agents: Iterable[Agent]) -> list[Recheck]:
-        """Return the re-checks that failed, for those of `agents` that had been accepted."""
+        """Return the failed re-checks of those `agents` that had passed their original check."""
         keys = {agent.pk for agent in agents}
         return [one for one in self.done(was_rejected=False, passes=False) if one.agent_id in keys]

@@ -63,7 +63,7 @@ def reject_repeat(team: Team, sha256: str, key: str) -> None:
 
 
 def remember_key(agent: Agent, key: str) -> None:
-    """Record that an upload with `key`, unless that is "", led to `agent`. Hold the team's lock."""
+    """Link the idempotency `key`, if any, to `agent`. The caller must hold the team's lock."""
     if key:
         digest = _digest(agent.team_id, key)
         UploadKey.objects.get_or_create(digest=digest, defaults={"agent": agent})
@@ -74,7 +74,7 @@ def _digest(team: int, key: str) -> str:
 
 
 def _needs_new_check(agent: Agent) -> bool:
-    """Return True if checking the same code again could have a better result, or a new level."""
+    """Return True if re-uploading this code could give a better check result or a new level."""
     check = getattr(agent, "check_row", None)
     if check is None or check.state == WorkState.FAILED or agent.native_only:
         return True

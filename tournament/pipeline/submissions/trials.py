@@ -35,7 +35,10 @@ def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
 
 
 def playable(claimed: Collection[int]) -> dict[int, bool]:
-    """Map the ID of each trial that this process may play to whether its submission is replaced."""
+    """Return `{trial ID: is_replaced}` for the trials that this process may play.
+
+    `is_replaced` means that the team has a newer submission. `claimed` has this process's trials.
+    """
     unfinished = Trial.objects.filter(state__in=(work.WorkState.QUEUED, work.WorkState.RUNNING))
     rows = startable_trials(unfinished).only("state", "owner", "lease_until")
     return {

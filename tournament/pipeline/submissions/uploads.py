@@ -227,7 +227,6 @@ def _check_nothing_newer(team: Team, user: User | None, based_on: int, sha256: s
 
 
 def has_unfinished_check(team: Team) -> bool:
-    """Return True if the check of one of the team's uploads is queued or running."""
     unfinished = (WorkState.QUEUED, WorkState.RUNNING)
     return Check.objects.filter(
         agent__team=team, agent__state=AgentState.CHECKING, state__in=unfinished

@@ -23,7 +23,7 @@ LOAD_SECONDS = 5.0
 
 
 class Slots(NamedTuple):
-    """Limits on trial matches. `in_memory` covers the running and the paused ones together."""
+    """Limits on concurrent trial matches. `in_memory` limits running plus paused matches."""
 
     on_server: int
     may_use_lab: bool
@@ -31,7 +31,7 @@ class Slots(NamedTuple):
 
 
 def runnable_threads() -> int | None:
-    """Return how many threads want a core, apart from this one, or None if that is unknown."""
+    """Return how many other threads on this machine are runnable, or None if unknown."""
     try:
         count = int(LOAD_FILE.read_text("ascii").split()[3].partition("/")[0])
     except (OSError, IndexError, ValueError):

@@ -82,7 +82,7 @@ class OpenTrial:
             self._keep_from_lab(match["seed"], str(error))
 
     def withdraw(self, seed: str) -> None:
-        """Stop a match, which starts again later. Its time still counts against the trial."""
+        """Stop a match so that it restarts later. The trial is still charged for its CPU time."""
         attempt = self.attempts.pop(seed)
         self._unsaved_seconds += attempt.seconds
         attempt.end()
@@ -104,7 +104,7 @@ class OpenTrial:
                 self._save(seed, attempt.task.result())
 
     def keep_or_release(self) -> None:
-        """Renew the lease while matches are submitted, and otherwise give the row back."""
+        """Renew the trial's lease while it has matches in progress, or else release its row."""
         if not (self.waiting or self.row.is_over) and self._claim():
             work.finish(self.row)
         if not self.is_claimed or self.row.state != work.WorkState.RUNNING:

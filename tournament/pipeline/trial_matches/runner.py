@@ -45,7 +45,10 @@ class _Turn(NamedTuple):
 
 
 class TrialRunner:
-    """Schedules trial matches. For `wake`, see `Computers`. For `has_practice`, see `Capacity`."""
+    """Schedules trial matches on the server's free cores and on lab machines.
+
+    `wake` is called when a match ends. `has_practice()` is true while practice is being played.
+    """
 
     activity = "scheduling trial matches"
 
@@ -82,7 +85,7 @@ class TrialRunner:
         return may_start or bool(self._attempts())
 
     def close(self) -> None:
-        """Stop all matches and release the trials' rows. If that fails, exiting frees them."""
+        """Stop all matches and release the trials. If that fails, process exit releases them."""
         self._for_each_trial(OpenTrial.withdraw_all)
         self._computers.close()
         with suppress(DatabaseError):
@@ -93,7 +96,7 @@ class TrialRunner:
         return [one for trial in self._trials.values() for one in trial.attempts.values()]
 
     def _read_queue(self) -> None:
-        """Load new trials and drop ended ones. Each loads once, as no other process writes it."""
+        """Load new trials and drop ended ones. None is reloaded, as only this process edits it."""
         found = trials.playable({pk for pk, trial in self._trials.items() if trial.is_claimed})
         for pk, trial in list(self._trials.items()):
             if pk not in found or trial.row.is_over:  # Staff can queue a failed trial again.
@@ -128,7 +131,7 @@ class TrialRunner:
             self._offer([one for one in others if not one.attempt or one.attempt.is_in_lab])
 
     def _turns(self) -> list[_Turn]:
-        """Return the waiting matches in order. Within a `Tier`, started matches come first."""
+        """Return the unfinished matches by priority. Within a `Tier`, started ones come first."""
         keyed = []
         for pk, trial in self._trials.items():
             usage = trial.usage()
@@ -174,7 +177,7 @@ class TrialRunner:
 
     @contextmanager
     def _guarded(self, trial: OpenTrial) -> Iterator[None]:
-        """Confine an error to its trial. A database outage is raised, and stops no match."""
+        """Record the block's error on `trial` alone. A database outage is raised instead."""
         try:
             yield
         except (OperationalError, InterfaceError):

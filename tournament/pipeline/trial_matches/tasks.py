@@ -42,7 +42,7 @@ def backend_of(trial: Trial) -> str:
 
 @dataclass(frozen=True)
 class MatchTask:
-    """A planned match and what it needs. `teams` has the digests of the submissions that play."""
+    """A trial match with its game and backend. `teams` has the digests of the submissions."""
 
     match: Document
     teams: tuple[str, ...]
@@ -89,7 +89,6 @@ class MatchTask:
         return document
 
     def _submit(self, pymw: PymwMaster, function: str, *more: object) -> PymwTask:
-        """Submit the match with its teams' code and the library. Raises `store.Missing`."""
         files = [(str(store.path(sha256)), sha256) for sha256 in dict.fromkeys(self.teams)]
         if library := self.game.get("library"):
             files.append((str(store.path(library)), f"{library}.zip"))

@@ -81,7 +81,6 @@ class Writer:
         self._checksums = scratch
 
     def add(self, name: str, source: IO[bytes], size: int, mtime: float | None = None) -> None:
-        """Add the next `size` bytes of `source`."""
         info = tarfile.TarInfo(name)
         info.size, info.mode, info.mtime = size, 0o600, int(mtime or time.time())
         limited = _Hashing(source)
@@ -99,7 +98,7 @@ class Writer:
             self.add(name, source, status.st_size, status.st_mtime)
 
     def finish(self) -> int:
-        """Add the checksums, without which `restore` refuses the backup. Return its size."""
+        """Add the checksums, which `restore` requires, and return the backup's size in bytes."""
         size = self._checksums.tell()
         self._checksums.seek(0)
         self.add(CHECKSUMS, self._checksums, size)

@@ -23,7 +23,7 @@ STREAM = "-"
 def reported_errors(place: object) -> Iterator[None]:
     """Turn the block's errors into messages with exit status 2. `place` is the output path.
 
-    This includes bugs, because Python's own status of 1 would mean that a backup was saved.
+    Bugs are converted too, because Python would exit with 1, which means that a backup was saved.
     """
     try:
         yield

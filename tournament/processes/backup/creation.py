@@ -58,7 +58,7 @@ class _Dump:
 
 
 def back_up(path: Path, *, without: Container[str] = ()) -> Report:
-    """Save a verified backup as `path`, leaving out the stored files and images in `without`."""
+    """Save a verified backup as `path`. `without` names stored files and images to leave out."""
     path = path.resolve()
     destination.check(path)
     with destination.writing(path) as file:
@@ -93,7 +93,10 @@ def write_verified(
     with_signing_key: bool,
     check: Callable[[], None] = lambda: None,
 ) -> Report:
-    """Write a backup to a file in `folder`, and read it back. `check` is passed to the `Writer`."""
+    """Write a backup to `file`, which is in `folder`, and verify it by reading it back.
+
+    `check` is called regularly, and may raise to stop the backup.
+    """
     report = Report()
     with (
         store.deletion_blocked(),

@@ -70,7 +70,7 @@ def is_damage(error: DatabaseError) -> bool:
 
 @contextmanager
 def migrations_for(manifest: Manifest) -> Iterator[None]:
-    """Load the apps that the backup's migrations need. Raises BackupError if it is too new.
+    """Load the apps that the backup's migrations need. Raises BackupError for a newer backup.
 
     The single sign-on apps are normally loaded only while a provider is configured.
     """
@@ -204,7 +204,7 @@ def connected_to(draft: Path) -> Iterator[None]:
 
 
 def copy_from(draft: Path) -> None:
-    """Replace the contents of the site's SQLite database in one transaction."""
+    """Overwrite the site's SQLite database with the file `draft`, in one transaction."""
     tables.run("PRAGMA synchronous=FULL")
     with connection.wrap_database_errors, closing(sqlite3.connect(draft)) as source:
         source.backup(connection.connection)
@@ -213,7 +213,7 @@ def copy_from(draft: Path) -> None:
 
 
 def replace_damaged(draft: Path, suffix: str) -> Path:
-    """Replace an unreadable SQLite file, and return the new name of that file."""
+    """Replace the site's damaged SQLite file with `draft`, and return the old file's new path."""
     connection.close()
     file = _sqlite_file()
     for part in _SQLITE_SUFFIXES:

@@ -18,14 +18,14 @@ _libc = ctypes.CDLL(None, use_errno=True)
 
 
 def target_of(name: str) -> Path:
-    """Return the place of a member that is a stored file, a runtime image or a BOINC file."""
+    """Return the path to which a backup's stored file, runtime image or BOINC file is restored."""
     if name.startswith("images/"):
         return Path(settings.IMAGES, name.removeprefix("images/"))
     return Path(settings.VAR, name)
 
 
 class Unpacker:
-    """A writer of many small files, which waits for the disk once per batch and not per file.
+    """Writes a backup's many small files, syncing the disk once per batch, not once per file.
 
     Temporary names are fixed, so a repeated restore reuses those that a killed one left behind.
     """

@@ -105,7 +105,7 @@ def service() -> Iterator[None]:
 
 
 def web_application(start: Callable[[], Application]) -> Application:
-    """Return the application from `start`, or one that answers 503 if the site cannot be served.
+    """Return the WSGI app from `start()`, or a 503 app during or after an unfinished restore.
 
     The web process exits when a restore begins or ends, and its server then starts a new one.
     """
@@ -183,7 +183,7 @@ def _join() -> None:
 
 
 def _try_join() -> bool:
-    """Take the shared lock for the rest of this process's life, unless a restore is running."""
+    """Share `site.lock` until this process exits. Return False instead if a restore is running."""
     global _site_lock
     with _mutex:
         if _site_lock is not None:
@@ -210,7 +210,10 @@ def _check_database() -> None:
 
 
 def _stop_when(*, is_restoring: bool) -> threading.Event:
-    """Send this process SIGTERM when a restore begins or ends. Set the returned event to cancel."""
+    """Send this process SIGTERM once a restore is running or, if not `is_restoring`, is over.
+
+    Set the returned event to cancel this.
+    """
     done, lock = threading.Event(), Path(settings.VAR, _RESTORE_LOCK)
 
     def watch() -> None:

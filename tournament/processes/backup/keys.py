@@ -27,7 +27,7 @@ def fingerprint(secret_key: str) -> str:
 
 
 def collect(*, with_signing_key: bool) -> tuple[dict[str, bytes], list[str]]:
-    """Return the keys to back up by member name, and a note about each key that is left out."""
+    """Return the secret keys by their name in the backup, and a note on each key left out."""
     found, notes = {}, []
     if env.text("SECRET_KEY"):
         notes.append("SECRET_KEY is a setting, so it is not in the backup. Keep a copy of it.")

@@ -34,7 +34,7 @@ class Table:
 
 @dataclass(frozen=True)
 class Manifest:
-    """The description of a backup. `migrations` has an app label and a name for each migration."""
+    """A backup's table of contents. `migrations` lists the applied ones as [app label, name]."""
 
     created_at: str
     version: str

@@ -72,7 +72,7 @@ def _recorded(started_at: float) -> Iterator[None]:
 
 
 def _prepare(path: Path) -> list[Path]:
-    """Raise BackupError unless `path` may be written. Return the backups that may be deleted."""
+    """Raise BackupError unless `path` may be written. Return this site's deletable old backups."""
     folder = path.parent
     destination.delete_leftovers(folder)
     creation.check_migrations()

@@ -33,7 +33,7 @@ Write = Callable[[str], object]
 
 @dataclass
 class _Contents:
-    """The findings of the verification. `unneeded` names the files that the site already has."""
+    """The files and keys found in a backup. `unneeded` names files that the site already has."""
 
     names: set[str] = field(default_factory=set)
     unneeded: set[str] = field(default_factory=set)
@@ -116,7 +116,7 @@ def _replace_site(
 
 
 def _save_old_data(path: Path, contents: _Contents, write: Write) -> State:
-    """Back up the site, except for the intact files that the restored site will have as well."""
+    """Back up the site before a restore, omitting intact files that the restored backup has too."""
     try:
         creation.back_up(path, without=contents.names)
     except DatabaseError as error:

@@ -61,7 +61,7 @@ def is_complete(path: Path) -> bool:
 
 
 def mark_incomplete(path: Path, problems: Sequence[str]) -> None:
-    """List the missing files in a note beside the backup, as its format has no place for them."""
+    """List a backup's missing files in a note beside it, as the archive has no place for them."""
     write_atomically(_note(path), "".join(f"{problem}\n" for problem in problems).encode())
 
 

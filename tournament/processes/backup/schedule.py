@@ -33,9 +33,10 @@ def is_due(status: Status, now: datetime) -> bool:
 
 
 def _last_scheduled_time(now: datetime) -> float:
-    """Return the latest `TIME_OF_DAY` as a Unix time, which compares correctly at a clock change.
+    """Return the Unix time at which a backup was last due, which is daily at `TIME_OF_DAY`.
 
-    If the clocks repeat `TIME_OF_DAY`, the first one counts. If they skip it, the jump counts.
+    Unix times compare correctly across clock changes. If the clocks repeat `TIME_OF_DAY`, its first
+    occurrence counts. If they skip it, the jump counts.
     """
     zone = timezone.get_default_timezone()
     today = now.astimezone(zone).date()

@@ -45,7 +45,6 @@ def _files() -> Iterator[Path]:
 
 
 def require(folder: Path, size: int) -> None:
-    """Raise BackupError unless a backup of this size fits."""
     free = shutil.disk_usage(folder).free
     if free < space_needed(size):
         raise BackupError(

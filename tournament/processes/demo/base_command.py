@@ -19,8 +19,6 @@ from tournament.processes.terminal import format_played_matches, format_standing
 
 
 class DemoCommand(BaseCommand):
-    """Base class of the commands that play the demo tournament."""
-
     make_target: str
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -44,7 +42,6 @@ class DemoCommand(BaseCommand):
         )
 
     def _enter_teams(self, number: int, volunteers: Sequence[str] = ()) -> None:
-        """Create the missing accounts, teams and submissions, and print the new passwords."""
         self._write("Creating sample accounts, teams and submissions...")
         names = entrants.entrant_names(number)
         created = people.ensure_accounts(students=len(names), volunteers=volunteers)

@@ -26,7 +26,6 @@ class Stuck(Exception):
 
 
 def wait_for_web_server(site: SiteProcess, host: str, port: int) -> None:
-    """Wait until the site accepts connections."""
     deadline = time.monotonic() + STALL_TIMEOUT
     while time.monotonic() < deadline:
         try:
@@ -44,8 +43,8 @@ def wait_for_checks(site: SiteProcess) -> None:
 def wait_for_matches(site: SiteProcess, tournament: Tournament, label: str = "Matches") -> None:
     """Wait until the tournament is finished.
 
-    The remaining time is shown only if the server plays. The estimate is far too high for
-    volunteers' hosts, which queue many short jobs.
+    The remaining time is shown only if this server plays the matches. For volunteers' hosts, which
+    queue many short jobs, the estimate would be far too high.
     """
     is_local = tournament.computed_by == ComputedBy.SERVER
     probe = partial(tournament_progress, tournament, in_matches=True, with_estimate=is_local)

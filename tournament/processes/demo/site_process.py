@@ -18,15 +18,13 @@ class SiteExited(Exception):
 
 
 class SiteProcess:
-    """A running `manage.py up` process and the path of its log file."""
-
     def __init__(self, process: subprocess.Popen[bytes], log: Path) -> None:
         self._process = process
         self._checks: list[Callable[[], None]] = []
         self.log = log
 
     def watch(self, check: Callable[[], None]) -> None:
-        """Call `check` before every pause. It raises an exception to end the demo."""
+        """Register `check` to run in every `pause`. It can raise an exception to end the demo."""
         self._checks.append(check)
 
     def pause(self, seconds: float) -> None:
@@ -51,7 +49,6 @@ class SiteProcess:
 
 @contextmanager
 def running_site(*arguments: str) -> Iterator[SiteProcess]:
-    """Run `manage.py up ARGUMENTS` for the duration of the `with` block."""
     folder = settings.VAR / "log"
     folder.mkdir(mode=0o700, exist_ok=True)
     log = folder / "demo.log"

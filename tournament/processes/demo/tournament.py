@@ -49,7 +49,7 @@ def final_of(cup: Tournament) -> Tournament | None:
 
 
 def ensure_final_started(cup: Tournament) -> Tournament:
-    """Return the knockout that follows the finished `cup`. Its results are hidden."""
+    """Create and start, if needed, the knockout that follows `cup`. Its results are hidden."""
     final = final_of(cup) or create_tournament(
         course=FIRST,
         name=f"{cup.name[:50]} final",

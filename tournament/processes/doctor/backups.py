@@ -74,7 +74,7 @@ def _last_good_backup(status: Status) -> Iterator[str]:
 
 
 def _space(folder: Path) -> Iterator[str]:
-    """Yield a warning unless two more backups fit, as the folder may grow by one every night."""
+    """Yield a warning unless two more backups fit in `folder`, which may grow by one a night."""
     size, free = space.estimate(), shutil.disk_usage(folder).free
     needed = backup_status.space_needed(size)
     if free < needed + size:

@@ -158,7 +158,7 @@ def _certificate(advanced: Mapping[str, Any]) -> Iterator[CheckMessage]:
 
 
 def _missing_addresses(provider: str, hint: str) -> Iterator[CheckMessage]:
-    """Warn about recent users without a verified email address, by which rosters match them."""
+    """Warn if recent users of `provider` lack a verified email address, which rosters need."""
     since = timezone.now() - timedelta(days=30)
     users = User.objects.filter(identities__provider=provider, last_login__gte=since).distinct()
     try:

@@ -14,7 +14,6 @@ _PROGRAMS = {
 
 
 def missing_tools() -> list[str]:
-    """Return a message for each optional program or package that is missing, naming its purpose."""
     has_tests = (settings.BASE_DIR / "tests").is_dir()
     found = [
         f"{program} is not installed; it is only needed for {purpose}"

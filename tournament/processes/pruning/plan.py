@@ -33,7 +33,7 @@ ORPHAN_AGE = timedelta(days=1)
 class File(NamedTuple):
     """A file to delete. `name` is its digest, or the path of a temporary file.
 
-    `size` is its space on disk, and `stored_by` is the argument for `store.delete`.
+    `size` is its space on disk. If it was stored again after the Unix time `stored_by`, it is kept.
     """
 
     name: str
@@ -46,8 +46,8 @@ class File(NamedTuple):
 class Plan:
     """The files that no row needs. The files in `waiting` are still in their grace period.
 
-    `releases` has the primary keys of each digest's `ReleasedFile` rows. `referenced` is the number
-    of stored files that rows refer to. It and `orphans` are filled in only on request.
+    `releases` maps digests to the IDs of their `ReleasedFile` rows. `referenced` is the number of
+    stored files that rows refer to. `referenced` and `orphans` are set only with `with_orphans`.
     """
 
     due: list[File] = field(default_factory=list)
@@ -60,9 +60,10 @@ class Plan:
 def make_plan(
     now: datetime, grace: timedelta, *, expiring: Mapping[str, int], with_orphans: bool
 ) -> Plan:
-    """Find the files that no row needs, and which are due. `now` must be a time before this call.
+    """Find the files that no row needs, and split them by whether their `grace` period is over.
 
-    A dry run passes `expiring`, the number of references to each file that retention would clear.
+    `now` must be a time before this call. A dry run passes `expiring`, the number of references to
+    each file that retention would clear.
     """
     plan = Plan()
     released: dict[str, tuple[str, datetime]] = {}

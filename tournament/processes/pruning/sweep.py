@@ -34,9 +34,9 @@ _TEMP_NAME = re.compile(rf"{TEMP_PREFIX}[a-z0-9_]{{8}}")  # as `tempfile.mkstemp
 
 @dataclass
 class Report:
-    """The outcome of a run, or the expected outcome for a dry run.
+    """The outcome of a pruning run, or the expected outcome for a dry run.
 
-    `orphans` were kept. `errors` has one message for each file that could not be deleted.
+    `orphans` are unknown files that were kept. `errors` has one message per failed deletion.
     """
 
     expired: retention.Expired

@@ -45,7 +45,7 @@ _MIN_SHARE = 0.1
 
 
 class _Cause(Enum):
-    """The cause of a forfeit. Each value is appended to "TEAMS forfeited on LAYOUTS"."""
+    """The cause of a forfeit. Each value completes a note such as "Owls forfeited on LAYOUT"."""
 
     HIDDEN = ", probably because an opponent was hidden"
     NO_READINGS = ", because there were no distance readings"
@@ -75,9 +75,9 @@ _RULE_CAUSES = (_Cause.HIDDEN, _Cause.NO_READINGS)
 def rules_notes(download: Download, options: Options, reports: Sequence[Report] = ()) -> list[str]:
     """Return a note if the teams seem to be written for other rules than those in use.
 
-    The evidence is copies of the engine, or else crashes in the checks. Crashes are ignored if a
-    modified engine confirms the rules. An unmodified engine proves little, as it may come from
-    elsewhere.
+    The evidence is copies of the game engine in the supplied files, or else crashes in the checks.
+    Crashes are ignored if a modified copy confirms the rules. An unmodified copy proves little, as
+    it may come from elsewhere.
     """
     own = download.own_engine or supplied_engine(options)
     finding, rules, rest = rules_notice(download.engines, options.rules, own) or ("", None, "")
@@ -120,14 +120,14 @@ def _failures(report: Report, first: str = "") -> list[tuple[str, _Cause]]:
 
 
 def _cause(hint: str | None, needs_sight: bool | None) -> _Cause:
-    """Classify a forfeit by its hint. Only `needs_sight` can confirm a hidden opponent as cause."""
+    """Classify a forfeit by its hint. A hidden opponent is blamed only if `needs_sight` is True."""
     if hint in NONE_HINTS:
         return {True: _Cause.HIDDEN, False: _Cause.OTHER, None: _Cause.UNCERTAIN}[needs_sight]
     return _Cause.NO_READINGS if hint == HintCode.NO_DISTANCE_READINGS else _Cause.OTHER
 
 
 def _closest(rules: Rules, change: Mapping[str, str]) -> str:
-    """Return the name of the rules to suggest: `rules` with `change`, as a preset if possible."""
+    """Apply `change` to `rules`, and return the result's name, preferring a preset's name."""
     if rules.options == CLASSIC.options:
         return "full-sight"
     changed = rules.changed(change)
@@ -191,7 +191,7 @@ def supplied_engine(options: Options) -> EngineCopy | None:
 
 
 def _files_near(path: Path) -> Iterator[Sequence[Member]]:
-    """Yield file lists that may hold an engine: those of the zip at `path` and nearby folders."""
+    """Yield file lists to search for a game engine, from a zip at `path` or folders near it."""
     limits = Limits()
     if path.suffix.lower() == ".zip" and path.stat().st_size <= limits.upload_bytes:
         yield normalise_paths(members(path.read_bytes(), limits))

@@ -55,7 +55,6 @@ def run_tasks(
 def _outcomes(
     model: type[work.Work], keys: Sequence[int], runner: Runner, workers: int
 ) -> Generator[tuple[int, str], None, None]:
-    """Yield each task's primary key and error message as soon as the task has ended."""
     unfinished = dict.fromkeys(keys)
     connections.close_all()  # An SQLite connection must not be used across a fork.
     pool = ProcessPoolExecutor(

@@ -114,7 +114,7 @@ def _store_submissions(found: Sequence[FoundTeam], game: CourseGame) -> list[int
 
 
 def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) -> bool:
-    """Return True if the check had other settings, or may have failed for lack of a package."""
+    """Return True if a submission's check used other settings, or may have lacked a package."""
     if agent.state == AgentState.CHECKING:
         return False
     report = agent.check_row.report
@@ -132,7 +132,7 @@ def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) ->
 
 
 def tried_layouts() -> list[str]:
-    """Return the names of the chosen layouts that a check tries, in that order."""
+    """Return the names of the tournament's layouts that a submission check tries, in order."""
     game = game_of(FIRST)
     played = game_layout_names(game)
     return [one.name for one in layouts_to_try(check_layouts(game)) if one.name in played]
@@ -155,7 +155,6 @@ def try_library(library: Library, startup: float) -> list[str]:
 
 
 def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
-    """Build the runtime image with numpy if it is missing and one of the submissions needs it."""
     if settings.SANDBOX != "wasm" or not settings.NUMPY or standing().phase == Phase.READY:
         return
     for agent in agents:
@@ -169,7 +168,10 @@ def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
 
 
 def _rejection(agent: Agent, hints: dict[str, str]) -> str:
-    """Return why the check failed. `hints` maps each hint to its first team, to avoid repeats."""
+    """Return why a submission failed its check, with a hint or a reference to an earlier one.
+
+    `hints` maps each hint to the first team that got it, and is updated.
+    """
     fault = agent.check_row.report["fault"]
     shown = {**fault, "message": readable_message(fault["message"]), "own_move": None}
     summary = describe_fault(shown).rstrip(".")

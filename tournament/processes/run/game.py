@@ -21,7 +21,7 @@ _MAX_MODULES = 3
 
 
 def read_library(options: Options) -> tuple[Library | None, Options]:
-    """Return the `--library`, and the options with notes about it added. Raises RunError."""
+    """Load `--library`. Return it and `options` with any new notes added. Raises RunError."""
     if options.library is None:
         return None, options
     for path in (*options.submissions, options.out, options.private_folder):
@@ -38,7 +38,6 @@ def read_library(options: Options) -> tuple[Library | None, Options]:
 
 
 def game_lines(options: Options, settings: Mapping[str, Any], library: Library | None) -> list[str]:
-    """Return lines that describe the game. `settings` are the arguments for `create_tournament`."""
     rules, length, layouts = settings["rules"], settings["length"], settings["layouts"]
     parts = [f"{rules} rules", counted(length, "move"), counted(len(layouts), "layout")]
     if library:

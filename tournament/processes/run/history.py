@@ -65,10 +65,11 @@ def tournament_for(
 
 
 def _seeding(top: int | None, agents: Sequence[Agent]) -> dict[str, Any]:
-    """Return a knockout's `seeded_from`, the last tournament in another format, and its `top`.
+    """Return a knockout's `seeded_from` and `top` settings.
 
-    Seeding from a knockout would change the seeds whenever the command is repeated. Only ranked
-    teams qualify for `top`. With fewer than two, a `top` that admits every team is dropped.
+    The seeds come from the last tournament that was not a knockout, so that repeating the command
+    keeps them. Only ranked teams qualify for `top`. If fewer than two teams are ranked, a `top`
+    that admits every team is dropped.
     """
     finished = Tournament.objects.filter(state=TournamentState.FINISHED)
     source = finished.exclude(system=System.KNOCKOUT).order_by("pk").last()
@@ -98,7 +99,7 @@ def _ranks(tournament: Tournament) -> dict[int, int]:
 
 
 def mixed_images_note(tournament: Tournament) -> str:
-    """Return a message if some results come from another image than the tournament's own."""
+    """Return a warning if some results came from another runtime image than the tournament's."""
     used = images_used(tournament)
     if used.keys() <= {tournament.image}:
         return ""

@@ -32,7 +32,7 @@ def write_marks(
     rejected: Sequence[Skipped],
     folder: PrivateFolder,
 ) -> list[str]:
-    """Write a row for each submitter, best team first. Return notes for the instructor."""
+    """Write `marks.csv` with a row per submitter, best team first. Return notes for staff."""
     baselines = tournament.entries.filter(team__is_baseline=True).values_list("team__name", "team")
     scheme = marks.for_baselines(dict(baselines))
     grading = Grading(

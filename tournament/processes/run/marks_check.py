@@ -15,7 +15,10 @@ from tournament.processes.run.options import Options
 
 
 def check_marks(options: Options, teams: Mapping[str, bool]) -> Plan:
-    """Raise RunError unless the marks can be computed. `teams` maps names to "is a baseline"."""
+    """Raise RunError if the `[marks]` table does not suit the planned tournament.
+
+    `teams` maps each team's name to True if the team is a baseline.
+    """
     system = options.settings.get("system", System.ROUND_ROBIN)
     names = dict(enumerate(name for name, is_baseline in teams.items() if is_baseline))
     ranked_by = options.settings.get("ranked_by", RankedBy.PAIRINGS)

@@ -49,10 +49,10 @@ _HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
 
 @dataclass(frozen=True)
 class Options:
-    """The parsed options. `settings` has those in `SETTING_OPTIONS`, not yet validated.
+    """The `run` command's options. `settings` has the tournament settings, not yet validated.
 
     `saved_exclude` is the part of `exclude` that comes from the TOML file. `own_layouts` are the
-    file's layouts that are played, and `notes` name the parts of the file that the command ignores.
+    played layouts that this file defines, and `notes` name the parts of the file that are ignored.
     """
 
     submissions: Sequence[Path] = ()
@@ -255,7 +255,6 @@ def _combined(file: CourseFile, saved: dict[str, Any], given: dict[str, Any]) ->
 
 
 def _is_layout(text: str) -> bool:
-    """Return True if `text` names a built-in layout or an existing path."""
     return text.lower() in layout_names() or os.path.exists(text)
 
 
@@ -284,7 +283,6 @@ def _read_config(path: Path, program: str) -> tuple[CourseFile, dict[str, Any]]:
 
 
 def _as_arguments(key: str, value: Any, folder: Path, own_layouts: Container[str]) -> Iterator[str]:
-    """Yield the command-line arguments that correspond to one key of a TOML file."""
     values = value if isinstance(value, list) else [value]
     if isinstance(value, bool):
         if value or key in ("gifs", "skip_late") or key in SETTING_OPTIONS:

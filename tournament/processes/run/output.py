@@ -18,7 +18,6 @@ def write(*lines: str, file: TextIO | None = None) -> None:
 
 
 def download_lines(download: Download) -> list[str]:
-    """Return a summary of what was read, followed by the reader's warnings."""
     baselines = sum(team.baseline for team in download.teams)
     found = counted(len(download.teams) - baselines, "team")
     if baselines:
@@ -36,7 +35,7 @@ def download_lines(download: Download) -> list[str]:
 
 
 def team_lines(teams: Sequence[FoundTeam]) -> list[str]:
-    """Return one line per team, with its main file, its location and its other agents."""
+    """Return one line per team: its main file, where it was found, and any other agent files."""
     lines = [
         f"  {team.name}{' (baseline)' if team.baseline else ''}: {team.main}, "
         f"{counted(len(team.files), 'file')} from {team.path}"

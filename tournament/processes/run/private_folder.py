@@ -54,7 +54,7 @@ class PrivateFolder:
         return self.path / "run.lock"
 
     def keep_library(self, library: Library) -> None:
-        """Put the library where `verify --archives` finds it. Earlier libraries stay there too."""
+        """Save the course's library, beside earlier ones, where `verify --archives` finds it."""
         (self.path / "libraries").mkdir(exist_ok=True)
         write_atomically(self.path / "libraries" / f"{library.sha256}.zip", library.to_zip())
 
@@ -70,7 +70,6 @@ class PrivateFolder:
         return record["tournament"] if record.get("inputs") == inputs else None
 
     def record(self, inputs: str, tournament: int) -> None:
-        """Store the primary key of a new tournament, and the digest of its teams and settings."""
         record = {"format": FORMAT, "inputs": inputs, "tournament": tournament}
         write_atomically(self.data / "run.json", json.dumps(record).encode())
 

@@ -20,7 +20,7 @@ _MAX_NAMED = 3
 def write_similarity(
     name: str, entrants: Entrants, references: References, starter: StarterFiles, folder: Path
 ) -> str:
-    """Write the report into `folder`, and return its summary."""
+    """Write the code similarity report into `folder`. Return a summary, like "2 similar pairs"."""
     teams = enumerate((agent for agent in entrants.ready if not agent.team.is_baseline), 1)
     entries = [Entry(number=number, team=agent.team, agent=agent) for number, agent in teams]
     baselines = [one for one in (*entrants.ready, *entrants.rejected) if one.team.is_baseline]

@@ -131,7 +131,7 @@ def run_tournament(
 
 
 def _checked_marks(options: Options, download: Download, ready: Sequence[Agent]) -> list[str]:
-    """Check the marks again, because a baseline may have failed its check, and describe them."""
+    """Check the marks again, as a baseline may have been rejected, and return a description."""
     plan = check_marks(options, {agent.team.name: agent.team.is_baseline for agent in ready})
     teams = sum(not team.baseline for team in download.teams)
     teams += sum(one.people is not None for one in download.skipped)
@@ -160,7 +160,10 @@ def _list_skipped(skipped: Sequence[Skipped], notes: Sequence[str], folder: Priv
 
 
 def _size_problem(schedule: Schedule, baselines: list[bool]) -> str:
-    """Return a message if there are too few or too many teams. `baselines` has a flag per team."""
+    """Return a message if the format does not suit the number of teams, or else "".
+
+    `baselines` has one item per team, which is True if that team is a baseline.
+    """
     problem = size_error(schedule, baselines.count(False), baselines.count(True))
     if problem == NO_BASELINE:
         return "--format baselines needs a baseline that can play. Add one with --baselines."
@@ -197,7 +200,6 @@ def _report_failures(tournament: Tournament, unchecked: int, folder: PrivateFold
 
 
 def _short(path: Path) -> str:
-    """Return the path relative to the working directory if it is inside that directory."""
     return os.path.relpath(path) if path.is_relative_to(Path.cwd()) else str(path)
 
 

@@ -80,7 +80,7 @@ def _find(option: str, name: str, download: Download) -> FoundTeam | Skipped:
 
 
 def _is_absent(name: str, download: Download) -> bool:
-    """Return True if no team has this name or a similar one, which would suggest a typing error."""
+    """Return True if no team has this name or a similar one. A similar name suggests a typo."""
     names = [one.name for one in download.teams] + [one.name for one in download.skipped]
     return not difflib.get_close_matches(same_name_key(name), map(same_name_key, names), 1, 0.85)
 

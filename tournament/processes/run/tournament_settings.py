@@ -63,7 +63,7 @@ def tournament_settings(options: Options) -> dict[str, Any]:
 
 
 def set_game(settings: Mapping[str, Any], library: Library | None) -> None:
-    """Store the game in the command's private course, so that checks and matches both use it."""
+    """Make `settings` the game of the command's private course, for both checks and matches."""
     change_game(FIRST, None, library=library, **{name: settings[name] for name in LABELS})
 
 
@@ -84,7 +84,10 @@ def _layout_names(values: Sequence[str]) -> Iterator[str]:
 
 
 def _add_layouts(files: list[Member], *, must_all_play: bool = False) -> list[str]:
-    """Add the layouts, and return their names. Raises RunError if none is usable."""
+    """Add layout files to the course, and return the layouts' names.
+
+    Raises RunError if no file is usable or, with `must_all_play`, if any file is unusable.
+    """
     batch = add_layouts(files, actor=None, course=FIRST)
     if len(batch.names) < (len(files) if must_all_play else 1):
         others = " The other files cannot be used either." * (
@@ -96,7 +99,7 @@ def _add_layouts(files: list[Member], *, must_all_play: bool = False) -> list[st
 
 
 def _layout_files(text: str) -> list[Path]:
-    """Return the file at a path, or a folder's `.lay` files, or else the folder's zip files."""
+    """Return the file at the path `text`, or a folder's `.lay` files, or failing that its zips."""
     path = Path(os.path.expanduser(text))
     if path.is_file():
         return [path]

@@ -90,7 +90,7 @@ def bracket_row(knockout: Knockout, pairing: Pairing) -> Row:
 
 
 def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
-    """Yield an export row for each visible job. Only staff see which submissions were replaced."""
+    """Yield an export row for each visible job. Replaced submissions are named only `for_staff`."""
     entries = _entries(tournament)
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
     jobs = jobs.annotate(
@@ -122,7 +122,6 @@ def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Ro
 
 
 def matches_rows(tournament: Tournament) -> Iterator[Row]:
-    """Yield an export row for each match of the tournament's visible, finished jobs."""
     entries = _entries(tournament)
     done = Job.objects.filter(visible_jobs_of(tournament), state=JobState.DONE).only(
         "first", "second"
@@ -158,7 +157,6 @@ def _entries(tournament: Tournament) -> dict[int, Entry]:
 
 
 def _faults(jobs: Iterable[int]) -> dict[int, list[str]]:
-    """Return descriptions of the agent errors in the given jobs, keyed by match ID."""
     found: dict[int, list[str]] = {}
     for fault in Fault.objects.filter(match__job__in=jobs).order_by("match", "move", "pk"):
         found.setdefault(fault.match_id, []).append(f"{fault.side} {fault.kind} at {fault.move}")
@@ -223,7 +221,6 @@ def write(tournament: Tournament, table: str, form: str, *, for_staff: bool = Fa
 
 
 def write_course_people(form: str, course: AnyCourse) -> BinaryIO:
-    """Export a course's people and their teams to a temporary CSV or Excel file, and return it."""
     return write_rows("teams", lambda: people.course_rows(course), form)
 
 

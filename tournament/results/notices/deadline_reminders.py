@@ -63,7 +63,7 @@ def remind(tournament: Tournament) -> None:
 
 
 def due_extensions() -> QuerySet[Extension]:
-    """Return the extensions that may soon end or incur a penalty, also in started tournaments."""
+    """Return the extensions whose end or late penalty is near, even in started tournaments."""
     now = timezone.now()
     near = (now, now + REMINDER_LEAD_TIME)
     free_times = ("tournament__submissions_close_at", "accommodated_until", "excused_until")

@@ -28,7 +28,7 @@ def is_subscribed(user: User, key: str) -> bool:
 def compose(mail: NoticeMail) -> EmailMessage | None:
     """Build the email for a notification, or return None if the user is not subscribed.
 
-    Raises `NotYet`, which postpones the email, while its results are still hidden.
+    Raises `NotYet`, which postpones the email, while the notification is about a hidden result.
     """
     notices = Notice.objects.filter(public_jobs()).select_related("user", "course")
     notice = notices.filter(pk=mail.notice_id).first()

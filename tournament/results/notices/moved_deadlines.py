@@ -36,8 +36,8 @@ class OwnDeadline(NamedTuple):
 class Deadlines:
     """A snapshot of the deadlines of one draft, or of one run that has no draft yet.
 
-    `fixed` has the ends of the extensions that were given as a date, not in hours. `run` is the
-    tournament, which may be unsaved.
+    `fixed` maps teams to the end of their extension, if it was given as a date and not in hours.
+    `run` is the tournament, which may be unsaved.
     """
 
     name: str

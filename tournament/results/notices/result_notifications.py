@@ -176,7 +176,6 @@ def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[ErrorGroup]]:
 
 
 def _groups_by_entry(faults: Iterable[Fault]) -> Iterator[tuple[int, list[Fault]]]:
-    """Yield `(entry ID, faults)` for each group of a team's faults that share a cause."""
     by_entry = defaultdict(list)
     for fault in faults:
         by_entry[fault.entry_id].append(fault)

@@ -45,6 +45,5 @@ class Subscription:
         User.objects.filter(pk=self.user_id).update(**{f"mails_{self.topic}": False})
 
     def others(self) -> list[Subscription]:
-        """Return the user's other active subscriptions."""
         others = (Subscription(self.user_id, topic) for topic in TOPICS if topic != self.topic)
         return [other for other in others if other.is_active()]

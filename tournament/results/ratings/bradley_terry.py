@@ -50,7 +50,7 @@ class Strength(NamedTuple):
         return NormalDist().cdf((self.mean - other.mean) / hypot(self.error, other.error))
 
     def percent_stronger_than(self, other: Strength) -> int:
-        """Return the chance of being stronger than `other` in percent, rounded down, at most 99."""
+        """Return the probability (0 to 99%, rounded down) of being stronger than `other`."""
         return min(99, int(100 * self.probability_stronger_than(other)))
 
     def is_significantly_stronger_than(self, other: Strength) -> bool:

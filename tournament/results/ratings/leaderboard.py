@@ -57,7 +57,7 @@ class LeaderboardLine:
 
     @property
     def is_new(self) -> bool:
-        """True if the team has just joined a leaderboard that existed before."""
+        """True if the team has just got its first rank, on a leaderboard that is not new itself."""
         return bool(self._earlier_ranks) and len(self.trend) == 1
 
     @property

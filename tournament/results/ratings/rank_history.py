@@ -48,9 +48,9 @@ class RatedTournaments:
         return keys
 
     def outdated(self) -> RatedTournaments | None:
-        """Return the tournaments up to the first one whose cached ratings are out of date.
+        """Return the tournaments up to the first whose cached ratings are stale, or None.
 
-        Only the tournaments in a trend are checked. Returns None if all of them are up to date.
+        Only the most recent tournaments, those in `in_trend`, are checked.
         """
         for count, tournament in self.in_trend:
             if self.outcomes[tournament.pk].ratings_key != self.cache_keys[count - 1]:
@@ -59,7 +59,7 @@ class RatedTournaments:
 
     @property
     def in_trend(self) -> list[tuple[int, Tournament]]:
-        """The tournaments that the rank trend covers, each with its position counted from 1."""
+        """The last `MAX_TREND` tournaments, as (position among all from 1, tournament) pairs."""
         return list(enumerate(self.tournaments, start=1))[-MAX_TREND:]
 
 
@@ -73,7 +73,7 @@ def latest_by_team(versions: Iterable[VersionRating]) -> dict[int, VersionRating
 
 
 def cache_ratings(rated: RatedTournaments, versions: Iterable[VersionRating]) -> None:
-    """Store `versions`, which were fitted to `rated`, as the ratings after its last tournament."""
+    """Cache the submission ratings `versions` as those after the last tournament in `rated`."""
     if not rated.tournaments:
         return
     row = rated.outcomes[rated.tournaments[-1].pk]

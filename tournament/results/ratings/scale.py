@@ -75,5 +75,5 @@ def points(mean: float) -> int:
 
 
 def margin(*errors: float) -> int:
-    """Return the half-width of a 95% interval in points, given independent standard errors."""
+    """Return the 95% margin of error in rating points, given independent standard `errors`."""
     return round(UNIT * Z * hypot(*errors))

@@ -49,7 +49,6 @@ class TeamComparison:
 
 
 def compare_teams(ratings: Iterable[TeamRating]) -> TeamComparison:
-    """Compare two rated teams, including their pairings in recent tournaments."""
     one, other = sorted(ratings, key=lambda rating: -rating.mean)
     against = TeamTotals.objects.filter(team=one.team).values_list("against", flat=True).first()
     own = dict(entries_of(one.team).values_list("tournament", "pk")[:MAX_RECENT])
@@ -68,7 +67,7 @@ def compare_teams(ratings: Iterable[TeamRating]) -> TeamComparison:
 def plausible_ranks(
     tournament: Tournament, lines: Iterable[StandingsLine]
 ) -> dict[int, tuple[int, int]]:
-    """Return each entry's plausible `(best, worst)` ranks by ID, which include its actual rank."""
+    """Map entry IDs to plausible `(best, worst)` ranks, widened to include the actual rank."""
     if tournament.is_live or tournament.withholds:
         return {}
     rated = TournamentRating.objects.filter(tournament=tournament)

@@ -35,7 +35,7 @@ def get_or_queue_gif(*, match: Match) -> Gif:
 
 
 def due(waiting: QuerySet[Gif]) -> QuerySet[Gif]:
-    """Return the queued GIFs whose tournament is not running, which are rendered unasked."""
+    """Return the `waiting` GIFs to render automatically: those whose tournament is not running."""
     return waiting.exclude(match__job__tournament__state=TournamentState.RUNNING)
 
 

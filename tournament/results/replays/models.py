@@ -8,8 +8,6 @@ from tournament.core.background.work import Work
 
 
 class Gif(Work):
-    """A match's animated GIF and still image, rendered in the background from its stored replay."""
-
     match = models.OneToOneField("tournaments.Match", on_delete=models.CASCADE, related_name="gif")
     sha256 = models.CharField(max_length=64, blank=True, default="", db_index=True)
     still_sha256 = models.CharField(max_length=64, blank=True, default="", db_index=True)

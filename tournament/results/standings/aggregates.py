@@ -62,9 +62,9 @@ def counted_results(*tournaments: Tournament) -> list[JobResult]:
 
 
 def counts_for(side: str, tournament: Tournament) -> Q:
-    """Return a filter for the jobs that count for their "first" or "second" team (`side`).
+    """Return a filter for the jobs that count for the team on `side`, "first" or "second".
 
-    For a preview from `Tournament.as_restored`, the restored submission's jobs count instead.
+    In a `Tournament.as_restored` preview, a team counts its restored submission's jobs instead.
     """
     if (earlier := tournament.restored) is None:
         return COUNTS_FOR[side]
@@ -77,7 +77,7 @@ def counts_for(side: str, tournament: Tournament) -> Q:
 
 
 def _as_restored(job: JobResult, earlier: ReplacedSubmission) -> JobResult:
-    """Return the job's result as if `earlier` were restored and the current submission replaced."""
+    """Return the job's result as if `earlier` were restored in place of the current submission."""
     exchanged = {None: earlier.pk, earlier.pk: None}
     if job.first == earlier.entry_id:
         return replace(job, first_replaced=exchanged.get(job.first_replaced, job.first_replaced))

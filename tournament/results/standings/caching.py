@@ -15,7 +15,7 @@ T = TypeVar("T")
 def cached_while_live(tournament: Tournament, name: str, compute: Callable[[], T]) -> T:
     """Return the result of `compute`, cached until the live tournament changes.
 
-    It must depend only on the visible results. Frozen and complete results are cached separately.
+    `compute` must depend only on visible results. Frozen and full results are cached separately.
     """
     if not tournament.is_live:  # GIFs and ratings may still be added, without a new version
         return compute()

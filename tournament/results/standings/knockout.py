@@ -17,7 +17,7 @@ from tournament.domain.tournaments.visibility import visible_jobs_of
 
 @dataclass(frozen=True)
 class Knockout:
-    """A tournament with its `entries` by seed, and its `jobs` by ID."""
+    """A knockout tournament, with its `entries` keyed by seed and its `jobs` keyed by ID."""
 
     tournament: Tournament
     entries: dict[int, Entry]
@@ -25,7 +25,7 @@ class Knockout:
 
     @classmethod
     def of(cls, tournament: Tournament, *, with_revealed: bool = False) -> Knockout:
-        """Load the visible results, and optionally those that the projector view has shown."""
+        """Load the visible results. `with_revealed` adds those shown in the projector view."""
         entries = tournament.entries.select_related("team")
         if not tournament.is_knockout:
             return cls(tournament, {}, {})
@@ -55,7 +55,7 @@ class Knockout:
         return self.entries.get(seed or 0)
 
     def effects_of(self, changed: Job | Entry) -> list[str]:
-        """Describe how the bracket would change if the unsaved `changed` replaced its row."""
+        """Describe each pairing that would change if the job or entry `changed` were saved."""
         if isinstance(changed, Job):
             after = replace(self, jobs=self.jobs | {changed.pk: changed})
         else:

@@ -111,7 +111,7 @@ class SiteTotals(models.Model):
 
     @classmethod
     def row(cls) -> SiteTotals:
-        """Return the only row without locking it, or an unsaved one if nothing has finished."""
+        """Return the only row, unlocked, or an unsaved one if no tournament has finished yet."""
         return cls.objects.filter(pk=cls.THE_SITE).first() or cls()
 
     @classmethod

@@ -40,7 +40,7 @@ class Tally:
 
     @property
     def points(self) -> Exact:
-        """The points under the leaderboard's scoring. A tournament uses its own `Scoring`."""
+        """The leaderboard points for this tally. For a tournament's points, use its `Scoring`."""
         return BY_PAIRINGS.points(self)
 
     @property
@@ -96,7 +96,10 @@ class JobResult:
     annulled_matches: int = 0
 
     def counts_for(self, *, first: bool) -> bool:
-        """Return True if the result belongs to the first team's tally, or to the second team's."""
+        """Return True if the result counts for the team that `first` selects.
+
+        `first=True` asks about the pairing's first team, and `first=False` about its second.
+        """
         return not (self.first_replaced if first else self.one_sided or self.second_replaced)
 
 

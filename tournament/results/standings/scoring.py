@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Record(NamedTuple):
-    """A team's results, counted in pairings or in matches. The last four add up to `played`."""
+    """A team's results in pairings or in matches. `played` is the sum of the other fields."""
 
     played: int
     won: int
@@ -27,7 +27,7 @@ class Record(NamedTuple):
 
 @dataclass(frozen=True)
 class Scoring:
-    """The rule that turns a tally into points, which with `RankedBy.SCORE` are the mean score."""
+    """The rule that turns a tally into points. With `RankedBy.SCORE`, points are the mean score."""
 
     ranked_by: str = RankedBy.PAIRINGS
     win: Exact = WIN_POINTS
@@ -75,7 +75,7 @@ class Scoring:
 
     @property
     def unit(self) -> str:
-        """The plural noun for what a `Record` counts."""
+        """The word for what this scoring counts, "pairings" or "matches"."""
         return "pairings" if self.counts_pairings else "matches"
 
     def text(self, points: Exact) -> str:

@@ -11,7 +11,7 @@ from tournament.results.standings.models import EntryTotals
 
 
 def average_ranks(counted: Sequence[Tournament]) -> dict[int, Fraction]:
-    """Return each team's average rank over the finished, public runs, by team ID.
+    """Return each team's average rank over the finished, public runs in `counted`, by team ID.
 
     Pass the runs for which `Season.counts` is true. A missed run counts as last place among the
     teams of all those runs, so missing a run never helps.

@@ -119,13 +119,12 @@ def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tal
 
 
 def entries_of(team: Team) -> QuerySet[Entry]:
-    """Return a team's entries in live and finished tournaments, unless hidden, newest first."""
+    """Return a team's entries in started tournaments that are not fully hidden, newest first."""
     entries = Entry.objects.filter(not_hidden(), team=team, tournament__state__in=STARTED_STATES)
     return entries.order_by("-tournament__started_at", "-pk")
 
 
 def history(entries: QuerySet[Entry]) -> list[Participation]:
-    """Return a team's tally and rank for each of its tournament `entries`."""
     own = list(entries.select_related("tournament", "agent", "totals"))
     live = {entry.tournament for entry in own if not _has_totals(entry)}
     fields: dict[int, list[Entry]] = {one.pk: [] for one in live}

@@ -78,7 +78,6 @@ class Statistics:
         )
 
     def __sub__(self, other: Statistics) -> Statistics:
-        """Subtract statistics that were added earlier."""
         left = {name: self._on(name) - other._on(name) for name in self.layouts}
         return Statistics(
             {name: sums for name, sums in left.items() if sums.matches},
@@ -101,7 +100,7 @@ class Statistics:
 
 
 def statistics(tournament: Tournament | None = None, *, course: AnyCourse) -> Statistics:
-    """Return the match statistics of `tournament`, or of a course's live and finished ones."""
+    """Return the match statistics of `tournament`, or of the whole `course` if it is None."""
     if tournament is None:
         live = Tournament.objects.filter(UNSETTLED, course=course)
         finished = SiteTotals.row().statistics.get(str(key_of(course)), {})

@@ -22,7 +22,7 @@ FINAL = 0
 
 
 def walkover(scoring: Scoring) -> Tally:
-    """Return the tally of a pairing that is won without playing. It changes no average score."""
+    """Return the tally for a win without playing, such as a bye. Average scores are unaffected."""
     if scoring.is_by_score:
         return Tally(jobs=1, won=1, matches_annulled=MATCHES_PER_JOB)
     return Tally(jobs=1, won=1, matches_won=0 if scoring.counts_pairings else MATCHES_PER_JOB)

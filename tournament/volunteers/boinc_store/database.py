@@ -64,7 +64,6 @@ class _DatabaseUnavailable(StoreUnavailable, OperationalError):
 
 @contextmanager
 def translate_errors() -> Iterator[None]:
-    """Convert Django's operational and interface errors into StoreUnavailable."""
     try:
         yield
     except (OperationalError, InterfaceError) as error:
@@ -116,7 +115,6 @@ class SiteDatabase(Database):
             yield cursor
 
     def for_update(self, *, skip: bool = False) -> str:
-        """Return the SQL clause that locks the selected rows, if the database has row locks."""
         super().for_update()
         if not connection.features.has_select_for_update:
             return ""
@@ -124,7 +122,7 @@ class SiteDatabase(Database):
         return f" {connection.ops.for_update_sql(skip_locked=skip)}"
 
     def place(self, number: int) -> None:
-        """Return None, because the site orders a workunit's files by ID and stores no index."""
+        """Return None for the `place` column, as the site orders a workunit's files by ID."""
 
     def converter_for(self, kind: type, name: str) -> Convert:
         """Return a function that coerces any value into one that the column can store.

@@ -27,7 +27,7 @@ _DEVICE_QUERY = f"""
 
 
 class DjangoStore(Store):
-    """A BOINC `Store` in the site's database. Any number of processes and threads may have one."""
+    """A BOINC `Store` in the site's database. Many processes and threads may each create one."""
 
     _REMOVAL = (
         *Store._REMOVAL[:-1],
@@ -80,7 +80,6 @@ class DjangoStore(Store):
 
 
 def _timestamp(date: Any) -> float:
-    """Convert a raw database datetime to seconds since the epoch, or to 0 if it is NULL."""
     operations: Any = connection.ops
     found = operations.convert_datetimefield_value(date, None, connection)
     return found.timestamp() if found else 0.0

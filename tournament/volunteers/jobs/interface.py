@@ -52,13 +52,12 @@ def volunteer_interface(name: str, *, workers: int, checker: Validator) -> Boinc
 
 
 def _terms(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Return each task's `Terms` in order, or None for a task that must stay on this server."""
+    """Return each task's BOINC workunit `Terms`, or None if the task must stay on this server."""
     playable = project.playable_apps()
     return [terms if terms and terms.app_name in playable else None for terms in terms_of(tasks)]
 
 
 def resources(judge: MatchJudge) -> Resources:
-    """Return the site's BOINC storage, settings and callbacks, with `judge` as the validator."""
     return Resources(
         store=DjangoStore(),
         settings=project.project_settings(),

@@ -30,7 +30,7 @@ class MatchJudge:
         self._checker = checker
 
     def examine(self, jobs: Sequence[HostOutput]) -> list[Finding]:
-        """Validate each output. Implements `pymw_bridge.boinc.validation.output_check.Judge`."""
+        """Return a `Finding` for each host's output. Implements the BOINC bridge's `Judge`."""
         specs = _specs({workunit.key for workunit, _, _ in jobs})
         checks = [
             self._checker.run(validate_output_file, specs[workunit.key], path)
@@ -42,7 +42,7 @@ class MatchJudge:
 
 
 def wait_for_finding(check: Future[Finding]) -> Finding:
-    """Wait for an output's validation. A timeout or crash also returns a `Finding`."""
+    """Return the verdict of `check` on a host's output, even if the check timed out or crashed."""
     try:
         return check.result()
     except TimeoutError:

@@ -32,7 +32,7 @@ DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
 
 
 def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Return each task's `Terms` in order, or None for one that only this server may compute."""
+    """Return each task's BOINC workunit `Terms`, or None if only this server may compute it."""
     jobs = _jobs([task.call.args[0]["job"] for task in tasks])
     members, duplicates = _members(jobs.values()), _duplicates(jobs.values())
     excluded = {key: _conflicted_users(job, members, duplicates) for key, job in jobs.items()}
@@ -45,7 +45,7 @@ def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
 
 
 def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
-    """Return the group of hosts that may compute the tournament's jobs at `now`, or None."""
+    """Return which hosts may compute the tournament's jobs at `now`, or None if only the server."""
     if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
         return None
     if (tournament.computed_by == ComputedBy.PROJECT) is not uses_external_project():
@@ -119,7 +119,6 @@ def _jobs(keys: Sequence[str]) -> dict[str, Job]:
 
 
 def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
-    """Return the members' user IDs by team ID, for all teams in these jobs."""
     teams = {team for job in jobs for team in (job.first.team_id, job.second.team_id)}
     members: dict[int, set[int]] = {}
     rows = Membership.objects.filter(team__in=teams).values_list("team", "user")
@@ -129,7 +128,7 @@ def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
 
 
 def _duplicates(jobs: Collection[Job]) -> dict[tuple[int, int], set[int]]:
-    """Return the user IDs of merged accounts, by the course ID and the kept account's user ID."""
+    """Map (course ID, user ID) to the IDs of the accounts that were merged into that user's."""
     courses = {job.tournament.course_id for job in jobs}
     merges = MergedAccount.objects.filter(person__course__in=courses).exclude(user=None)
     duplicates: dict[tuple[int, int], set[int]] = {}

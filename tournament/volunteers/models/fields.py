@@ -14,5 +14,4 @@ def text(max_length: int = MAX_TEXT) -> models.CharField[str, str]:
 
 
 def state(choices: type[models.IntegerChoices], default: int) -> models.PositiveSmallIntegerField:
-    """Return a field that stores a BOINC state as its number."""
     return models.PositiveSmallIntegerField(choices=choices.choices, default=default)

@@ -16,8 +16,9 @@ NONCE = 32
 class Volunteer(models.Model):
     """The profile of a user who donates computing time, created on first use.
 
-    `courses` have admitted the user, and `admitted` is true if there are any. Instructors need no
-    admission to their own courses. `account_keys` derives the user's BOINC password from `nonce`.
+    `courses` are those that have admitted the user as a volunteer, and `admitted` is true if there
+    are any. Instructors need no admission to their own courses. `account_keys` derives the user's
+    BOINC password from `nonce`.
     """
 
     user = models.OneToOneField(
@@ -44,7 +45,7 @@ class Volunteer(models.Model):
 
     @property
     def is_admitted(self) -> bool:
-        """True if this volunteer's hosts may receive work. Accesses the related `user`."""
+        """True if this volunteer's hosts may receive work. Loads `user`, which may be a query."""
         return self.admitted or self.user.is_instructor
 
 
@@ -76,5 +77,5 @@ class Device(models.Model):
 
     @property
     def label(self) -> str:
-        """The name for display, which corrects the outdated spelling of the stored `BY_EMAIL`."""
+        """The name for display. It corrects the old spelling in the stored name `BY_EMAIL`."""
         return "Attached by email" if self.is_by_email else self.name

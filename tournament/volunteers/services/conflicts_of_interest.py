@@ -17,7 +17,7 @@ from .abandoned_results import abandon_results
 
 
 def accounts_of(users: Collection[int], course: int) -> set[int]:
-    """Return the user IDs, and those of the accounts that were merged into them in the course."""
+    """Return the IDs in `users`, plus those of accounts merged into theirs in the course."""
     merges = MergedAccount.objects.filter(person__course=course, person__user__in=users)
     return {*users, *(user for user in merges.values_list("user", flat=True) if user)}
 

@@ -52,7 +52,6 @@ def revoke_device(*, device: Device) -> None:
 
 
 def device_for_email(*, user: User) -> Device:
-    """Get or create the `Device` for the user's clients that sign in with email and password."""
     return _get_or_create_device(user, BY_EMAIL)
 
 

@@ -77,7 +77,7 @@ def deploy(*, worker: WorkerFolder, key: SigningKey) -> list[rows.AppVersion]:
 
 
 def _is_current(worker: WorkerFolder, platform: str) -> bool:
-    """Return True if the newest version in use for the platform has the same files as `worker`."""
+    """Return True if the platform's newest non-deprecated version has the files of `worker`."""
     in_use = AppVersion.objects.workers().filter(app_name=native_app(), platform=platform)
     newest = in_use.order_by("-number").first()
     built = {(file.open_name, file.sha256) for file in worker.files[platform]}

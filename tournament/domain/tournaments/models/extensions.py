@@ -89,12 +89,15 @@ class Extension(models.Model):
         return Grant(self.one_off_until, self.is_penalised, self.reason, self.excused_until)
 
     def set_window(self, until: datetime | None) -> None:
-        """Add or remove the late window without saving. Some deadline must remain."""
+        """Set the late window's end, unsaved. None removes it, but another deadline must remain."""
         one_off, self.window_until = self.one_off_until, until
         self.set_deadlines(one_off, self.accommodated_until)
 
     def set_deadlines(self, one_off: datetime | None, accommodated: datetime | None) -> None:
-        """Set both deadlines without saving. Without a late window, at least one must be given."""
+        """Set the ends of the one-off extension and of the accommodation, without saving.
+
+        Without a late window, at least one of them must be given.
+        """
         self.until = max(filter(None, (one_off, accommodated, self.window_until)))
         self.accommodated_until = accommodated
         self.granted_until = one_off if accommodated or self.window_until else None

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class AutomaticAnnulment(models.TextChoices):
-    """The causes for which the site itself annuls a job, for as long as they apply."""
+    """A reason for which the site annuls a job automatically, until the reason ceases to apply."""
 
     SUPERSEDED = "superseded", "an earlier round has changed, so these teams no longer meet."
     ALL_MATCHES = "all_matches", "all three matches are annulled."
@@ -159,9 +159,9 @@ class Job(models.Model):
         return self.annulment_cause == AutomaticAnnulment.SUPERSEDED
 
     def annul_while(self, cause: AutomaticAnnulment, *, applies: bool) -> bool:
-        """Annul or restore the job without saving, and return True if that changed it.
+        """Annul the job if `cause` `applies`, or else restore it. Return True if it changed.
 
-        An annulment with another cause, or by an instructor, stays as it is.
+        The job is not saved. An annulment with another cause, or by an instructor, stays as it is.
         """
         if applies and not self.annulled:
             self.annulled, self.annulment_cause = cause.label, cause
@@ -181,12 +181,12 @@ class Job(models.Model):
 
     @property
     def counts_for_first(self) -> bool:
-        """True if the job belongs to the first team's results. See also `counts`."""
+        """False if the first team has since replaced its submission. See also `counts`."""
         return self.first_replaced_id is None
 
     @property
     def counts_for_second(self) -> bool:
-        """True if the job belongs to the second team's results. See also `counts`."""
+        """False if one-sided, or if the second team replaced its submission. See also `counts`."""
         return self.second_replaced_id is None and not self.one_sided
 
     def counts_for(self, entry: int) -> bool:
@@ -201,12 +201,10 @@ class Job(models.Model):
 
     @property
     def first_agent(self) -> Agent:
-        """The submission that plays this job for the first team."""
         return (self.first_replaced or self.first).agent
 
     @property
     def second_agent(self) -> Agent:
-        """The submission that plays this job for the second team."""
         return (self.second_replaced or self.second).agent
 
     @property
@@ -216,7 +214,7 @@ class Job(models.Model):
         return first.image or second.image or self.tournament.image
 
     def logs_of(self, entry: int) -> str:
-        """Return the hash of the stored logs of the entry with this ID, or "" if it has none."""
+        """Return the digest of the log file of the team whose entry ID is `entry`, or ""."""
         return self.first_logs if self.first_id == entry else self.second_logs
 
 

@@ -182,7 +182,7 @@ class Tournament(models.Model):
 
     @property
     def main_url(self) -> str:
-        """The URL of the staff's page for this tournament. For a run, it is the season page."""
+        """The URL of this tournament's staff page, or of its season page if it is in a series."""
         if self.series_id:
             return reverse("series:season", args=[self.series_id])
         return self.get_absolute_url()
@@ -213,7 +213,7 @@ class Tournament(models.Model):
 
     @property
     def has_feed(self) -> bool:
-        """True while pages must poll: for new results, or for those that a projector reveals."""
+        """True while pages must poll for results: new ones, or those the projector view reveals."""
         is_finished = self.state == TournamentState.FINISHED
         return self.is_live or (self.is_knockout and is_finished and self.withholds)
 
@@ -267,7 +267,7 @@ class Tournament(models.Model):
         return whole
 
     def as_restored(self, earlier: ReplacedSubmission) -> Tournament:
-        """Return a copy whose standings and marks are those after restoring this submission."""
+        """Return a copy that previews standings and marks as if `earlier` had been restored."""
         preview = self.in_full()
         preview.restored = earlier
         return preview

@@ -38,7 +38,6 @@ _OPTIONS = {
 
 
 def find_client() -> str:
-    """Return the path of the BOINC client. Raise CommandError if it is not installed."""
     program = shutil.which("boinc")
     if program is None:
         raise CommandError(
@@ -108,6 +107,6 @@ def _check_running(client: subprocess.Popen[bytes], computer: str) -> None:
 
 
 def _kill(client: subprocess.Popen[bytes]) -> None:
-    """Kill a client and the volunteer apps that it started. Their state is never used again."""
+    """Kill a BOINC client and its volunteer apps. That is safe, as their state is never reused."""
     subprocesses.signal_group(client, signal.SIGKILL)
     client.wait()

@@ -63,7 +63,6 @@ def locked(folder: Path) -> Iterator[None]:
 
 
 def delete_earlier_run(folder: Path) -> None:
-    """Delete the database, files and clients that an earlier run left in the demo's data folder."""
     if folder.name != FOLDER_NAME:
         raise CommandError(f"{folder} is not the demo's data folder.", returncode=2)
     for path in folder.iterdir():

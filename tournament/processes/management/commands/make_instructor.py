@@ -64,7 +64,6 @@ class Command(BaseCommand):
 
 
 def _sign_up_form(names: list[str], email: str) -> SignUpForm:
-    """Ask for a password and return a valid form for the new account, or raise CommandError."""
     if len(names) != 1:
         raise CommandError("--create takes exactly one username.", returncode=2)
     fields = {"username": names[0], "email": email, "password": _read_password()}

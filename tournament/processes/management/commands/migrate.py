@@ -72,7 +72,7 @@ class Command(migrate.Command):
 
     @contextmanager
     def _lock(self) -> Iterator[None]:
-        """Hold the migration lock. A killed client keeps it until its last statement ends."""
+        """Hold MySQL's migration lock. A killed process holds it until its last statement ends."""
         if not self._select(f"GET_LOCK({_LOCK}, 0)"):
             self.stderr.write("Waiting for another migration of this database to finish")
             while not self._select(f"GET_LOCK({_LOCK}, 1)"):
