@@ -204,7 +204,6 @@ class Task(Future[Any]):
         return self._owner.cancel_task(self)
 
     def running(self) -> bool:
-        """Return True if a worker is computing the task."""
         return self.state is TaskState.RUNNING
 
     def move(self, state: TaskState) -> None:

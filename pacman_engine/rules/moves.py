@@ -86,8 +86,8 @@ _ENEMIES = (1, 3), (0, 2)
 def _bring_home(state: State, agent: int) -> bool:
     """Score the food that an agent has carried home.
 
-    Return True if the agent may also eat on its current cell. A quirk of the classic rules allows
-    that whenever agent 3 is a Pacman.
+    Return True if the agent may also eat on its current cell, although it is home. A quirk of the
+    classic rules lets it eat there whenever agent 3 is a Pacman.
     """
     me = state.agents[agent]
     state.agents[agent] = me._replace(carrying=0, returned=me.returned + me.carrying)

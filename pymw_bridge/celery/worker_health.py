@@ -82,7 +82,7 @@ class WorkerHealth:
         return max(0.0, found.rests_until - time.monotonic()) if found else 0.0
 
     def faulty_hosts(self) -> dict[str, str]:
-        """Return the reason for each machine that has a worker which is known to be at fault."""
+        """Map each machine with a worker that is known to be faulty to the failure's reason."""
         return {one.host: one.reason for one in self._recent().values() if one.is_proven}
 
     def forget(self) -> None:

@@ -134,8 +134,8 @@ class CeleryInterface(RemoteInterface):
     def _check_for_workers(self) -> None:
         """Raise `_NoWorkers` if tasks are queued but no worker has been active for too long.
 
-        The "all workers fail" error persists with an empty queue, which a fallback may have
-        emptied.
+        Once raised, the "all workers fail" error is raised again even if the queue is empty,
+        because the tasks may only have moved to a fallback interface.
         """
         if super().trouble == _ALL_FAILING and self._tasks.has_only_failing_workers():
             raise _NoWorkers(_ALL_FAILING)

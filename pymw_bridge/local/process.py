@@ -185,7 +185,6 @@ class ChildProcess:
         return time.monotonic() - self._started_at
 
     def ended(self) -> bool:
-        """Return True if the process has exited. Does not block."""
         return self._process.ended()
 
     def reap(self) -> str:

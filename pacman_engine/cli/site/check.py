@@ -73,7 +73,7 @@ def result_lines(
 
 
 def trial_lines(version: int, trial: Mapping[str, Any], team: Sequence[str]) -> list[str]:
-    """Return the most frequent error of the trial matches so far, and the level."""
+    """Format the trial matches' most frequent error, the level reached, and their status."""
     lines = [""]
     for error in trial["errors"][:1]:
         context = f"v{version} forfeited a trial match. {_title(error)}."

@@ -26,7 +26,7 @@ def mostly(facts: Iterable[object]) -> bool:
 
 
 class Loss:
-    """A match that `side` did not win, and the finding that needs a tip."""
+    """A match that `side` did not win. `finding` is the pattern in its play that needs a tip."""
 
     def __init__(
         self, history: History, side: Side, finding: Finding, stalls: Sequence[Sequence[Stall]]

@@ -73,6 +73,6 @@ def _description(name: str, problem: str) -> str:
 
 
 def _suggestion(name: str, in_use: Rules) -> Rules:
-    """Return the rules called `name` if they are a preset, or else `in_use` with their options."""
+    """Return the preset `name`, or else `in_use` with the options that `name` specifies."""
     found = Rules.named(name)
     return found if name in PRESETS else in_use.changed(found.options)

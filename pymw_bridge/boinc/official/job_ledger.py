@@ -159,7 +159,7 @@ class Ledger:
             attempt.batch.wanted.discard(attempt.name)
 
     def end(self, attempt: Attempt) -> Batch | None:
-        """Mark the attempt's job as unneeded. Return its batch if no open job remains there."""
+        """Mark the attempt's job as unneeded. Return its batch if all its jobs are now unneeded."""
         self.stop_waiting(attempt)
         batch = attempt.batch
         if batch is None:
@@ -181,7 +181,6 @@ class Ledger:
         return [attempt for attempt in wanted if attempt.state == state]
 
     def close(self, batch: Batch) -> None:
-        """Remove a batch and all its jobs from the ledger."""
         self._batches.pop(batch.name, None)
         self._forget(batch.jobs)
 

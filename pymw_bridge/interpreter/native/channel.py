@@ -178,7 +178,7 @@ class Channel:
         return bool(piece)
 
     def read_remaining_output(self) -> None:
-        """Call this only after the process has exited."""
+        """Read all output that is left in the pipes. The process must have exited."""
         for descriptor in self._outputs:
             before = -1
             while (size := self._outputs[descriptor].size) != before:

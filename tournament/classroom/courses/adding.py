@@ -13,7 +13,7 @@ from tournament.domain.courses.models import Course, CourseRole, Enrolment, role
 def add_account(*, course: Course, name: str, role: str, by: User) -> Enrolment:
     """Give the account with this username or email address a role in the course.
 
-    Making a staff member a student is refused, because that default role may be an accident.
+    Refuses to make a staff member a student: that role is the default, so it may be an accident.
     """
     user = find_person(name)
     staff = people(course, "staff").filter(user=user).first()

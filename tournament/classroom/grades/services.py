@@ -137,7 +137,7 @@ def lock_grading(grading: Grading) -> Grading:
 def _selected_rows(
     grading: Grading, preview: Preview, only: Collection[str] | None, lower: Collection[str]
 ) -> list[Change]:
-    """Return the rows to release, with the recalculated grade in those that are to be lowered."""
+    """Return the rows to release. Rows named in `lower` get their lower, recalculated grade."""
     blocked = {
         group.key: issue
         for group in groups_of(preview, team_issues(grading))

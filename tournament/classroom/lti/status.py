@@ -1,8 +1,8 @@
-"""Which of the currently released grades are in the platform, as far as the site has seen.
+"""Which released grades are known to have reached the learning platform.
 
-A grade is there if each of the student's sections has returned exactly its present value. For a
-student who is no longer in a section, any section will do. Nothing is inferred from events such as
-a release, a change of weights or the end of an enrolment.
+A grade has reached it if each of the student's sections on the platform has reported exactly the
+grade's current value. For a student who has left all sections, any one section is enough. Nothing
+is inferred from events such as a release, a change of weights or the end of an enrolment.
 """
 
 from __future__ import annotations
@@ -49,14 +49,14 @@ class Gap(NamedTuple):
 
     @property
     def needs_action(self) -> bool:
-        """False if there is nothing to send, or the instructor has already dealt with it."""
+        """True if the grade is outdated, or has a value and is neither waiting nor declined."""
         has_grade = self.value is not None
         return self.is_outdated or (has_grade and not (self.is_waiting or self.is_declined))
 
 
 @dataclass(frozen=True)
 class Progress:
-    """The number of a grading's grades, or of the totals, that have reached the platform.
+    """How many of a grading's grades, or of the course totals, have reached the learning platform.
 
     `transfers` is sorted oldest first.
     """
@@ -117,7 +117,7 @@ def counted_missing_as_zero(course: Course) -> bool:
 
 
 def is_sent_in_total(course: Course, grading: Grading, sent: Collection[int | None]) -> bool:
-    """Return True if the course sends its total, and this grading was never sent separately."""
+    """Return True if the grading goes to the learning platform only within the course total."""
     return course.grades_sent == GradesSent.TOTAL and grading.pk not in sent
 
 
@@ -158,7 +158,7 @@ def delivered(
 
 
 def _in_platform(transfers: Iterable[Transfer], placement: Placement) -> Iterator[Transfer]:
-    """Yield the transfers to the course's current platform, with `connection` from `placement`."""
+    """Yield the transfers to the current platform, setting `connection` to the loaded section."""
     for one in transfers:
         section = placement.sections.get(one.connection_id)
         if section and section.platform.issuer == placement.platform.issuer:

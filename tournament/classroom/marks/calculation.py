@@ -115,7 +115,7 @@ def _evidence(scheme: Scheme, verdicts: dict[int, Verdict], names: Names) -> str
 
 
 def _as_released(part: Part, value: Exact) -> Decimal:
-    """Round marks like versions up to 0.12.0, which first cut the fraction to 28 digits.
+    """Round marks as versions up to 0.12.0 did, by first cutting the share earned to 28 digits.
 
     That rounds a few exact halves down: 5/24 of 3 marks gives 0.62.
     """

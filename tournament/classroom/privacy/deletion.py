@@ -123,7 +123,7 @@ def _delete(pk: int) -> str:
 
 
 def _forget_imports(user: User, own_teams: list[Team]) -> None:
-    """Delete the remembered import matches of a user, and the downloads that may name the user."""
+    """Delete the links from imported submitters to the user, and downloads that may name them."""
     ImportedSubmitter.objects.filter(team__in=own_teams).delete()
     for person in user.enrolments.all():
         known = ImportedSubmitter.objects.filter(course=person.course_id)
@@ -164,7 +164,7 @@ def _without_other_members(user: User, teams: set[int]) -> list[Team]:
 
 
 def _inherited(user: User, teams: list[Team]) -> set[Team]:
-    """Return later courses' baselines that copy the user's code and are named after `teams`."""
+    """Return the baseline teams that copy the user's code and are named after one of `teams`."""
     names = tuple(team.name for team in teams)
     return {agent.team for agent in _baseline_copies(user) if agent.team.name.startswith(names)}
 

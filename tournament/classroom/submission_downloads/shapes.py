@@ -45,7 +45,7 @@ class Shape(Enum):
 
 
 def is_class_word(entry: Entry) -> bool:
-    """Return True for a name such as "teams" or "section 2", with no other word in it."""
+    """Return True if the whole name is a term for a class, such as "teams" or "section 2"."""
     found = _CLASS_NAME.fullmatch(entry.stem)
     return found is not None and not found["prefix"]
 

@@ -47,7 +47,7 @@ _published: Path | None = None
 def with_static_files(application: Application) -> Application:
     """Wrap a WSGI application to serve static files without Django, at two thirds of the cost.
 
-    URLs from before an upgrade get the source files, which browsers may cache only briefly.
+    A URL with an earlier version's prefix gets the current file, which browsers cache only briefly.
     """
     global _published
 

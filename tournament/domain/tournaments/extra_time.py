@@ -43,10 +43,10 @@ def accommodated(
 
 
 def is_in_force(choice: LateChoice, own: Extension, active_version: int) -> bool:
-    """Return True if the submission chosen for extra time plays instead of the active one.
+    """Return True if the team's `choice` for its extra time plays, not its active submission.
 
     The choice must be made after the common deadline, and its code uploaded by the end of the extra
-    time. An active version newer than `choice.last_declined` overrides the choice.
+    time. It stops applying once `active_version` is above `choice.last_declined`, if that is set.
     """
     opens, until, agent = cutoff(own.tournament), own.own_until, choice.agent
     if not (opens and until and agent):

@@ -1,8 +1,8 @@
 """The rule for whether late code can still enter a tournament, as a function and as a filter.
 
-Late code comes from the late window, an extension or an accommodation. It can enter until the
-master has processed the end of that time, which is somewhat after the last moment to submit.
-`late_window.entrant_of` decides which submission it is.
+A team gets more time from the late window, an extension or an accommodation. Its code can enter
+until the master has processed the end of that time, somewhat after the last moment to submit.
+`late_window.entrant_of` decides which submission enters.
 """
 
 from __future__ import annotations
@@ -37,8 +37,8 @@ class ExtraTime(NamedTuple):
 class LateCode(NamedTuple):
     """The ways in which late code can still enter a tournament.
 
-    `window_until` is set while the late window is open. `waiting` is the extra time that the master
-    has yet to process, and `submitting` is the part of it that has not ended.
+    `window_until` is set while the late window is open. `waiting` has each team's extra time until
+    the master has processed its end. `submitting` has those periods that are still running.
     """
 
     window_until: datetime | None = None
@@ -73,7 +73,7 @@ def late_code(run: Tournament, extra: Iterable[ExtraTime], minute: datetime) -> 
 
 
 def late_code_in(runs: Iterable[Tournament]) -> dict[Tournament, LateCode]:
-    """Return each tournament's `LateCode`, with two queries at most. See `prechecked`."""
+    """Return each tournament's `LateCode` in at most two queries, or fewer after `prechecked`."""
     runs, minute = list(runs), earliest_open()
     extra = _extra_time(_with_extensions(runs))
     return {run: late_code(run, extra[run.pk], minute) for run in runs}

@@ -134,7 +134,7 @@ def has_public_bracket(tournament: Tournament) -> bool:
 
 
 def needs_approval(tournament: Tournament, own: Extension) -> bool:
-    """Return True if only staff can let new code in, because it would change a public bracket."""
+    """Return True if the team's late code would change a public bracket, so staff must approve."""
     return not (own.may_change_bracket or own.is_on_time) and has_public_bracket(tournament)
 
 
@@ -157,7 +157,7 @@ def _stored_choice(
 class Options(NamedTuple):
     """A team's submissions after the common deadline.
 
-    `kept` is the one that it can keep, `playing` will play, and `choice` is its stored choice.
+    The team can keep the submission `kept`. `playing` will play, given the team's stored `choice`.
     """
 
     kept: Entrant
@@ -234,7 +234,7 @@ def _window_options(tournament: Tournament, team: int, own: Extension | None) ->
 
 
 def options_of(tournament: Tournament, team: int, own: Extension | None) -> Options:
-    """Return the submission that the team can keep, the one that will play, and its choice.
+    """Return the team's `Options` for its extra time or for the late window.
 
     `own` is the team's extension. If it is None, the tournament must have a late window.
     """
@@ -244,7 +244,7 @@ def options_of(tournament: Tournament, team: int, own: Extension | None) -> Opti
 
 
 def entrant_of(tournament: Tournament, team: int, own: Extension | None) -> Entrant:
-    """Return the team with the submission that plays once its extra time or late window ends."""
+    """Return the submission that plays for the team after the late window or extension `own`."""
     return options_of(tournament, team, own).playing
 
 
@@ -264,7 +264,7 @@ class Offer(NamedTuple):
 
     @property
     def takes_uploads(self) -> bool:
-        """True if the team's next upload or activation enters without being chosen."""
+        """True if the next submission that the team uploads or activates enters automatically."""
         if self.is_extra_time:
             return not (self.needs_approval or _bars_new_code(self.choice))
         return self.choice.agent is None if self.choice else self.kept.expected is None

@@ -1,4 +1,4 @@
-"""A knockout's `seeded_from`: a tournament slug, "season:ID", or "" for the leaderboard."""
+"""The source of a knockout's seeds: a tournament slug, "season:ID", or "" for the leaderboard."""
 
 from __future__ import annotations
 

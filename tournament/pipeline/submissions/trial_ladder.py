@@ -24,7 +24,7 @@ def course_trial(team: Team, expected_level: int = 0) -> Document:
 
 
 def next_trial(team: Team) -> Document:
-    """Return the plan of a new trial, starting near the team's last level if that still applies."""
+    """Plan a new trial, starting near the team's last level unless the conditions have changed."""
     latest = _measured(team).order_by("-agent__version").first()
     level = latest.level if latest and not changes_since(latest) else None
     return course_trial(team, level["beats"] if level else 0)
@@ -36,7 +36,7 @@ def changes_since(trial: Trial) -> list[Change]:
 
 
 def level_changes(team: Team) -> dict[int, list[Change]]:
-    """Map submission IDs to the changes in trial conditions since the team's previous level."""
+    """Map submission IDs to how the ladder, layouts or game changed since the previous trial."""
     fields = (f"report__{key}" for key in CONDITIONS)
     rows = _measured(team).order_by("agent__version").values_list("agent", *fields)
     found = [(pk, dict(zip(CONDITIONS, values, strict=True))) for pk, *values in rows]

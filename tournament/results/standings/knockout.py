@@ -89,7 +89,7 @@ class Knockout:
 def _result(job: Job, first: int, second: int) -> tuple[JobKey, Played]:
     """Return a job's key and result for the bracket, given its teams' seeds.
 
-    A job that dropped out of the bracket keeps its result, in case its teams meet again.
+    A job whose pairing is no longer in the bracket keeps its result, in case its teams meet again.
     """
     is_annulled = bool(job.annulled) and not job.is_superseded
     winners: dict[str, int] = {JobWinner.FIRST: first, JobWinner.SECOND: second}

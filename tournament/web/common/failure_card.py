@@ -111,5 +111,5 @@ class FailureCard:
 def failure_card(
     fault: LoggedFault, cost: str, place: str, minor: object, replaced_by: object
 ) -> FailureCard:
-    """Build the card from the component's parameters. An omitted parameter arrives as ""."""
+    """Build the card from the template component's parameters, which are "" if omitted."""
     return FailureCard(fault, cost, place, is_minor=bool(minor), needs_fix=not replaced_by)

@@ -25,7 +25,7 @@ from .importing import import_file
 @require_safe
 @requires(Resource.MANAGE)
 def download(request: HttpRequest) -> HttpResponse:
-    """Send the course file. `?column=ID` names a grading whose tournament and marks are added."""
+    """Send the course's settings as TOML. `?column=ID` adds a grading's tournament and scheme."""
     course, key = course_of(request), request.GET.get("column", "")
     gradings = course.gradings.filter(manual_maximum=None)
     is_number = key.isascii() and key.isdigit() and len(key) < 10
@@ -42,7 +42,7 @@ def download(request: HttpRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def upload(request: SignedInRequest) -> HttpResponse:
-    """Preview an uploaded `file`. The preview posts the same file back as `text`."""
+    """Preview the course file posted as `file`, or import it once it is posted back as `text`."""
     course, is_preview = course_of(request), "text" not in request.POST
     try:
         text = decode(_uploaded(request) if is_preview else _confirmed(request))

@@ -1,4 +1,4 @@
-"""The preview of the plan that a new course is about to copy."""
+"""The preview of the tournaments and gradings that a new course will copy from an earlier one."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class DateRow(NamedTuple):
 
 
 class PlanItem(NamedTuple):
-    """One tournament in the preview. `summary` is empty if it will not be copied."""
+    """A tournament of the course being copied. `summary` is empty if it will be left out."""
 
     key: str
     name: str

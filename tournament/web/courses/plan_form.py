@@ -21,7 +21,7 @@ from tournament.domain.tournaments.deadlines import MAX_YEARS
 
 
 class CourseSelect(forms.Select):
-    """A course menu that marks the courses with a plan. The others hide the plan's fields."""
+    """A course menu whose options say whether the course has tournaments or gradings to copy."""
 
     def create_option(self, name: str, value: Any, *args: Any, **kwargs: Any) -> dict[str, Any]:
         option = super().create_option(name, value, *args, **kwargs)

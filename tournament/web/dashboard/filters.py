@@ -10,7 +10,7 @@ ALL, EXTENDED, ALONE, INACTIVE = "all", "extended", "alone", "inactive"
 
 @dataclass(frozen=True)
 class Filter:
-    """One list. `label` names its link, and `subject` and `text` prefill an email to it."""
+    """A list on the dashboard. `subject` and `text` prefill an email to everyone on the list."""
 
     key: str
     label: str

@@ -141,7 +141,7 @@ class PartsForm(forms.Form):
         return self.add_prefix(name) in self.data
 
     def clean_baselines(self) -> list[int]:
-        """Keep the stored order if the same baselines are ticked, as the page sorts by strength."""
+        """Keep the stored order if the selection is unchanged, as the page reorders baselines."""
         chosen, stored = self.cleaned_data["baselines"], self.initial["baselines"]
         return list(stored if set(chosen) == set(stored) else chosen)
 
@@ -184,7 +184,7 @@ class PartsForm(forms.Form):
         self.initial["baselines"] = list(shared.baselines) if shared else []
 
     def _show(self, parts: Sequence[Part], values: Any, prefix: str = "") -> list[PartText]:
-        """Return each part's input text, and write each baseline's marks into `values`."""
+        """Return each part as form text. Put each baseline's marks in the form data `values`."""
         for part in parts:
             if part.measure is Measure.BASELINES:
                 worth = part.baseline_marks
@@ -260,7 +260,7 @@ class PartsForm(forms.Form):
 
     @property
     def _scaled_sum(self) -> Decimal | None:
-        """The sum of the parts' marks if scaled to the new maximum, or None if that is needless."""
+        """The parts' total scaled to the new maximum, or None if the parts need no scaling."""
         old, new = self.grading.scheme, self._scheme
         if not (self.grading.pk and self.is_from_editor and old.most and new.reachable):
             return None
@@ -303,7 +303,7 @@ class PartsForm(forms.Form):
         yield from (name for name, measure in _RELEASED_FIELDS.items() if measure is part.measure)
 
     def _stored_values(self) -> dict[str, Any]:
-        """Return the fields to save. Unchanged parts are left out, to keep their explanations."""
+        """Return the fields to save. Omitting unchanged parts preserves their explanations."""
         grading, scheme = self.grading, self._scheme
         if not self.is_from_editor and grading.parts is None:
             values = self._released_values

@@ -44,7 +44,7 @@ _backup_disk = threading.Lock()
 
 
 class SiteCollector(Collector):
-    """Collector of all metrics. It leaves out those that need an unusable database."""
+    """Collector of all metrics. It skips the database's metrics while the database is down."""
 
     def collect(self) -> Iterator[Metric]:
         checks = readiness.results()

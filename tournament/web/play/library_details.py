@@ -1,4 +1,4 @@
-"""What the *Play* page must know about a library before it downloads the library."""
+"""The details that the *Play* page needs about a course's code library before downloading it."""
 
 from __future__ import annotations
 

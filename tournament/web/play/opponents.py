@@ -42,8 +42,8 @@ def page_context(
 ) -> dict[str, Any]:
     """Return the *Play* page's context for the match settings and the comparison dialog.
 
-    Pass `team` only if the visitor may see its level, which is shown. Browser matches do not change
-    the level.
+    The page shows the level of `team`, so pass it only if the visitor may see that level. Browser
+    matches do not change the level.
     """
     built_in, published = _built_in(rules), _published(course)
     steps = {one["opponent"]: one for one in (course_ladder(team) if team else [])}

@@ -50,9 +50,9 @@ class Visitor(NamedTuple):
 
 
 class Row(NamedTuple):
-    """A team's row, or that of a student below it.
+    """A table row for a team, or for one student, who is listed below their team.
 
-    Each cell comes with its URL, which is "" if it leads nowhere, and its CSS class.
+    Each item of `cells` is (cell, URL or "", CSS class).
     """
 
     team: Team
@@ -187,7 +187,7 @@ class SeasonTable:
 
     @property
     def kept(self) -> list[tuple[str, str]]:
-        """The query parameters that the search form passes on, as (name, value) pairs."""
+        """The query parameters that the search form preserves, as (name, value) pairs."""
         names = ("column", "sort", "from")
         return [(name, value) for name in names if (value := self.query.get(name))]
 
@@ -245,7 +245,7 @@ class SeasonTable:
         return teams.filter(pk__in=folding.search(teams, ["name"], self.search))
 
     def _extended(self) -> defaultdict[object, dict[int, str]]:
-        """Return a note such as "extra time" by run date and team ID, for teams yet to enter."""
+        """Map run dates and team IDs to a note, such as "extra time", on a pending late entry."""
         own = Q() if self.visitor.is_staff else Q(team=self.visitor.team or 0)
         given = active_extensions().filter(own, tournament__series=self.series)
         planned = self.series.planned_extensions.filter(own).values_list("day", "team")
@@ -283,7 +283,7 @@ class SeasonTable:
 
 
 def _meaning(terms: Terms) -> tuple[object, ...]:
-    """Return a key for comparing grading terms, without the upgrade-only `Scheme.is_exact`."""
+    """Return a key for comparing terms. It omits `Scheme.is_exact`, which only upgrades set."""
     return terms.scheme.parts, terms.scheme.most, terms.scheme.confidence, terms.late
 
 
@@ -297,7 +297,7 @@ def _own_text(grade: Grade, marks: Decimal) -> str:
 
 
 def _own_marks(grade: Grade, runs: list[int]) -> list[tuple[str, str]]:
-    """Return (marks, CSS class) per run. Grades from earlier releases may lack this detail."""
+    """Return (marks, CSS class) per run. Marks are "" if an older version did not store them."""
     basis = Basis.loads(grade.basis) if grade.basis else Basis({}, 1)
     played = basis.played(grade.most)
     counted, known = basis.counted(played), {}

@@ -58,7 +58,7 @@ def write_report_zip(file: BinaryIO, tournament: Tournament) -> None:
 
 
 def _report_files(tournament: Tournament, previous_ranks: Mapping[int, int] | None) -> Files:
-    """Return all files, each after those that it links to. Building them needs no database."""
+    """Return the report's files, each after those it links to. Rendering them needs no queries."""
     current = Tournament.objects.get(pk=tournament.pk)
     current = current.in_full() if tournament.shows_all else current
     contents = load_contents(current)

@@ -34,7 +34,7 @@ _PLAYS = {
 
 
 def form_summary(form: TournamentForm, marks: MarksForm | None = None) -> str:
-    """Describe the entered values. `marks` is None if the form grades nothing."""
+    """Describe the planned tournament in a few sentences. `marks` is None if it is not graded."""
     teams = "The selected teams" if form.value("field") == CHOSEN else "All teams"
     grade = f", and {_grade(form, marks)}" if marks else ""
     if _has_qualification(form):

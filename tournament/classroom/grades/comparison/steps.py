@@ -24,7 +24,7 @@ _Change = tuple[str, Decimal]  # a step's text, and the result after it
 
 
 class Step(NamedTuple):
-    """One cause of a grade's change. `effect` is in marks, or None if a grade is no number."""
+    """One cause of a grade's change. `effect` is in marks, or None if it cannot be quantified."""
 
     text: str
     effect: Decimal | None = None
@@ -172,7 +172,7 @@ def _new_run(facts: RunFacts, most: Decimal) -> str:
 
 
 def run_marks_text(facts: RunFacts, most: Decimal) -> str:
-    """Format a run's marks, with any removal, replaced version or late penalty in brackets."""
+    """Format a run's marks, with notes such as "(v3 replaced v2)" on what affected them."""
     value = facts.value(most)
     penalty = rescaled(facts.earned, facts.most, most) - value
     notes = {

@@ -1,4 +1,4 @@
-"""Loading released and calculated grades as the values that `rules` compares."""
+"""Loading released and calculated grades in the form that `grades/rules.py` compares."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The gradebook's cells, which show the decisions of `rules` without explanations."""
+"""The gradebook's cells: each grade as `grades/rules.py` decides it, without its explanation."""
 
 from __future__ import annotations
 

@@ -118,7 +118,7 @@ def scaling_line(
 
 
 def _replaced_versions(entries: list[Entry]) -> dict[int, int]:
-    """Return the version that each entry had before its present one, by entry ID."""
+    """Map each entry's ID to the version number of the submission that was replaced in it."""
     found = ReplacedSubmission.objects.filter(entry__in=entries)
     return dict(found.values_list("entry", "agent__version"))
 

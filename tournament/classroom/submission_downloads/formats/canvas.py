@@ -125,9 +125,9 @@ def _submission(files: list[tuple[_File, Entry]]) -> Submission:
 
 
 def _original_name(filename: str, entry: Entry, code: FileReferences) -> str:
-    """Remove the suffix that Canvas adds to a file that was uploaded before.
+    """Remove the suffix, such as "-1", that Canvas adds to a file that was uploaded before.
 
-    A real name may also end in "-1", so the name that the code uses has priority.
+    A real name may also end in "-1", so a name that the student's code refers to has priority.
     """
     names, likely = [filename], filename
     while copy := _COPY.fullmatch(names[-1]):

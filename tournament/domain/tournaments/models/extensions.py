@@ -89,7 +89,7 @@ class Extension(models.Model):
         return Grant(self.one_off_until, self.is_penalised, self.reason, self.excused_until)
 
     def set_window(self, until: datetime | None) -> None:
-        """Set the late window's end, unsaved. None removes it, but another deadline must remain."""
+        """Set the late window's end without saving. Pass None only if another deadline is set."""
         one_off, self.window_until = self.one_off_until, until
         self.set_deadlines(one_off, self.accommodated_until)
 

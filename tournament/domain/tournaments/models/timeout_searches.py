@@ -9,7 +9,7 @@ from tournament.domain.tournaments.models.tournament import Entry
 
 
 class TimeoutSearch(Work):
-    """The search for the lines of one team's timeouts in one tournament.
+    """The background search for the source lines at which one team timed out in one tournament.
 
     The results are stored in the team's `Fault` rows.
     """

@@ -79,7 +79,7 @@ def index(request: HttpRequest) -> HttpResponse:
 def _rows(request: HttpRequest, people: list[Enrolment]) -> list[PersonRow]:
     """Return a table row for each person.
 
-    Only the person named in `?change=ID` gets the form for changing teams, as it lists all teams.
+    The form for changing teams lists every team, so only the person in `?change=ID` gets it.
     """
     course, may_manage, rows = course_of(request), may(request, Resource.MANAGE), []
     if course.archived_at or not may(request, Resource.TEAMS):
@@ -95,7 +95,7 @@ def _rows(request: HttpRequest, people: list[Enrolment]) -> list[PersonRow]:
 
 
 def _hands_out_links(request: HttpRequest) -> bool:
-    """Return True if the user may give out invitation links. A learning platform replaces them."""
+    """Return True if the user manages the course and no learning platform enrols its people."""
     return may(request, Resource.MANAGE) and platform_of(request) is None
 
 

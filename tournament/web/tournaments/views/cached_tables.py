@@ -71,7 +71,7 @@ def standings_table(tournament: Tournament, user: Person | None) -> str:
 
 
 def _bracket(tournament: Tournament) -> str:
-    """Render the bracket, uncached, as revealing a result does not change the cache version."""
+    """Render the bracket without caching, because revealing a result would not clear the cache."""
     knockout = Knockout.of(tournament, with_revealed=True)
     context = {
         "tournament": tournament,

@@ -48,7 +48,7 @@ def count_working_hosts(tournament: Tournament) -> int:
 
 
 def _predicted_shortage(tournament: Tournament) -> Shortage | None:
-    """Predict why no host could take the workunits before they exist, or return None."""
+    """Before the workunits exist, predict why no host could take them. Return None if one could."""
     app = APPS.get(tournament.engine_version or ENGINE_VERSION)
     workunit = WaitingWorkunit(_reach(tournament), has_program=app in playable_apps())
     present = online_hosts(tournament.course_id)

@@ -62,7 +62,7 @@ class HostRow:
 
     @property
     def summary(self) -> str:
-        """The host's OS and CPU, preceded by its account key's label unless both have one name."""
+        """The host's OS and CPU, after its account key's label if the key has a different name."""
         host, key = self.host, self.host.device
         parts = [
             key.label if key and key.name != host.domain_name else "",
@@ -116,7 +116,6 @@ def contribution_of(user: User) -> Contribution:
 
 
 def hosts_of(user: User) -> QuerySet[Host]:
-    """Return the user's hosts, most recently seen first."""
     found = Host.objects.filter(user=user, merged_into=0)
     return found.select_related("device", "user").order_by("-last_rpc", "-pk")
 

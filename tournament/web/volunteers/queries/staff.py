@@ -138,7 +138,6 @@ def open_workunits(course: AnyCourse) -> QuerySet[Workunit]:
 
 
 def workunit_counts(course: AnyCourse) -> dict[str, int]:
-    """Return the numbers of "open", "done" and "failed" workunits."""
     rows = workunits_of(course).aggregate(
         open=Count("pk", filter=~Q(assimilate_state=AssimilateState.DONE)),
         done=Count("pk", filter=Q(canonical__gt=0)),
@@ -148,7 +147,6 @@ def workunit_counts(course: AnyCourse) -> dict[str, int]:
 
 
 def result_counts(course: AnyCourse) -> dict[Phase, int]:
-    """Count the course's BOINC results by `Phase`, such as unsent or valid."""
     states = ("server_state", "outcome", "validate_state")
     rows = _results_of(course).order_by().values_list(*states).annotate(n=Count("pk"))
     found: Counter[Phase] = Counter()
