@@ -106,7 +106,7 @@ class Submitter:
 
     @property
     def awaits_trial(self) -> bool:
-        """True if the trial matches are running with no error so far, and the site has levels."""
+        """True if the site measures levels and the trial matches are running without an error."""
         trial = self.check and not self.check["error"] and self.check["trial"]
         return bool(trial and "level" in trial and not (trial["is_finished"] or trial["errors"]))
 

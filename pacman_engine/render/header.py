@@ -109,7 +109,6 @@ class Header:
         return _mask_to_patch(mask, ink, self._left, 3)
 
     def clock(self, move: int) -> list[Patch]:
-        """Render the move counter as text and as a progress bar."""
         text = text_mask(f"{move} / {self._length}", CLOCK_SIZE, SCORE_AREA_WIDTH, 12, "m")
         bar_width = SCORE_AREA_WIDTH - 16
         done = bar_width * min(move, self._length) // max(1, self._length)

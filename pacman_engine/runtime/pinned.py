@@ -57,7 +57,6 @@ def with_own_fuel_table(runtime: Mapping[str, str]) -> dict[str, str]:
 
 
 def is_sha256(text: str) -> bool:
-    """Return True if `text` is a complete SHA-256 digest in lower-case hexadecimal."""
     return len(text) == 64 and _SHA256_DIGITS.issuperset(text)
 
 

@@ -129,7 +129,7 @@ class ProxyTasks:
 
 
 def _merged(earlier: Workers, present: Workers) -> Workers:
-    """Add the earlier failures to `present`, in place because an interface still updates it."""
+    """Prepend `earlier.failed` to `present.failed`, in place as an interface still updates it."""
     present.failed[:0] = earlier.failed
     return present
 

@@ -44,8 +44,8 @@ def hidden_runs(source: Source) -> QuerySet[Tournament]:
 class Offer(NamedTuple):
     """The hidden `runs` offered for release, and the `later` ones that stay hidden.
 
-    A run waits while late code can enter it, because late teams could study its matches, and their
-    code can change its results. If all runs wait, they are offered anyway and `is_early` is set.
+    A run is in `later` while late submissions can enter it, as late teams could study its matches
+    and change its results. If that applies to all runs, they are offered anyway with `is_early`.
     """
 
     runs: list[Tournament]

@@ -67,10 +67,10 @@ def change_game(
 ) -> GameChange:
     """Store validated values for fields of `CourseGame`, and notify the students.
 
-    Empty `layouts` mean all that the course offers, and `library` is a `Library` or None. Without
-    an `actor`, as in the `run` command, nothing is logged, announced or checked again. A caller
-    that will lock more rows passes `announces=False` and calls `announce_game` last. Raises Refusal
-    if the course is archived.
+    Empty `layouts` mean all of the course's, and `library` is a `Library` or None. Without an
+    `actor`, as in the `run` command, nothing is logged or announced, and no submission is checked
+    again. A caller that will lock more rows passes `announces=False` and calls `announce_game`
+    last. Raises Refusal if the course is archived.
     """
     row = lock(course)
     before = game_of(row)

@@ -90,9 +90,9 @@ def failing_for_staff(course: int, keys: list[int]) -> frozenset[int]:
 
 
 def _latest_results(course: int) -> QuerySet[Course, Any]:
-    """Return a query for a cache version that changes with any trial, re-check, fault or event.
+    """Return a query whose result serves as a cache version.
 
-    Deleting a tournament changes the version too.
+    It changes with any trial, re-check, fault, audit event or deletion of a tournament.
     """
     trials = Trial.objects.order_by("-finished_at").values("finished_at")
     rechecks = Recheck.objects.order_by("-finished_at").values("finished_at")

@@ -169,7 +169,6 @@ def check_team_options(options: argparse.Namespace) -> None:
 
 
 def check_seed(seed: str | None, max_length: int = MAX_NAME_LENGTH) -> None:
-    """Raise `UsageError` if the seed is empty, too long for a replay or not printable."""
     if seed is not None and not (_is_valid_name(seed) and len(seed) <= max_length):
         raise UsageError(f"The seed must consist of 1 to {max_length} printable characters.")
 

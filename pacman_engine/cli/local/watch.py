@@ -41,7 +41,6 @@ def run(options: argparse.Namespace) -> int:
 
 
 def show_replay(replay: Replay, fps: float | None, start: int = 0) -> None:
-    """Show a replay in the terminal, skipping the first `start` moves."""
     layout = initial_state(replay).layout
     screen = Screen(layout, (replay["red"], replay["blue"]), replay["length"], fps)
     for state in islice(play_through(replay), start, None):

@@ -184,7 +184,7 @@ def _trim_to_needed(
 
 
 def _no_python_error(found: list[Member]) -> ArchiveError:
-    """Return the error for an upload without a `.py` file, naming a notebook or inner archive."""
+    """Return the error for an upload without a `.py` file. It names any notebook or archive."""
     for member in found:
         if member.path.lower().endswith(".ipynb"):
             return ArchiveError("notebook", f"{quote_name(member.path)} {_NOTEBOOK}")

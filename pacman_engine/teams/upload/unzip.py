@@ -54,7 +54,6 @@ class Member:
 
 
 def megabytes(size: int) -> str:
-    """Format a size in bytes as megabytes, such as "1.5 MB"."""
     return f"{size / 1_000_000:.1f} MB"
 
 

@@ -178,7 +178,7 @@ def _acks(
 def _commands(
     contact: Contact, others: Sequence[str], known: Mapping[str, Assignment], now: float
 ) -> dict[ClientCommand, tuple[str, ...]]:
-    """Group the unreported results by the command to send. A distrusted host aborts them all."""
+    """Group the client's unreported results by the command to send, ABORT for a distrusted host."""
     commands: dict[ClientCommand, list[str]] = {command: [] for command in ClientCommand}
     for name in others:
         command = command_for(known.get(name), host=contact.host.id, now=now)

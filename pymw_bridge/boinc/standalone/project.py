@@ -44,7 +44,6 @@ class ProjectError(Exception):
 
 
 def default_folder() -> Path:
-    """Return `$PYMW_BOINC_PROJECT`, or `var/boinc` in the current directory."""
     return Path(os.environ.get("PYMW_BOINC_PROJECT") or "var/boinc")
 
 

@@ -165,7 +165,6 @@ class _Body:
 
     @property
     def left(self) -> int:
-        """The number of bytes that remain according to the Content-Length."""
         return (self.length or 0) - self._taken + len(self._rest)
 
     def header(self) -> SizeQuery | Upload:

@@ -54,11 +54,11 @@ def save(
     regrade_from: date | None = None,
     **fields: object,
 ) -> None:
-    """Create or update a grading. Grades that were already released do not change.
+    """Create or update a grading, and notify teams of a change. Released grades do not change.
 
-    The runs of a series that have started keep their terms, except those on or after the day
-    `regrade_from`. Without that day, `regrade` means all runs. A new maximum also applies to the
-    runs that have the same parts. Teams are notified of a change.
+    Started runs of a series keep their old terms, unless they are on or after `regrade_from`.
+    Without that date, `regrade` gives all runs the new terms. A new maximum also applies to the
+    runs whose marking scheme has the same parts.
 
     `seen` is the grading's `version_of` when its form was opened. Raises EditConflict if it is
     given and the grading has changed since.

@@ -36,7 +36,7 @@ class Visitor:
     course: Course
 
     def account(self) -> User | None:
-        """Return the linked account, or None if it was merged away and is in no other course."""
+        """Return the linked account, or None if it is a merged duplicate with no course left."""
         user = owner_of(self.platform, self.member)
         is_merged = user and merges(self.course).filter(user=user).exists()
         if user and is_merged and not user.enrolments.filter(has_left=False).exists():
@@ -81,7 +81,7 @@ class Visitor:
         return is_unknown or self._has_namesake()
 
     def may_own(self, entry: Enrolment, user: User) -> bool:
-        """Return True if the roster entry seems to be the visitor's, who must still accept it."""
+        """Return True if the roster entry seems to be the visitor's. They must still accept it."""
         is_listed = self.course.enrolments.filter(user=user, on_roster=True).exists()
         is_alike = likeness(self.member.name, entry.full_name) >= Likeness.MORE_WORDS
         has_address = bool(entry.email) and entry.email in (self.member.email, user.address)
@@ -98,7 +98,7 @@ class Visitor:
 
     @transaction.atomic
     def link(self, user: User) -> None:
-        """Link an account that the visitor is signed in to."""
+        """Link the visitor's platform identity to `user`, the account they are signed in to."""
         lock_rows(Course.objects.all())
         if self.account() not in (None, user) or not self.can_link(user):
             raise Refusal(f"One of these accounts is already linked in {self.platform}.")

@@ -49,7 +49,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Comparison:
-    """A platform column's grades. `earlier` has the grades last sent, by enrolment ID."""
+    """The grades in a platform's column. `earlier` has those last sent to it, by enrolment ID."""
 
     section: Connection
     maximum: Decimal
@@ -82,7 +82,7 @@ class Comparison:
         return rounded(result.score * (maximum or self.maximum) / result.maximum)
 
     def points_of(self, person: Enrolment) -> Decimal | None:
-        """Return the student's points as the platform's course total counts them.
+        """Return the student's points in this column, as the platform adds them to its total.
 
         After a change of the column's maximum, Moodle does not rescale the points.
         """
@@ -93,7 +93,7 @@ class Comparison:
         return self.grade_of(person, result.maximum if result and is_raw else None)
 
     def rescaled(self, sent: SentGrade, number: Decimal | None) -> Decimal | None:
-        """Convert `number` from the column's maximum when `sent` was sent to its current one."""
+        """Rescale `number` from the maximum that `sent` used to the column's current maximum."""
         return None if number is None else rounded(number * self.maximum / sent.transfer.maximum)
 
     def row(self, person: Enrolment) -> Row:

@@ -66,7 +66,7 @@ class Selection:
     def overlaps(self, other: Grading | None) -> bool:
         """Return True if sending both would count grades twice in the platform's course total.
 
-        `other` is None for the total, which overlaps every grading: platforms have no zero weight.
+        None means this site's total. It overlaps every grading, as no column can have zero weight.
         """
         return self.grading == other or None in (self.grading, other)
 
@@ -84,9 +84,9 @@ class OtherColumn:
 class SectionPlan:
     """The planned transfer to one section. A column in `columns` without a URL is new.
 
-    A platform reveals only this site's columns, and its course total counts them all. The columns
-    in `unused` get no grades from this course: they belong to an earlier course, the platform's
-    link to this site or a deleted grading. Each maps to its grades, or to None if unread.
+    `unused` maps columns that get no grades from this course to their grades, or to None if unread.
+    They belong to an earlier course, the platform's link to this site or a deleted grading, but the
+    platform's course total still counts them. A platform reveals only this site's columns.
     """
 
     columns: list[Column]
@@ -110,7 +110,7 @@ class SectionPlan:
 
 
 class Counts(NamedTuple):
-    """Numbers of students by their grade's state. They add up to the total in `status.Progress`."""
+    """The number of students in each grade state. The sum is the total in `status.Progress`."""
 
     current: int
     ready: int
@@ -124,7 +124,7 @@ def count_students(rows: Iterable[Row]) -> int:
 
 @dataclass
 class Plan:
-    """A planned transfer to all sections. Those in `failures` are unreadable and get nothing."""
+    """A planned grade transfer. The sections in `failures` could not be read and get no grades."""
 
     selection: Selection
     grades: Released

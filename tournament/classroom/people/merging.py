@@ -84,9 +84,10 @@ def merge(
 
 
 def _lock(course: Course, kept: Enrolment, duplicate: Enrolment) -> None:
-    """Exclude both accounts' hosts from their teams' jobs, and lock the tournaments and teams.
+    """Lock the course's tournaments and teams, so that no tournament starts during the merge.
 
-    These locks come before the users' locks. No tournament can start during the merge.
+    Call this before locking the users. It also bars the volunteer computers of both accounts from
+    the unfinished jobs of either account's team.
     """
     accounts = accounts_of([kept.user_id, duplicate.user_id], course.pk)
     lock_hosts(user__in=accounts)
@@ -143,7 +144,7 @@ def _log(course: Course, plan: Plan, sides: Mapping[str, Side], actor: User) -> 
 
 
 def _merge_memberships(course: Course, plan: Plan, side: Side) -> None:
-    """Leave the kept account with one membership, which keeps its date and its role as lead."""
+    """Give the kept account one team membership. Within a team, a lead's or the older one wins."""
     old, new = plan.duplicate.user, plan.kept.user
     both = Membership.objects.filter(course=course, user__in=[old, new])
     rows = list(both.order_by("-is_lead", "joined_at"))
@@ -169,7 +170,7 @@ def _move_invitations(teams: list[Team], plan: Plan) -> None:
 
 
 def _merge_rows(plan: Plan, item: Item, side: Side) -> None:
-    """Delete the item's rows that were not chosen, and give the others to the kept account."""
+    """Delete those of `item.rows` that were not chosen, and give the rest to the kept account."""
     if not item.rows:
         return
     dropped = plan.duplicate if side == Side.KEPT else plan.kept
@@ -217,7 +218,7 @@ def _notify(course: Course, plan: Plan, event: CourseEvent) -> None:
 
 
 def _merge_enrolments(plan: Plan, side: Side) -> None:
-    """Combine the roster details, remember the unused ones, and make the duplicate leave."""
+    """Combine the roster details, save the rest in a `MergedAccount`, and unenrol the duplicate."""
     kept, duplicate = plan.kept, plan.duplicate
     chosen, other = (kept, duplicate) if side == Side.KEPT else (duplicate, kept)
     details = {name: getattr(chosen, name) or getattr(other, name) for name in _ROSTER_FIELDS}

@@ -58,7 +58,7 @@ class Run:
 
     @property
     def is_movable(self) -> bool:
-        """True until the deadline, unless the run was started early or the schedule has ended."""
+        """True if the run's deadline is ahead, it has not started, and the series has not ended."""
         is_draft = self.tournament is None or self.tournament.state == TournamentState.DRAFT
         is_ahead = self.deadline is not None and self.deadline > timezone.now()
         return is_draft and is_ahead and self.series.next_at is not None

@@ -1,4 +1,4 @@
-"""Grouping of the code that too many teams or references share to list them in pairs.
+"""Grouping of code that is in too many submissions or reference solutions to list in pairs.
 
 Such code is either starter code or a solution that has spread, and only staff can tell which.
 """
@@ -21,7 +21,7 @@ MIN_OVERLAP = 0.8
 
 @dataclass(frozen=True)
 class Group:
-    """Widely shared code, with the `teams` and `references` that have it, those with most first."""
+    """Shared code, and the teams and reference solutions that have it, largest share first."""
 
     fingerprints: frozenset[int]
     teams: tuple[int, ...]
@@ -36,11 +36,11 @@ class Group:
 def groups_of(
     widespread: Mapping[int, Sequence[int]], references: Mapping[int, Sequence[str]] | None = None
 ) -> list[Group]:
-    """Group fingerprints by the teams that have them, the most code first.
+    """Group code fingerprints by the teams that have them, the group with the most code first.
 
-    Long passages with different teams stay apart, so that marking the starter code does not hide
-    a solution that some of its users share. Scattered passages form one last group. A single
-    team is a group if it has a solution that many `references` share.
+    Long passages with different teams stay apart, so that staff can mark one as starter code
+    without hiding a solution that some of those teams share. Leftover passages form one last group.
+    A group may have a single team if reference solutions have its code too.
     """
     by_teams: dict[frozenset[int], list[int]] = defaultdict(list)
     for fingerprint, owners in widespread.items():
@@ -63,7 +63,7 @@ def groups_of(
 
 
 def users_of(code: Set[int], teams: Mapping[int, Iterable[int]]) -> Group:
-    """Return a `Group` of the teams that use enough of `code`, with the fingerprints they use."""
+    """Return a `Group` of the teams with at least `MIN_COMMONPLACE` of the fingerprints `code`."""
     owners: defaultdict[int, list[int]] = defaultdict(list)
     for team, fingerprints in teams.items():
         for fingerprint in filter(code.__contains__, fingerprints):

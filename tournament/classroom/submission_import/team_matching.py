@@ -78,7 +78,7 @@ def _from_earlier(
     matches: Sequence[PersonMatch],
     state: CourseState,
 ) -> Suggestion:
-    """Suggest the last import's destination, with a doubt if the people or code have changed."""
+    """Suggest the team that the last import chose, and ask if the people or code have changed."""
     team = state.teams.get(earlier.team_id or 0)
     same = Destination(team) if team else SKIP
     people = [match.person for match in matches if match.person]

@@ -302,7 +302,7 @@ def _is_single(meaning: Meaning, text: str) -> bool:
 
 
 def _split(person: Person) -> list[Person]:
-    """Split cells that list several people, by person. A single value goes to the first person."""
+    """Return a `Person` for each one that the cells list. A single value goes to the first."""
     count = _count_people(person)
     people: list[Person] = [{} for _ in range(count)]
     for meaning, text in person.items():

@@ -114,7 +114,7 @@ UNSETTLED = Q(not_hidden(""), ~SETTLED, state__in=STARTED_STATES)
 def public_jobs(prefix: str = "") -> Q:
     """Return a filter for jobs, in any tournament, whose results are public.
 
-    Unlike `Visibility.shows`, it leaves out unfinished jobs even while the freeze is still ahead.
+    Unlike `Visibility.shows`, it omits unfinished jobs even if results are not yet frozen.
     """
     return _public(f"{prefix}finished_at", f"{prefix}tournament__")
 
@@ -122,7 +122,7 @@ def public_jobs(prefix: str = "") -> Q:
 def visible_jobs_of(*tournaments: Tournament, prefix: str = "") -> Q:
     """Return a filter for the jobs of `tournaments` whose results may be shown.
 
-    This mirrors `Visibility.shows`, so all jobs of an `in_full()` copy pass.
+    Like `Visibility.shows`, it accepts all jobs of a tournament that came from `in_full()`.
     """
     found = Q(**{f"{prefix}tournament__in": [one for one in tournaments if not one.cutoff]})
     for one in tournaments:

@@ -111,7 +111,7 @@ def apply(tournament: Tournament, *, has_moved: bool = False) -> None:
 def _changes(
     tournament: Tournament, by_team: dict[int, list[Accommodation]], *, has_moved: bool = False
 ) -> Iterator[tuple[Extension, datetime | None]]:
-    """Yield each extension, possibly unsaved, whose accommodated deadline must change."""
+    """Yield (extension, new `accommodated_until`) for each extension to create or change."""
     closes = tournament.submissions_close_at
     if tournament.started_at and closes:
         by_team = _still_to_enter(tournament, closes, by_team)

@@ -1,7 +1,7 @@
 """The part of the master's main loop that gives the free cores to trial matches.
 
-A match that loses its core to a check or to a quicker trial is paused, so no work is lost. Further
-matches are offered to the lab, and taken back if the server is free first.
+A match that loses its core to a check or to a quicker trial is paused, so no work is lost. Waiting
+matches are offered to lab machines, and taken back if a core on the server becomes free first.
 """
 
 from __future__ import annotations
@@ -85,7 +85,7 @@ class TrialRunner:
         return may_start or bool(self._attempts())
 
     def close(self) -> None:
-        """Stop all matches and release the trials. If that fails, process exit releases them."""
+        """Stop all matches and release the trials' leases. If that fails, process exit does so."""
         self._for_each_trial(OpenTrial.withdraw_all)
         self._computers.close()
         with suppress(DatabaseError):
@@ -96,7 +96,7 @@ class TrialRunner:
         return [one for trial in self._trials.values() for one in trial.attempts.values()]
 
     def _read_queue(self) -> None:
-        """Load new trials and drop ended ones. None is reloaded, as only this process edits it."""
+        """Load new trials and drop ended ones. No trial is reread: only this process edits them."""
         found = trials.playable({pk for pk, trial in self._trials.items() if trial.is_claimed})
         for pk, trial in list(self._trials.items()):
             if pk not in found or trial.row.is_over:  # Staff can queue a failed trial again.
@@ -177,7 +177,7 @@ class TrialRunner:
 
     @contextmanager
     def _guarded(self, trial: OpenTrial) -> Iterator[None]:
-        """Record the block's error on `trial` alone. A database outage is raised instead."""
+        """Catch an error in the block and record it on `trial`. A database outage is re-raised."""
         try:
             yield
         except (OperationalError, InterfaceError):

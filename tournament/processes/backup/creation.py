@@ -73,8 +73,8 @@ def back_up(path: Path, *, without: Container[str] = ()) -> Report:
 def back_up_to_stream(stream: IO[bytes]) -> Report:
     """Write a backup to a stream, which cannot be read back.
 
-    The rows are verified before the first byte is written, and each file before it is added. By
-    then this process has left the database, so a stalled reader delays nothing except pruning.
+    The rows are verified before the first byte is written, and each file before it is added. The
+    database connection is closed first, so a stalled reader delays nothing except pruning.
     """
     report = Report()
     with store.deletion_blocked(), _dumped(settings.VAR, report, with_signing_key=True) as dump:
@@ -135,7 +135,7 @@ def check_site() -> None:
 
 @contextmanager
 def _dumped(folder: Path, report: Report, *, with_signing_key: bool) -> Iterator[_Dump]:
-    """Copy the rows to a temporary file in `folder`, because the manifest must count them first."""
+    """Dump the database to a temporary file in `folder`, as the manifest needs the row counts."""
     check_site()
     with TemporaryFile(dir=folder) as rows:
         with snapshot():

@@ -210,7 +210,7 @@ def _check_database() -> None:
 
 
 def _stop_when(*, is_restoring: bool) -> threading.Event:
-    """Send this process SIGTERM once a restore is running or, if not `is_restoring`, is over.
+    """Send this process SIGTERM when a restore begins, or when it ends if not `is_restoring`.
 
     Set the returned event to cancel this.
     """

@@ -1,4 +1,4 @@
-"""Storing and checking the teams of a download, so that each has its current submission."""
+"""Storing and checking the submissions in the download that the `run` command was given."""
 
 from __future__ import annotations
 
@@ -168,9 +168,9 @@ def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
 
 
 def _rejection(agent: Agent, hints: dict[str, str]) -> str:
-    """Return why a submission failed its check, with a hint or a reference to an earlier one.
+    """Return why a submission failed its check, with a hint on how to fix it.
 
-    `hints` maps each hint to the first team that got it, and is updated.
+    `hints` records the first team to get each hint. Later teams get "See the hint for TEAM."
     """
     fault = agent.check_row.report["fault"]
     shown = {**fault, "message": readable_message(fault["message"]), "own_move": None}

@@ -131,7 +131,7 @@ def run_tournament(
 
 
 def _checked_marks(options: Options, download: Download, ready: Sequence[Agent]) -> list[str]:
-    """Check the marks again, as a baseline may have been rejected, and return a description."""
+    """Describe the marking scheme, after revalidating it in case a baseline was rejected."""
     plan = check_marks(options, {agent.team.name: agent.team.is_baseline for agent in ready})
     teams = sum(not team.baseline for team in download.teams)
     teams += sum(one.people is not None for one in download.skipped)

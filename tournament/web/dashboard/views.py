@@ -99,7 +99,7 @@ def _list_context(request: HttpRequest, progress: CourseProgress, alone: int) ->
 
 
 def _teams(course: Course, progress: CourseProgress, key: str, search: str) -> list[TeamStatus]:
-    """Return the teams on one list. A search of all teams also finds the inactive ones."""
+    """Return the teams in list `key` that match `search`. A search of `ALL` adds inactive ones."""
     teams = progress.teams_in(key)
     if not search:
         return teams

@@ -127,7 +127,7 @@ class ExtraTimeForm(ExtensionForm):
 
     @cached_property
     def offers_counting_for_all(self) -> bool:
-        """True if the `counts_for_all` box is shown: if ticked, or used by an open extension."""
+        """True if the `counts_for_all` box is shown: it is ticked, or an open extension uses it."""
         if self["counts_for_all"].value():
             return True
         if self.fixed_team or self.student or not isinstance(self._source, Tournament):
@@ -228,7 +228,7 @@ def _deadline(target: Target) -> datetime | None:
 
 
 def _target_key(target: Target) -> str:
-    """Return a tournament's value in the menu. A run's value is the same before it has a draft."""
+    """Return the menu value of a tournament. Creating a run's draft does not change its value."""
     if isinstance(target, FutureRun):
         return f"{target.series.pk}/{target.day}"
     return f"{target.series_id}/{target.night}" if target.night else str(target.pk)

@@ -64,7 +64,7 @@ class Options:
         return self._without("chart")
 
     def _without(self, own: str) -> list[tuple[str, str]]:
-        """Return the non-default query parameters except `own`, as a form's hidden fields."""
+        """Return the non-default query parameters as hidden fields, except the one named `own`."""
         return [(name, value) for name, value in vars(self).items() if value and name != own]
 
     def query(self, **changes: str) -> str:

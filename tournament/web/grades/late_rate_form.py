@@ -1,4 +1,4 @@
-"""The fields of the late penalty, and the question about percentages that look like fractions."""
+"""Form fields for the late penalty. A percentage that looks like a fraction needs confirming."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def _percent(label: str, help_text: str) -> DecimalField:
 
 
 def is_edited_with_window(grading: Grading) -> bool:
-    """Return True if the late penalty is edited with the late window, as that can still change."""
+    """Return True if the late window can still change, so its form edits the late penalty too."""
     if grading.pk and grading.series:
         return grading.series.next_at is not None
     tournament = grading.tournament
@@ -56,7 +56,7 @@ class LateRateFields(forms.Form):
         return penalty_doubts(*(_decimal(values.get(name)) for name in RATE_FIELDS))
 
     def ask_about(self, doubts: list[str], grading: Grading) -> None:
-        """Add an error for each doubtful late penalty that is new, unless `as_typed` is ticked."""
+        """Show the warnings in `doubts` that are new for `grading` as errors, unless `as_typed`."""
         if self.asks_about_doubts and not self.cleaned_data["as_typed"]:
             for text in doubts:
                 if text not in grading.terms.doubts:

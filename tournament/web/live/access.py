@@ -1,4 +1,4 @@
-"""Access checks for shared copies that need no query per request.
+"""Checks of who may get a cached live feed (see `copies.py`), without a query per request.
 
 These checks never deny access. A request that they do not approve goes through the usual checks.
 """
@@ -36,7 +36,7 @@ RECENTLY_ENDED = timedelta(minutes=5)
 class Scope(NamedTuple):
     """A course or tournament, with every setting that decides what its spectators may see.
 
-    A copy is stored under its scope, so no request finds it once one of these settings has changed.
+    Live feeds are cached by scope, so changing one of these settings makes old copies unreachable.
     """
 
     course: int

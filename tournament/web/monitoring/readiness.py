@@ -112,7 +112,7 @@ def run_checks() -> Iterator[tuple[str, Result]]:
 
 
 class _Run:
-    """One execution of all checks, in a new thread. `before` holds the previous run's results."""
+    """One run of all checks, in a new thread. Results that differ from `before` are logged."""
 
     def __init__(self, before: dict[str, Result]) -> None:
         self.finished: dict[str, Result] = {}

@@ -98,7 +98,7 @@ class GradeTotals:
     def lines(self, teams: Collection[int]) -> dict[int, list[Line]]:
         """Return by team ID the team's line, then a line for each member with a different grade.
 
-        A team shows the grade of a member who played exactly the team's runs, so its row adds up.
+        The team's grade is that of a member who played all and only its runs, so it fits its marks.
         """
         members = {team: self._members[team] for team in self._members.keys() & teams}
         stored = self._grading.calculated.filter(person__in=list(chain(*members.values())))

@@ -31,7 +31,7 @@ class Cell:
 
 @dataclass(frozen=True, kw_only=True)
 class StandingsColumn(Column):
-    """A standings column. `cell` builds a row's cell, for removed teams if `applies_to_removed`."""
+    """A standings column. It is blank for removed teams unless `applies_to_removed` is set."""
 
     cell: Callable[[StandingsRow], Cell]
     applies_to_removed: bool = False
@@ -101,7 +101,7 @@ class StandingsTable:
 
 
 def _columns(rows: Sequence[StandingsRow]) -> list[StandingsColumn]:
-    """Return `COLUMNS`, with the headings that depend on what ranks the teams."""
+    """Return `COLUMNS`, with the points and played columns named after the scoring system."""
     scoring = rows[0].line.scoring if rows else BY_PAIRINGS
     names: dict[object, str] = {_points: scoring.heading, _played: scoring.unit.capitalize()}
     return [replace(one, name=names.get(one.cell, one.name)) for one in COLUMNS]

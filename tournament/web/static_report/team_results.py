@@ -36,7 +36,7 @@ class MatchCell(TypedDict):
 
 
 class PairingRow(TypedDict):
-    """A pairing's row. Only the private page sets `log`, and only the public one the other URLs."""
+    """A pairing's row. `log` is set only on the private page, the other URLs on the public one."""
 
     opponent: str
     details: str

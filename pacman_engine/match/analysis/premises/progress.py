@@ -142,7 +142,10 @@ def waited_alone(loss: Loss, stall: Stall) -> bool:
 
 @_of_stall
 def was_blocked(loss: Loss, stall: Stall) -> bool:
-    """Return True if a ghost held up an attacker. Stand-offs at the border have their own tips."""
+    """Return True if a ghost held up an attacker, other than in a stand-off at the border.
+
+    Such stand-offs have their own tips.
+    """
     is_raid = mostly(loss.at(turn, stall.agent).is_pacman for turn in _turns(stall))
     is_elsewhere = is_raid or loss.finding.pattern is not Pattern.STAND_OFF
     blocked = sum(loss.is_ghost_in_the_way(turn, stall.agent) for turn in _turns(stall))
@@ -173,10 +176,7 @@ def _forward_turns(loss: Loss) -> list[tuple[int, int]]:
 
 
 def _held_off_turns(loss: Loss) -> list[tuple[int, int]]:
-    """Return the attacking turns near a ghost, for agents that mostly attacked near a ghost.
-
-    A turn near the border counts as attacking.
-    """
+    """Return the `_forward_turns` near a ghost, for agents that spent most of them near one."""
     found = []
     for agent in loss.own:
         forward = [one for one in _forward_turns(loss) if one[1] == agent]
@@ -189,7 +189,7 @@ def _held_off_turns(loss: Loss) -> list[tuple[int, int]]:
 def never_set_out(loss: Loss) -> bool:
     """Return True if no agent crossed the border, and ghosts were not the reason.
 
-    Ghosts are no excuse for an agent that also had many turns at the border with no ghost near.
+    Ghosts do not count as the reason if the agent also had many border turns with no ghost near.
     """
     if not loss.entrances or any(map(loss.history.attacking_turns, loss.own)):
         return False

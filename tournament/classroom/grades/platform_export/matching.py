@@ -64,7 +64,7 @@ def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolmen
 
 
 def _accounts(index: PersonIndex, text: str) -> Iterator[Hit]:
-    """Search by email and login. An account's own values count only if the roster has none."""
+    """Find people by roster email or login. The account's is used if the roster has none."""
     for field, own in (("email", ACCOUNT_EMAIL), ("login", USERNAME)):
         yield from (hit for hit in index.find(field, text) if not hit.merge)
         for hit in index.find(own, text):

@@ -357,7 +357,10 @@ class Sheet(ABC):
         return None
 
     def _extra_header_rows(self, column: int, at: int, new_maximum: str) -> list[dict[int, str]]:
-        """Return extra header rows as {column index: text}. `at` is the grade column's index."""
+        """Return the rows to write below the headings, each as {column index: text}.
+
+        The grade column has the index `column` in the uploaded file, and `at` in the written one.
+        """
         return []
 
 

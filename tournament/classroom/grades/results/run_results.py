@@ -1,7 +1,7 @@
 """Each team's rank and marks in the runs of a series, for the season table.
 
 The results include hidden ones, so pass only the runs that the visitor may see. A run's results are
-cached until it logs an event, as every change of its entries, results or lateness does.
+cached until its next audit event. Every change of its entries, results or lateness logs one.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def results_of(runs: Sequence[Tournament], grading: Grading | None = None) -> di
 
 
 def has_marks(grading: Grading, run: Tournament) -> bool:
-    """Return True if `grading` grades `run` without ratings, which pages never calculate."""
+    """Return True if `grading` grades `run` and needs no ratings. Pages never calculate those."""
     return grading.is_for(run) and not grading.terms_of(run.pk).needs_ratings
 
 

@@ -1,6 +1,6 @@
-"""A folder, archive or Python file per team, including cloned repositories.
+"""The download format with one folder, archive, Python file or cloned repository per team.
 
-A team's name depends only on its own entry and the folder around it, never on the other teams.
+A team's name depends only on its own file or folder and the parent folder, never on other teams.
 """
 
 from __future__ import annotations

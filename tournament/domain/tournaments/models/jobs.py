@@ -186,7 +186,10 @@ class Job(models.Model):
 
     @property
     def counts_for_second(self) -> bool:
-        """False if one-sided, or if the second team replaced its submission. See also `counts`."""
+        """False if only the first team gets points, or the second replaced its submission.
+
+        See also `counts`.
+        """
         return self.second_replaced_id is None and not self.one_sided
 
     def counts_for(self, entry: int) -> bool:

@@ -220,6 +220,6 @@ def _rating_row(line: LeaderboardLine) -> Row:
 
 
 def _renamed(row: Row) -> Row:
-    """Return the row with the API's keys. `points` stays an integer for generated clients."""
+    """Return the row with the API's keys. Generated API clients need `points` to be an integer."""
     renamed = {_KEYS_BY_COLUMN.get(column, column): value for column, value in row.items()}
     return renamed | {"points": round(row["points"]), "exact_points": row["points"]}

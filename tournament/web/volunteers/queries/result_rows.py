@@ -44,7 +44,6 @@ class ResultRow:
 
     @property
     def elapsed_text(self) -> str:
-        """The formatted computing time of a finished result, or "" if it is unknown."""
         row = self.result
         return format_duration(row.elapsed) if row.elapsed and not self.is_running else ""
 
