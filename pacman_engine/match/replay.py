@@ -200,7 +200,7 @@ def _decode(data: bytes | str) -> dict[str, Any]:
 
 
 def _check_format(found: object) -> None:
-    """Raise `ReplayError` for an unsupported format. Call it first: it defines the other fields."""
+    """Raise `ReplayError` for an unsupported format. Call this before reading other fields."""
     if found == FORMAT:
         return
     if str(found).startswith("pacman-replay/"):

@@ -152,8 +152,8 @@ class RecordingTeam:
     def final(self, agent: int, state: State, seconds: float) -> float:
         """Call the agent's `final` method and return the seconds taken.
 
-        If the match was cut short, a fault is stored in `account.final_fault` instead of being
-        raised, because real matches are never cut short.
+        If the check ended the match early, a fault is stored in `account.final_fault` and not
+        raised, because it might not occur in a full match.
         """
         if self.account.final_fault is not None:
             return 0.0

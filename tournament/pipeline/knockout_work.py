@@ -36,7 +36,7 @@ class KnockoutWork:
 def knockout_work(tournament: Tournament) -> KnockoutWork:
     """Work out which jobs a knockout must create, annul or restore to match its bracket.
 
-    There are none while a job is unfinished, because its result may keep later rounds valid.
+    Nothing changes while a job is unfinished, as its result decides whether later rounds stand.
     """
     knockout = Knockout.of(tournament.in_full())
     pairings, jobs = knockout.bracket.pairings, knockout.jobs.values()

@@ -52,8 +52,8 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
 class PeriodicTasks:
     """Runs the due actions every `INTERVAL` seconds. The master's main loop calls `step`.
 
-    It also checks every grading, due or not, which takes longer as the term goes on. Those checks
-    are spread over several steps, so that they delay neither the heartbeat nor the other actions.
+    It also looks for outdated grades, which gets slower as the term goes on. That search is spread
+    over several steps, so that it delays neither the heartbeat nor the other actions.
     """
 
     activity = "running scheduled actions"

@@ -67,21 +67,21 @@ def costliest(history: History, stalls: Sequence[Sequence[Stall]], side: Side) -
 
 
 def _lost_on_kill_points(history: History, side: Side) -> bool:
-    """Return True if the points for the side's eaten Pacmen make up its whole deficit.
+    """Return True if the opponent's points for eating this side's Pacmen cover its whole lead.
 
-    Those points are certain, so they outrank the estimated cost of lost time.
+    Such a loss is blamed on the deaths, whose cost is certain, rather than on lost time.
     """
     deaths = sum(one.was_pacman for one in history.deaths_of(side))
     return 0 < -history.lead(side) <= deaths * history.rules.kill_points
 
 
 def _food_missed(history: History, side: Side) -> float:
-    """Return the food that the side did not score, which caps the cost of bad attacking."""
+    """Return the food that the side did not score: the most that bad attacking can have cost."""
     return history.layout.total_food / 2 - total(history.scored_by(side))
 
 
 def _time_cost(history: History, side: Side, turns: float) -> float:
-    """Convert lost turns into points, at the faster of the opponent's and a typical pace."""
+    """Convert lost turns into points at the opponent's scoring rate, or a typical one if higher."""
     pace = max(_POINTS_PER_TURN, total(history.scored_by(side.other)) * AGENTS / history.moves)
     return min(turns * pace, _food_missed(history, side))
 

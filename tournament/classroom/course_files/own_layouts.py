@@ -17,10 +17,10 @@ from .keys import KEYS
 
 
 class LayoutChoice(NamedTuple):
-    """The layouts to play. `own` has the texts of those that the course file defines.
+    """The layouts to play. `own` maps those that the course file defines to their text.
 
-    `is_listed` is True if the options list the layouts. Otherwise all built-in layouts are played
-    too. `notes` name the file's unused layouts.
+    Unless the options list the layouts (`is_listed`), all built-in layouts are played too. `notes`
+    tell the user which of the file's layouts are unused.
     """
 
     own: dict[str, str]
@@ -46,10 +46,10 @@ def read_own_layouts(table: Any) -> dict[str, str]:
 def spelt_as_own(
     value: str, own: Collection[str], is_other: Callable[[str], bool] = lambda _: False
 ) -> list[str]:
-    """Split `value` into layout names, matching their spelling to the course file's `own` names.
+    """Split `value` at commas into layout names, respelling those that match a name in `own`.
 
-    If no part of `value` is in `own`, it is not split, as it may be a path with commas. Text for
-    which `is_other` returns True matches a name in `own` only if it is identical.
+    If none matches, `value` stays whole, as it may be a path with commas. `is_other` recognises
+    layouts from outside the course file, whose names are never respelt.
     """
     spelling = {same_name_key(name): name for name in own}
 
@@ -90,7 +90,7 @@ def choose_layouts(
 
 
 def _is_key(name: str) -> bool:
-    """Return True if `name` is an option. TOML reads options below [own-layouts] as layouts."""
+    """Return True if `name` is an option's name, misplaced below the [own-layouts] heading."""
     return name.replace("-", "_") in KEYS
 
 

@@ -36,7 +36,7 @@ class Access(models.TextChoices):
 
     @classmethod
     def offered(cls, *kept: object) -> list[tuple[str, str]]:
-        """Return the choices for a form: open, roster-only, and any other value in `kept`."""
+        """Return a form's choices: `OPEN`, `ROSTER` and any members passed as `kept`."""
         return [(one.value, one.label) for one in cls if one in (cls.OPEN, cls.ROSTER, *kept)]
 
     @property

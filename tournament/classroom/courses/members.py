@@ -109,7 +109,7 @@ def _move_grades(own: Enrolment, entry: Enrolment) -> None:
 
 
 def share_log_entries(course: Course, old: User, new: User) -> None:
-    """Make the course's log entries about user `old` be erased when user `new` is deleted."""
+    """Mark the course's log entries about `old` as also about `new`, the same person."""
     share_mentions(AuditEvent.objects.filter(tournament__course=course), old, new)
     share_mentions(course.events.all(), old, new)
 

@@ -22,7 +22,7 @@ _HAS_RESULT = Q(base_reason=None) | Q(base_value__isnull=False)
 
 
 def complete(grading: Grading, calculated: Iterable[Grade]) -> None:
-    """Add the missing `Basis` to old released grades, using `calculated`. Lock the course first."""
+    """Infer old grades' missing `Basis` from newly `calculated` grades. Lock the course first."""
     rows = [] if grading.is_manual else list(grading.grades.filter(_HAS_RESULT, basis=""))
     if not rows:
         return
@@ -61,7 +61,7 @@ def _basis(old: Mark, now: Basis, runs: Collection[int]) -> Basis | None:
 
 
 def _best(old: Mark, now: Basis, runs: int) -> int:
-    """Infer how many best runs the released grade averaged, from its explanation's headings."""
+    """Infer N for an old grade that averaged the best N runs, by counting the runs it lists."""
     lines = (old.result_explanation or old.explanation).lines
     counted = sum(line.kind is Kind.RUN for line in lines)
     return counted if 0 < counted < runs else max(counted, now.best)

@@ -58,7 +58,7 @@ class Explanation(NamedTuple):
 
     @property
     def lines(self) -> list[Line]:
-        """Split the text by its outline. If they do not match, no line has a short form."""
+        """Split `text` into lines by `outline`. If the two disagree, no line is shortened."""
         found, start = [], 0
         for word in self.outline.split():
             kind, length, summary_length = word.split(":")

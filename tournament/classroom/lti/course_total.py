@@ -39,13 +39,13 @@ class CourseTotal(NamedTuple):
 
     @property
     def difference(self) -> Decimal:
-        """The gap between the two totals in percentage points, or 0 if it is only rounding."""
+        """The percentage points between the platform's total and ours, or 0 for mere rounding."""
         distance = Decimal() if self.here is None else abs(self.percent - self.here)
         return distance if distance > Decimal("0.05") else Decimal()
 
 
 def is_known(plan: Plan) -> bool:
-    """Return True if `plan` has read all the platform's columns, which teachers may have edited."""
+    """Return True if `plan` has read every column from the platform, where teachers may edit it."""
     return all(
         all(one in part.readings for one in part.others) and all(part.unused.values())
         for part in plan.sections
@@ -53,7 +53,7 @@ def is_known(plan: Plan) -> bool:
 
 
 class Prediction(NamedTuple):
-    """Students' predicted totals in the platform, those that differ most from this site's first.
+    """Each student's predicted total in the platform, sorted by `difference`, largest first.
 
     `unused` has the columns that get no grades from this course, but may count in those totals.
     """
@@ -63,9 +63,9 @@ class Prediction(NamedTuple):
 
 
 def predict(plan: Plan) -> Prediction:
-    """Predict the platform's course totals after `plan` sends the grades that need no decision.
+    """Predict the platform's course totals once `plan`'s grades are sent, except undecided ones.
 
-    The list of totals is empty unless every column was read.
+    The list of totals is empty unless `is_known(plan)`.
     """
     if not is_known(plan):
         unused = (pair for part in plan.sections for pair in part.unused.items())

@@ -103,7 +103,7 @@ def verify(state: str, id_token: str) -> str:
 
 
 def finish(token: str) -> tuple[str, Launch]:
-    """Return a verified launch and its state, which the caller must find in a cookie."""
+    """Redeem `verify`'s token for (state, launch). The caller must match the state to a cookie."""
     if not (data := tokens.use("launch", token)):
         raise Refusal(EXPIRED)
     return data[0], Launch.from_json(data[1])

@@ -20,7 +20,7 @@ _BY_MATCHES = Scoring(RankedBy.MATCHES)
 
 
 class Share(NamedTuple):
-    """A team's `points` out of `possible`. `phrase` says so in words, and `origin` explains why."""
+    """A team's `points` out of `possible`, in words (`phrase`), and how it won them (`origin`)."""
 
     points: Exact
     possible: Exact

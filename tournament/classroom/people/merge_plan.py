@@ -61,7 +61,7 @@ class Plan:
 
     @property
     def rows(self) -> list[Row]:
-        """Both accounts' participations, grades and overrides, wherever the duplicate has one."""
+        """The rows of both accounts for each item in which the duplicate account has a record."""
         return [row for item in self.items if item.duplicate for row in item.rows]
 
     @property

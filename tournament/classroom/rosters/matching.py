@@ -203,9 +203,9 @@ class TeamMatcher:
     def _resolve_name_clashes(
         self, groups: Mapping[str, Sequence[Line]], taken: set[str]
     ) -> dict[str, str]:
-        """Handle imported teams named like an existing team whose members are not in the roster.
+        """Ask whether to merge imported teams into same-named teams whose members are not listed.
 
-        Returns a mapping from imported name to unused name for the teams that stay separate.
+        If the instructor declines, return an unused name for each such imported name.
         """
         names = [
             name

@@ -143,7 +143,7 @@ def _split_lists(
 ) -> dict[Line, list[str]]:
     """Split each line's comma-separated list of groups.
 
-    Neighbouring parts with the same members may be one name with a comma, so ask the instructor.
+    If adjacent groups have the same members, ask the instructor if they are one name with a comma.
     """
     parts = {line: line.team.split(",") for line in lines}
     members = defaultdict(set)

@@ -53,7 +53,7 @@ def result_of(check: SimilarityCheck) -> Comparison | None:
 
 
 def run(check: SimilarityCheck) -> None:
-    """Run a queued comparison on the current code, even if that has changed in the meantime.
+    """Run a queued similarity check on the teams' code as it is now, not as it was when queued.
 
     The check is deleted if another one already covers that code, or if its tournament is gone.
     """

@@ -31,7 +31,7 @@ MAX_SOURCES = 20
 
 @transaction.atomic
 def mark_starter_code(*, course: Course, group: Group, label: str) -> None:
-    """Ignore the group's code from now on. `label` is permanent, so it must not name a team."""
+    """Exclude the group's code from similarity checks. `label` is permanent, so name no team."""
     values = {
         "fingerprints": sorted(group.fingerprints),
         "first_line": plain_text(label)[:MAX_FIRST_LINE],
@@ -41,7 +41,7 @@ def mark_starter_code(*, course: Course, group: Group, label: str) -> None:
 
 
 def add_starter_file(*, course: Course, filename: str, chunks: Iterable[bytes]) -> StarterFiles:
-    """Ignore all Python code in an upload, which is not kept. Raises DownloadError or OSError."""
+    """Mark an upload's code as starter code, without storing it. Raises DownloadError, OSError."""
     with staging.READ_LOCK, staging.temporary_copy(course, filename, chunks) as path:
         starter = read_starter_files(path)
     mark_starter_code(course=course, group=Group(starter.fingerprints, ()), label=path.name)
@@ -93,7 +93,7 @@ def remove_references(*, course: Course, source: int, by: User) -> None:
 
 
 def _with_same_code(course: Course, packed: Packed) -> ReferenceSource | None:
-    """Return the source that has the same code, if any. One whose file is lost is ignored."""
+    """Return the stored reference upload with `packed`'s code, or None. Lost files are skipped."""
     code = SolutionZip(None, partial(io.BytesIO, packed.data)).checksums()
     for row in ReferenceSource.objects.filter(course=course, earlier=None):
         with suppress(store.Missing):

@@ -13,7 +13,7 @@ from .import_plan import Plan
 
 
 def late_effects(plan: Plan) -> list[str]:
-    """Return a sentence for each open late window, and for each affected team with extra time."""
+    """Return sentences on how the imported code would enter tournaments past their deadline."""
     if not plan.additions:
         return []
     course, now = plan.state.course, timezone.now()

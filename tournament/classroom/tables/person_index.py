@@ -28,10 +28,10 @@ class Hit(NamedTuple):
 
 
 class PersonIndex:
-    """An index that ignores case. `people` omits the accounts that were merged into others.
+    """A case-insensitive index of people. `people` omits accounts that were merged into others.
 
-    A merged account's identifier leads to the person who was kept, unless someone now has exactly
-    that identifier.
+    Searching for a merged account's identifier finds the person it was merged into, unless someone
+    now has exactly that identifier.
     """
 
     def __init__(self, people: Iterable[Enrolment], merges: Sequence[MergedAccount] = ()) -> None:
@@ -61,7 +61,7 @@ class PersonIndex:
         return self._names.find(text)
 
     def identify(self, text: str) -> Identified[Enrolment]:
-        """Find people when only a name is known. Only the closest spelling matches."""
+        """Find the people named `text`. Of several spellings, only the closest to `text` counts."""
         return self._names.identify(text)
 
     @cached_property

@@ -23,7 +23,7 @@ from .tournaments import TournamentCopy, seed_key
 
 @transaction.atomic
 def create_course_with_plan(*, plan: TermPlan, owner: User, **fields: Any) -> Course:
-    """Create a course that follows `plan.former`, and copy the whole plan. Raises Refusal.
+    """Create the successor of course `plan.former`, with all the planned copies. Raises Refusal.
 
     `fields` are arguments of `create_course`. The former course's tournaments and gradings are not
     read again, so a concurrent edit cannot add anything that nobody has previewed.
@@ -63,7 +63,7 @@ def _copy_plan(plan: TermPlan, course: Course, baselines: Mapping[int, int], act
 def _create_tournaments(
     plan: TermPlan, course: Course, baselines: Mapping[int, int], actor: User
 ) -> dict[Source, Source]:
-    """Create the copies. Seeding sources are set last, as any may be seeded from any other."""
+    """Create the copies, then set `seeded_from`, which may refer to any other copy."""
     created: dict[Source, Source] = {}
     for copy in sorted(plan.tournaments, key=lambda one: isinstance(one.source, Series)):
         settings = _settings(copy, baselines)

@@ -49,8 +49,8 @@ class NextTerm:
 class TournamentCopy:
     """The planned copy of a tournament or series. `problems` block copying, but `warnings` do not.
 
-    `settings` are `Tournament` fields, with the former course's keys and slugs. `own` has the
-    fields that a series stores itself: the name, the dates and the visibility.
+    `settings` are `Tournament` fields, and still use the former course's IDs and slugs. `own` has
+    the name, dates and visibility, which a series stores outside its `pattern`.
     """
 
     source: Source

@@ -63,7 +63,7 @@ def graded_by(scope: Scope) -> Q:
 
 
 class Season(NamedTuple):
-    """A series' ID, with the runs that each grading of the series or of a single run covers."""
+    """A series' ID, and the `Scope` of each grading of the series or of one of its runs."""
 
     series: int
     scopes: Sequence[Scope]
@@ -81,9 +81,9 @@ class Season(NamedTuple):
         return cls(series, list(map(Scope._make, gradings.values_list(*Scope._fields))))
 
     def counts(self, run: RunKey) -> bool:
-        """Return True if a run counts towards the season's ranking, and so a final's seeds.
+        """Return True if a run counts towards the season's ranking, which can seed a final.
 
-        Only graded runs count, unless the series has no grading of its own.
+        If the series has a grading, only graded runs count. Otherwise all runs count.
         """
         is_graded = any(scope.series == self.series for scope in self.scopes)
         return not is_graded or any(grades(scope, run) for scope in self.scopes)

@@ -100,7 +100,7 @@ class Dispatcher:
     claims. `computed_by` is passed only on sites that use volunteers' computers. It is a function
     that takes a PyMW task's key and returns the IDs of the hosts that computed the task.
 
-    `server` is passed if `pymw` uses lab machines, and plays on this machine only. For
+    If `pymw` uses lab machines, `server` is a second master that plays on this machine. For
     `remote_trouble`, see `Heartbeat`.
 
     After an error of the site, such as a full disk, the loop waits and tries again. With
@@ -154,9 +154,9 @@ class Dispatcher:
     def run(self, stop: threading.Event, *, until_idle: bool = False) -> None:
         """Run the loop until `stop` is set, then requeue the jobs that are still in flight.
 
-        With `until_idle`, also return as soon as no work is running or waiting. Somebody is then
-        waiting for the end, so a bug or a missing sandbox is raised instead of being retried. Raise
-        MasterStopped if the master cannot continue.
+        With `until_idle`, also return once no work is left, and raise on a bug or a missing
+        sandbox, because retries would keep the caller waiting. Raise MasterStopped if the master
+        cannot continue.
         """
         self._is_service = not until_idle
         is_idle: list[bool] = []
@@ -279,9 +279,9 @@ class Dispatcher:
             self._back_off(job, cause)
 
     def _handle_missing_backend(self, job: InFlightJob, cause: Cause) -> None:
-        """Pause the job's tournament if other running tournaments use a different runtime.
+        """Pause the job's tournament if it could delay others that use a different runtime.
 
-        Otherwise back off, or raise MasterStopped if somebody is waiting for the loop to end.
+        Otherwise back off or, if the loop is not run as a service, raise MasterStopped.
         """
         if auto_pause.holds_up_others(claim=job.claim):
             auto_pause.pause_and_requeue(claim=job.claim, reason=cause.sentence)

@@ -68,7 +68,7 @@ def possible_changes(tournament: Tournament, team: Team) -> list[PossibleChange]
 
 
 def _existing_pairings(own: Entry) -> Counter[int]:
-    """Return, by opponent's entry ID, how many pairings with `own` count for that opponent."""
+    """Count each opponent's pairings with `own` that affect its standing, keyed by entry ID."""
     jobs = own.tournament.jobs.filter(Q(first=own) | Q(second=own)).defer("spec")
     return Counter(
         entry

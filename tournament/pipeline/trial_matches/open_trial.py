@@ -1,6 +1,6 @@
-"""An unfinished trial in the master's memory, and every change to its row.
+"""An unfinished trial in the master's memory, and all updates of its `Trial` row.
 
-The row is claimed for as long as one of its matches is submitted, and each result is saved at once.
+The master holds a lease on the row while any match is in progress, and saves each result at once.
 If the master dies, only the running matches are played again.
 """
 

@@ -99,7 +99,7 @@ def migrations_for(manifest: Manifest) -> Iterator[None]:
 def rebuild(manifest: Manifest, folder: Path) -> list[str]:
     """Mark the database as incomplete, and replace its tables with those unpacked in `folder`.
 
-    Return warnings about tables that this version cannot create, in the backup or in the old data.
+    Return a warning for each unknown table that was skipped in the backup or dropped with its rows.
     """
     tables.run(f"CREATE TABLE IF NOT EXISTS {MARKER} (id INTEGER PRIMARY KEY)")
     later = _later_tables()

@@ -40,5 +40,5 @@ def read_references(options: Options) -> GivenReferences:
 
 
 def _title(path: Path) -> str:
-    """Return a solution's file name, preceded by its folder if it is generic, like myTeam.py."""
+    """Return a solution's file name, or "folder/name" for a generic name such as myTeam.py."""
     return f"{path.parent.name}/{path.name}" if is_main_name(path.name) else path.name

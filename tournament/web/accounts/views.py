@@ -59,7 +59,7 @@ def _next_page_context(request: HttpRequest, target: str, offer: Offer | None) -
 
 
 def _continue(request: HttpRequest, target: str, offer: Offer | None) -> HttpResponse:
-    """Redirect a user who has just signed up or in, first joining the team in `offer` if asked.
+    """Redirect after sign-up or sign-in, first joining `offer`'s team if the user chose to.
 
     If joining fails, the invitation page at `target` explains why.
     """

@@ -81,7 +81,7 @@ def from_forfeits(summary: forfeits.ForfeitSummary | None, entry: Entry | None) 
 
 
 def _in_recheck(agent: Agent, found: list[Failure]) -> list[Failure]:
-    """Put before `found` any error from rechecking `agent` after the course's game changed."""
+    """Prepend to `found` any error that `agent` has had since the course's game changed."""
     recheck = getattr(agent, "recheck", None) if agent.state == AgentState.READY else None
     if not (recheck and recheck.fault):
         return found

@@ -66,7 +66,7 @@ class Agenda:
     def releases(self) -> list[TodoItem]:
         """A to-do item for each due release of results or grades.
 
-        For speed, obstacles are looked up only until the instructor can act on one of the items.
+        For speed, items after the first unblocked one are not checked for obstacles.
         """
         items: list[TodoItem] = []
         for one in self._due:
@@ -99,7 +99,7 @@ class Agenda:
 
     @property
     def idle_step(self) -> TodoItem | None:
-        """A suggestion such as "Export grades", for when the to-do list has no step to take."""
+        """A suggestion such as "Export grades", shown if no to-do item can be acted on now."""
         for draft in (one for one in self.unsettled if one.state == TournamentState.DRAFT):
             deadline = draft.submissions_close_at
             if not (draft.starts_itself or (deadline and is_open(deadline))):

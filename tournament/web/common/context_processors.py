@@ -47,7 +47,7 @@ class NavItem:
 
 
 def navigation(request: HttpRequest) -> list[NavItem]:
-    """Return the navigation bar. Staff need a team for *My team*, and a host for *Volunteer*."""
+    """Return the navigation bar. Staff see *My team* only with a team, *Volunteer* with a host."""
     user, home = request.user, _home(request)
 
     def item(word: str, path: str, icon: str, *others: str, **more: Any) -> NavItem:
@@ -103,7 +103,7 @@ class Frame:
 
     @property
     def brand(self) -> str:
-        """The header's title: the course's name, or the site's if the course is named elsewhere."""
+        """The header's title: the course's name, or the site's if the course has its own bar."""
         access = current_access(self.request)
         is_named = access.is_visible and access.course.name != INITIAL_NAME
         return access.course.name if is_named and not self.shows_course else "Pacman Tournament"

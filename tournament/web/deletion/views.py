@@ -49,7 +49,7 @@ def delete_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def delete_repeating(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Delete a series. No name has to be typed, because one with results cannot be deleted."""
+    """Delete a series. There is no typed confirmation, as a series with results is refused."""
     series = get_object_or_404(course_of(request).series, pk=pk)
     with flash_result(request, f"Deleted the tournament “{series}”."):
         tournaments.delete_repeating(repeating=series, actor=request.user)

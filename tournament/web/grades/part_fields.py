@@ -38,7 +38,7 @@ _INCOMPLETE_ROW = "Fill in both numbers, or clear the other one."
 
 
 class NumberField(DecimalField):
-    """A field in which spaces alone count as blank. A percentage may end in its sign."""
+    """A decimal field that ignores surrounding spaces and a trailing `unit`, such as "%"."""
 
     def __init__(
         self, label: str, *, most: int = MAX_MARKS, unit: str = "", **options: Any
@@ -63,10 +63,10 @@ class _RankField(forms.CharField):
 
 
 class PartFields:
-    """One part's fields, which are added to `form` and which a template looks up by short keys.
+    """The form fields of one part of a marking scheme. Templates look them up as `part[key]`.
 
-    The best baseline's marks and the baselines that share marks use the form's own fields instead,
-    because earlier releases post those names.
+    Two inputs are fields of `form` itself, because earlier releases post their names: the marks for
+    the best baseline, and the list of baselines that share marks.
     """
 
     def __init__(self, form: forms.BaseForm, number: int, text: PartText, names: Names) -> None:

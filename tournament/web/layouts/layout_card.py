@@ -45,7 +45,7 @@ class LayoutCard:
 
     @property
     def may_retire(self) -> bool:
-        """True if *Retire* is offered, because a layout in a tournament cannot be deleted."""
+        """True if *Retire* is offered. It replaces deletion for a layout that a tournament uses."""
         return self.may_manage and bool(self.tournaments) and not self.is_retired
 
     @property

@@ -1,4 +1,4 @@
-"""The data with which the *Play* page repeats a recorded match against the opponent's moves."""
+"""The data that the *Play* page needs to run a team's code against a match's recorded moves."""
 
 from __future__ import annotations
 

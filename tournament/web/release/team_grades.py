@@ -62,9 +62,9 @@ def _runs_played(grading: Grading, teams: list[int]) -> _Runs:
 
 
 def _separate(grading: Grading, group: Group, parts: list[list[Change]], runs: _Runs) -> TeamGrades:
-    """Split a team's students. `parts` groups them by grade, and one part becomes `shared`.
+    """Decide which of `parts`, a team's students grouped by grade, has the team's grade.
 
-    A part with a student who has no reason to differ is preferred, and then the largest part.
+    Prefer a group in which someone has no special case such as an override, and then the largest.
     """
     if not (team := group.team):
         return TeamGrades(group, [], [(row, "") for row in group.rows])

@@ -36,7 +36,7 @@ def marks_text(marks: Decimal, *, has_decimals: bool) -> str:
 class Column:
     """One run's column in the season table. `results` is None if the visitor may see none.
 
-    `extended` has a note for each team that can still enter, as far as the visitor may know.
+    `extended` has a note for each team with extra time that the visitor is allowed to know about.
     `grading_note` says that the run is not graded, or is graded differently from the previous run.
     """
 
@@ -54,7 +54,7 @@ class Column:
 
     @property
     def status(self) -> str:
-        """The label below the run's date, such as "Next". Staff see "Playing" before "Hidden"."""
+        """The label below the date, such as "Next". For staff, "Playing" overrides "Hidden"."""
         started = self.run.started
         if self.run.is_cancelled:
             return "Cancelled"

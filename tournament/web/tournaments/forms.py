@@ -122,7 +122,7 @@ class TournamentForm(ReleaseFields):
         return WorstCase.of(jobs=jobs, length=int(self.value("length")), limits=limits)
 
     def suggested_rounds(self, system: str) -> int:
-        """Return enough rounds to leave one Swiss team unbeaten, or to play every layout."""
+        """Return enough rounds to find a Swiss winner, or to play baselines on every layout."""
         if system == System.SWISS:
             return max(3, (self.choices.ready_teams[0] - 1).bit_length())
         layouts = len(self.choices.game_fields.layouts)
@@ -214,7 +214,7 @@ class TournamentForm(ReleaseFields):
         )
 
     def value(self, name: str) -> Any:
-        """Return a field's valid value, or else its initial one if it cannot be empty."""
+        """Return a field's cleaned value. An empty or invalid mandatory field gives its initial."""
         if not self.is_bound:
             return self[name].initial
         self.errors  # noqa: B018 - validates, unless validation is under way

@@ -60,7 +60,7 @@ class Corrections:
 
     @cached_property
     def bracket_effects(self) -> list[str]:
-        """The changes to a knockout if the pairing is annulled, or restored if it is annulled."""
+        """How the bracket would change if this pairing were annulled, or its annulment undone."""
         changed = copy(self.job)
         changed.annulled = "" if self.job.annulled else "preview"
         return Knockout.of(self.job.tournament.in_full()).effects_of(changed)

@@ -17,7 +17,7 @@ from tournament.web.tournaments.summary import release_text, share_text
 
 @dataclass(frozen=True)
 class StaffListRow:
-    """A tournament, or a repeating tournament in place of its runs. `gradings` are the course's."""
+    """The row of a tournament or a whole series. `gradings` has all the course's gradings."""
 
     source: Source
     gradings: list[Grading]

@@ -60,7 +60,7 @@ class StartCard:
 
     @property
     def shows_size(self) -> bool:
-        """False while too few submissions have passed their checks to count the pairings."""
+        """True if enough submissions have passed their checks to show the number of pairings."""
         return not self.plan.problem_now
 
     @property
@@ -111,7 +111,7 @@ class StartCard:
 
     @property
     def dialogs(self) -> list[Confirmation]:
-        """The ways in which the tournament can be started now."""
+        """A confirmation dialog for each way in which the tournament can be started now."""
         dialogs = []
         if not self.is_waiting and not self.plan.problem:
             dialogs.append(self._start())

@@ -1,4 +1,4 @@
-"""Conditions for the tips on how a team's Pacmen were eaten. A tip must fit most of the deaths."""
+"""Conditions for showing tips about eaten Pacmen. Each must hold for most of the team's deaths."""
 
 from __future__ import annotations
 

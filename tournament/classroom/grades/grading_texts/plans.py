@@ -1,4 +1,4 @@
-"""The results that a tournament can supply to a scheme, and the edits that would remove them."""
+"""Checking which results a tournament offers for marks, and which edits would break a grading."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def places_in(source: Tournament | Series) -> list[int]:
 
 
 def lost_marks(source: Tournament | Series, edited: Plan) -> list[str]:
-    """Return an error for each grading whose marks an edit of `source` would make impossible."""
+    """Return an error for each grading that would break if `source`'s plan became `edited`."""
     before = _future_plan(source)
     if before == edited:
         return []

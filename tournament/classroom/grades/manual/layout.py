@@ -1,7 +1,7 @@
 """Finding a sheet's header, and the columns that name its students or teams.
 
-Headings, addresses and names outrank a small number that matches a student number, because that
-number may equally be a mark or a row number.
+Headings, email addresses and names are trusted first. A small number that matches a student number
+is weak evidence, because it may be a mark or a row number.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ class MarksTable:
         return [at for at, one in enumerate(self.meanings) if one in meanings]
 
     def titles(self, column: int) -> set[str]:
-        """Return the normalised names by which the instructor may know a column."""
+        """Return the column's normalised heading, with and without notes like "(out of 20)"."""
         platform = self.platform_of(column)
         others = platform.titles(column) if platform else []
         return headings.titles(self.header[column]).union(map(normalise, others)) - {""}
@@ -70,7 +70,7 @@ class MarksTable:
         return normalise(self.name) in self.titles(column)
 
     def platform_of(self, column: int) -> Sheet | None:
-        """Return the file as a platform's export if `column` is a grade item in it, or None."""
+        """Return this table as a platform's export, if it is one and has grades in `column`."""
         return self._platform if self._platform and column in self._platform.items else None
 
     @cached_property
@@ -112,9 +112,9 @@ def layout_of(sheet: MarksFile, finder: StudentFinder, name: str) -> MarksTable:
 
 
 def _body_start(rows: Rows, finder: StudentFinder, name: str) -> tuple[int, bool]:
-    """Return the number of rows above the body, and whether the last of them is a header.
+    """Return the index of the first data row, and whether the row before it is a header.
 
-    A row with a student's or team's marks is never above the body.
+    A row with a student's or team's marks always counts as data.
     """
     headers, starts = [], []
     for at, (_, cells) in enumerate(rows):
@@ -174,7 +174,7 @@ def _meanings_of_cells(
 ) -> dict[int, Meaning]:
     """Find the columns of identifiers, names and teams by matching cells against the course.
 
-    The kind with the most matches wins, because a given name can be another student's username.
+    A first name can also be someone's username, so the reading that matches the most cells wins.
     """
     rows, names = layout.body[:SAMPLE_LINES], layout.columns(*NAMES)
     free = _unexplained_columns(layout)
@@ -212,7 +212,7 @@ def _meanings_of_cells(
 
 
 def _use_small_numbers(layout: MarksTable, samples: list[list[str]], finder: StudentFinder) -> None:
-    """Read the first column as student numbers if any match. Later columns are likelier marks."""
+    """Read the first column as student numbers if any cell is one. Later columns may be marks."""
     at = next((at for at, cells in enumerate(samples) if cells), -1)
     if at in _unexplained_columns(layout) and any(map(finder.is_identifier, samples[at])):
         layout.meanings[at] = Meaning.NUMBER

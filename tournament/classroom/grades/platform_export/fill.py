@@ -149,7 +149,6 @@ class _RowChecks:
         return "" if self.column == NEW else cell_text(cells, self.column)
 
     def skip_reason(self, cells: list[str]) -> str:
-        """Return the reason for leaving this row out of the export, or "" if there is none."""
         sheet, header = self.sheet, self.sheet.header
         if not sheet.copied_columns[-1] <= len(cells) <= sheet.width:
             return f"The header has {len(header)} cells, but this row has {len(cells)}."
