@@ -48,7 +48,7 @@ _Call = Callable[[float], Any]
 
 
 def is_timeout(log: LogDoc) -> bool:
-    """Return True if a team's match log ends with a timeout whose line has not been found yet."""
+    """Return True if a team's match log ends with a timeout that has no source location yet."""
     return _failing_seconds(log) > 0
 
 
@@ -78,7 +78,7 @@ class TeamTimeouts:
     library: Library | None = None
 
     def update_log(self, record: MatchRecord, side: Side) -> None:
-        """Add the line to the fault in the log of `side`, if the team timed out.
+        """If the team on `side` timed out, add the source location to the fault in its log.
 
         Never use this on a match of a job, whose logs must be identical on all computers.
         """
@@ -173,7 +173,7 @@ def _calls(team: WasmTeam, setup: TeamSetup, replay: Replay, log: LogDoc) -> Ite
 
 
 def _first_repeated_move(turns: int, log: LogDoc) -> int:
-    """Return the first move to repeat, so that the repeated moves fit into `MAX_MOVES_SECONDS`."""
+    """Return the move from which to re-run the team, to stay within `MAX_MOVES_SECONDS`."""
     seconds = log["seconds"]["total"] - _failing_seconds(log)
     if seconds <= MAX_MOVES_SECONDS:
         return 0

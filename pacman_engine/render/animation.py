@@ -139,7 +139,7 @@ class _Animation:
         self._writer.add_packed((x + left, y + top, width, height), data, self._delay)
 
     def _pack(self, changed: list[Change]) -> tuple[Box, bytes]:
-        """Return the changed box, relative to the first changed cell, and its compressed pixels."""
+        """Return the box of changed pixels, relative to the first cell, and its image data."""
         size = self._renderer.cell
         olds = [self._renderer.patch(c.cell, draw_cell(size, c.before)) for c in changed]
         patch = crop_to_change(join(olds), join(self._cells(changed)))

@@ -78,7 +78,7 @@ def _draw_of_round(
 ) -> list[dict[str, Any]]:
     """Return the layouts, sides and first movers that all teams get in a round against baselines.
 
-    The rounds go through the layouts two at a time, in an order that the secret fixes.
+    The layouts are shuffled with `tournament.secret`, and each round takes the next two.
     """
     order = JobRandom(tournament.secret, "", "layouts")
     shuffled = sorted(layouts, key=lambda layout: order.number(2**64, layout.name))

@@ -64,9 +64,9 @@ def stop_with_parent() -> None:
 
 
 def kill_forks_on_exit() -> None:
-    """Have every later fork of this process killed when it dies, even just after the fork.
+    """Ensure that every process forked from now on is killed when this process dies.
 
-    Grandchildren are not affected.
+    This holds even just after the fork. Grandchildren are not affected.
     """
     owner = os.getpid()
     tie = _die_with_parent(owner, signal.SIGKILL)

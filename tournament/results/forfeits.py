@@ -176,7 +176,7 @@ def _summarise(
 ) -> ForfeitSummary | None:
     """Build a forfeit summary with the most frequent errors first, or return None without faults.
 
-    `found` starts with the latest match.
+    `found` must list the forfeits newest first.
     """
     common = group_by_cause(found, lambda forfeit: forfeit.cause)
     if not common:

@@ -80,7 +80,7 @@ def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
 
 
 def zips_in(folder: Path, sha256: str) -> list[Path]:
-    """Return the zip files in a folder, including those in the private folder of a `run`.
+    """Return the zip files in `folder`, which may be the private output of the `run` command.
 
     `<sha256>.zip` comes first, so that usually no other file has to be read.
     """

@@ -111,7 +111,7 @@ def _with_options(rules: Rules, document: Document) -> Rules:
 
 
 def _noise(source: random.Random, rules: Rules) -> list[int]:
-    """Draw the numbers that an original engine draws for one observation."""
+    """Draw the distance noise for one observation, exactly as the original engine does."""
     return [source.choice(NOISE_VALUES) for _ in range(AGENTS if rules.distances == "noisy" else 0)]
 
 
@@ -195,7 +195,7 @@ def _compare_observations(
 
 
 def _compare_simulations(report: Report, where: str, state: State, move: Document) -> None:
-    """Compare the successors that the mover can generate, on both code paths of the agent API."""
+    """Compare the recorded successor states with `generateSuccessor` and `_slow_successor`."""
     seen = observed_state(observe(state, move["i"], [0] * AGENTS))
     visible = [agent for agent in range(AGENTS) if seen.getAgentPosition(agent)]
     for name, simulate in (
@@ -327,7 +327,7 @@ def _check_distances(documents: Sequence[Document], report: Report) -> None:
 
 
 def _check_forfeits(documents: Sequence[Document], report: Report) -> None:
-    """Check that a forfeit gets the worse of the original engine's score and the score before."""
+    """Check that a forfeiting team gets the worse of `final_score` and `score_before`."""
     for number, row in enumerate(documents, start=1):
         side, before = Side.of(row["agent"]), row["score_before"]
         fault = Fault(side, row["agent"], 0, FaultKind.CRASH)

@@ -1,4 +1,4 @@
-"""The folders whose source the loader reads to make a team's imports and paths work."""
+"""Listing the folders of a team's own code, which the loader scans for imports and paths."""
 
 from __future__ import annotations
 

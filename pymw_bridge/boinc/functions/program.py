@@ -31,10 +31,7 @@ rehearse = guest.rehearse
 
 
 def prepare(machine: Any) -> None:
-    """Keep `machine.files`, the virtual file system. Called once during the image's build.
-
-    The standard library is not yet patched for the sandbox at that point.
-    """
+    """Store the virtual file system. Runs once in the image's build, before stdlib is patched."""
     guest.prepare(machine)
     _files.append(machine.files)
 

@@ -112,7 +112,7 @@ class OpenTasks:
         return number is not None
 
     def dropped(self, limit: int) -> list[int]:
-        """Return up to `limit` IDs of workunits to cancel. Calling `ended` removes them."""
+        """Return up to `limit` IDs of workunits to cancel. They stay listed until `ended`."""
         with self._lock:
             return list(itertools.islice(self._dropped, limit))
 
@@ -123,7 +123,7 @@ class OpenTasks:
                 self._dropped.pop(number, None)
 
     def settle(self, task: Task) -> bool:
-        """Remove a task that is about to be completed. Return False if it was dropped."""
+        """Unregister a task before completing it. Return False if it was already dropped."""
         with self._lock:
             number = self._workunit_of.pop(task, None)
             if number and self._task_of.get(number) is task:
@@ -145,7 +145,6 @@ class OpenTasks:
         return self._workunit_of.get(task, 0)
 
     def known(self, workunits: Collection[int]) -> dict[int, Task]:
-        """Return the tasks of the given workunits, keyed by workunit ID."""
         with self._lock:
             return {n: task for n in workunits if (task := self._task_of.get(n)) is not None}
 

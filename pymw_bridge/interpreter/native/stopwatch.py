@@ -37,8 +37,8 @@ class Stopwatch:
     def seconds(self) -> float:
         """Return the seconds since `start`, excluding the time spent waiting for a CPU.
 
-        The kernel records a wait when it ends, including any part from before `start`. Subtracting
-        that part could hide the process's work, so its CPU time is the lower bound.
+        The result is never below the CPU time used. Otherwise a wait that began before `start`
+        could hide work, because the kernel records the whole wait when it ends.
         """
         worked, waited = self._counts()
         elapsed = monotonic() - self._began

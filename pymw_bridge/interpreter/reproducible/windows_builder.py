@@ -26,7 +26,7 @@ _SKIPPABLE_MAGIC = 0x184D2A50
 
 
 def copy_builder(folder: Path) -> bool:
-    """Write a patched copy of the known Windows builder into `folder`, or else return False."""
+    """Write a patched Windows builder to `folder`. Return False if another build is installed."""
     path = Path(str(importlib.metadata.distribution(BUILDER).locate_file("componentize_py")))
     if not (path / _MODULE).is_file():
         return False

@@ -67,7 +67,7 @@ class Basis(NamedTuple):
         return best_runs(reversed(self.runs), played, self.best)[1] if self.runs else set()
 
     def run_marks(self, most: Decimal) -> dict[str, str]:
-        """Return the marks of each played run as text, for `Grade.run_marks`."""
+        """Return each played run's marks out of `most` as text, for `Grade.run_marks`."""
         return {str(run): plain(value) for run, value in self.played(most).items()}
 
     def dumps(self) -> str:

@@ -33,8 +33,8 @@ def start(
 ) -> None:
     """Queue a plan's grades for sending. `seen` is the digest that the instructor previewed.
 
-    `ticked` has the keys of the risky rows to send. The special key `ALL` selects the risky rows
-    not declined earlier, and `ALL_DECLINED` selects the declined ones.
+    A row with a `risk`, such as overwriting a grade, is sent only if its key is in `ticked`. The
+    key `ALL_DECLINED` selects such rows that were left unticked last time, and `ALL` the others.
     """
     selection, sections = plan.selection, [one.section for one in plan.sections]
     lock(selection.course)
@@ -59,10 +59,9 @@ def start(
 
 
 def _store_choice(selection: Selection) -> None:
-    """Record whether the course sends its total or its separate gradings.
+    """Record whether the course sends its total or separate gradings to the learning platform.
 
-    Sending a grading changes the record only if the grading has a weight and no connected section
-    has the total.
+    Sending a grading is ignored if it has no weight, or a connected section was sent the total.
     """
     course, grading = selection.course, selection.grading
     totals = status.transfers_of(course).filter(grading=None, connection__is_connected=True)
@@ -73,7 +72,10 @@ def _store_choice(selection: Selection) -> None:
 
 
 def _supersede(plan: Plan) -> None:
-    """Mark earlier transfers as superseded, or delete them if the new one reuses their column."""
+    """Mark the transfers that `plan` replaces as superseded.
+
+    Delete one instead if it has no column on the platform, or if `plan` reuses its column.
+    """
     selection, urls = plan.selection, {one.section.pk: one.column.url for one in plan.sections}
     # Deleting columns in the platform is how an instructor changes from columns to the total.
     given_up = [
@@ -109,7 +111,7 @@ def _queue(selection: Selection, part: SectionPlan, grades: list[SentGrade]) -> 
 
 
 def _grades(part: SectionPlan, ticked: Collection[str]) -> list[SentGrade]:
-    """Return a new transfer's `SentGrade` rows, keeping the old rows of students not in `part`."""
+    """Return a section's `SentGrade` rows. Students outside `part` keep their last sent grade."""
     grades, column = [_grade(row, ticked) for row in part.rows], part.comparison
     covered = {one.person_id for one in grades}
     for person, old in column.earlier.items():

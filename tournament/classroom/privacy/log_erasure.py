@@ -1,4 +1,4 @@
-"""Erasing a deleted person's names and reasons from activity logs and notifications."""
+"""Erasing a deleted person's names, and reasons given about them, from logs and notifications."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from .old_sentences import Reader
 class Erasure:
     """Erases one user from logs and notifications, in separate steps to respect the lock order.
 
-    Create it before renaming anything, because older sentences are searched for the old names.
+    Create it before renaming anything, because it searches plain-text entries for the old names.
     """
 
     def __init__(self, user: User, teams: Mapping[Team, str], person: str) -> None:
-        """`teams` maps the teams that may be named after the user to their new names."""
+        """`person` replaces the user's name, and `teams` maps teams to their replacement names."""
         hosts = list(user.hosts.exclude(domain_name=""))
         self._user = user
         self._courses = {team.course_id for team in teams}
@@ -78,7 +78,7 @@ class Erasure:
 
 
 def _person_names(user: User, courses: set[int]) -> Iterator[tuple[str, str]]:
-    """Yield the names of the courses' people with their subject keys, the user's names last."""
+    """Yield (name, user's `subject_key`) for everyone in the courses, with `user` last."""
     for other in Enrolment.objects.filter(course__in=courses).select_related("user"):
         yield str(other), subject_key(other.user)
     for person in user.enrolments.all():
@@ -89,9 +89,9 @@ def _person_names(user: User, courses: set[int]) -> Iterator[tuple[str, str]]:
 
 
 def _old_reasons(user: User, teams: list[Team]) -> Iterator[tuple[int, str]]:
-    """Yield (log entry ID, team's subject key) for old entries with a reason about these teams.
+    """Yield (log entry ID, team's `subject_key`) for plain-text entries that may quote a reason.
 
-    The entries are found through other rows, because the team may have been renamed since.
+    Entries are found through disputes, extensions and other rows, as teams may have been renamed.
     """
     for team in teams:
         events = AuditEvent.objects.filter(tournament__course=team.course_id, parts__isnull=True)

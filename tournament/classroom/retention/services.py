@@ -34,7 +34,7 @@ class Expired:
     """The runs and matches whose replays, logs and GIFs have expired.
 
     `references` maps a stored file's digest to the number of expired references to it. Other rows
-    may refer to the same file. Only `expired` fills in this field.
+    may refer to the same file. `expired()` fills in this field, but `apply()` does not.
     """
 
     runs: int = 0

@@ -16,9 +16,9 @@ from .row_parser import Line, LineAction
 def match_merged(
     lines: Sequence[Line], known: Mapping[Line, Enrolment], index: PersonIndex
 ) -> dict[Line, MergedAccount]:
-    """Return the merged account that each line describes, among the lines that are not in `known`.
+    """Map roster lines to the merged accounts that they describe, ignoring lines in `known`.
 
-    If another line already describes the same person, the line is skipped instead.
+    A line is marked as skipped instead if another line already describes the same person.
     """
     found, matched = {}, set(known.values())
     for line in lines:

@@ -13,9 +13,9 @@ MAX_FIRST_LINE = MAX_FILENAME = 100
 class StarterCode(models.Model):
     """Code that the similarity check ignores in all of a course's tournaments. Never updated.
 
-    `key` and `fingerprints` are those of a `Group`. `first_line`, with its location, and the number
-    of `teams` let staff recognise the code after its tournament has been deleted. For an uploaded
-    file, `first_line` is the file's name and `teams` is 0.
+    `key` and `fingerprints` are copied from a `Group` of shared code. Staff recognise the code by
+    its `first_line` (with file and line numbers) and the number of `teams` that had it, even after
+    the tournament is deleted. For an uploaded file, these are its name and 0.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")
@@ -33,7 +33,7 @@ class StarterCode(models.Model):
 
 
 class ReferenceSource(models.Model):
-    """Reference solutions of a course: either a stored zip, or the submissions of `earlier`."""
+    """A course's reference solutions: a stored zip, or the submissions of an `earlier` course."""
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")
     filename = models.CharField(max_length=MAX_FILENAME, blank=True, default="")
@@ -55,7 +55,7 @@ class ReferenceSource(models.Model):
 
 
 class SimilarityCheck(Work):
-    """A stored comparison of a tournament with reference solutions. `inputs` hashes its input."""
+    """A stored comparison of a tournament's code with reference solutions. `inputs` hashes both."""
 
     tournament = models.ForeignKey(
         "tournaments.Tournament", on_delete=models.DO_NOTHING, db_constraint=False, related_name="+"

@@ -1,7 +1,7 @@
 """Reconciliation of a download's files with the submissions that were found in it.
 
-A file counts as read only if a submission contains it or names it as superseded. A format that
-overlooks a file therefore cannot make it vanish.
+Files that no submission contains or lists as superseded are reported, so none is silently lost if
+the parser of a download format overlooks it.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _UNCLAIMED = "The file may contain an agent, but it is not part of any submissio
 
 @dataclass
 class Leftovers:
-    """The files that belong to no submission. Those that may contain code are `skipped`."""
+    """The files outside every submission: `skipped` if they may contain code, else `ignored`."""
 
     skipped: list[Skipped] = field(default_factory=list)
     ignored: list[str] = field(default_factory=list)

@@ -17,7 +17,7 @@ class Submission:
     - `name` is the name in the download, which may not be a valid team name.
     - `attempts` has the files of each attempt to merge, newest first.
     - `superseded` lists the submitter's other files, which are not read.
-    - `other_paths` is set when the files are released after reading.
+    - `other_paths` lists the files outside `path`. It is set when reading empties `attempts`.
     - `main` is the path of the main file, if the download determines it.
     - `label` distinguishes the submitter from others with the same name.
     - `problem` is a reason to skip the submission without reading it.
@@ -47,7 +47,7 @@ class Submission:
 
 
 def newest_attempt_advice(attempts: int) -> str:
-    """Return advice on using an earlier attempt when only the newest counts, or "" for just one."""
+    """Return advice on how to use an earlier attempt, or "" if there is only one attempt."""
     if attempts == 1:
         return ""
     return f"This is the newest of {attempts} attempts. To use an earlier one, remove this one."

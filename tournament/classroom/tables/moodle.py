@@ -166,8 +166,8 @@ def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> di
 def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
     """Classify the columns with this `suffix`, such as "Real", as points, feedback or other.
 
-    Moodle can export several columns per assignment, in the order points, percentage, letter,
-    feedback. `is_first` is True if one of the columns is the first of its assignment.
+    `texts` are their cells. Moodle exports an assignment's columns in the order points, percentage,
+    letter, feedback. `is_first` is True if some assignment starts with this suffix.
     """
     values = values_in(texts)
     if normalise(suffix) in _POINTS:

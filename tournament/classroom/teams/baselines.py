@@ -33,8 +33,8 @@ LADDER = ("wanderer", "baseline", "tactician")
 def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Agent:
     """Add a submission to the baseline team with this name, creating the team if necessary.
 
-    A new baseline counts as the strongest, unless it is a built-in team and the course has a
-    stronger one. Raises Refusal if the course is archived or a student team has the name.
+    A new baseline is listed as the strongest, but a built-in team goes below stronger built-in
+    teams. Raises Refusal if the course is archived or a student team has the name.
     """
     agent = _add(lock(course), name, archive, filename)
     if agent.version == 1:

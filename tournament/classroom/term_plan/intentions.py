@@ -1,7 +1,7 @@
-"""Recovering the settings that a tournament was planned with from its activity log.
+"""Recovering a tournament's planned settings, so that it can be copied to another course.
 
-Releasing results clears `shown_until` and `public_at`, and older software cleared `starts_itself`
-when it archived a course.
+They come from the activity log, because releasing results clears `shown_until` and `public_at`, and
+older software cleared `starts_itself` when it archived a course.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ class PlannedRelease(NamedTuple):
 
 
 def tournament_visibility(tournament: Tournament) -> PlannedRelease:
-    """Return the planned visibility. Results that were ever withheld are hidden in the copy.
+    """Return the visibility for a copy of `tournament`. Hide results if they were ever withheld.
 
-    Showing results cannot be undone. Frozen results are hidden too, because the time of the freeze
-    fits only the original day.
+    Hiding is the safe choice, because showing cannot be undone. A freeze also becomes hiding,
+    because its time fits only the original day.
     """
     if tournament.shown_until:
         return PlannedRelease(HIDDEN, tournament.public_at)
@@ -37,7 +37,7 @@ def tournament_visibility(tournament: Tournament) -> PlannedRelease:
 
 
 def series_visibility(series: Series) -> PlannedRelease:
-    """Return the visibility for a series' copy: hidden if staff had to release most of its runs."""
+    """Return the visibility for a copy of `series`. Hide results if most runs hid them at first."""
     if series.shown_until:
         return PlannedRelease(series.shown_until, series.public_at)
     runs = series.nights.filter(state=TournamentState.FINISHED)

@@ -197,7 +197,7 @@ def _release_later(row: Work) -> None:
 
 
 def record_error(row: Work, error: Exception) -> None:
-    """Record an error on a claimed task and release it. A site outage is not the task's failure."""
+    """Record an error and release the claimed task. A site outage does not use up an attempt."""
     try:
         if cause := cause_of(error):
             outages.report_error(_activity(row), error)

@@ -97,9 +97,9 @@ class NameIndex(Generic[T]):
         )
 
     def identify(self, text: str) -> Identified[T]:
-        """Return the people with the same name whose spelling is the closest to `text`.
+        """Return the people called `text`. If their spellings differ, keep only the closest.
 
-        Anna Mueller is another spelling of Anna Müller, unless someone is called exactly that.
+        Anna Mueller finds Anna Müller, unless someone is called exactly Anna Mueller.
         """
         wanted, found = _Name(text), defaultdict(list)
         for person, name in self._candidates(wanted):

@@ -73,10 +73,10 @@ class AgentVersion(NamedTuple):
 class Entrant:
     """A team that may enter a tournament, with the submission that will play (`agent`), if any.
 
-    `other` is a submission that the team might expect to play instead, and `reason` explains why it
-    does not. `has_entered` is set if `agent` is the team's entry in a started tournament.
-    `must_qualify` is set until a knockout that takes only the best teams has started.
-    `takes_uploads` is set while new code would replace the entry without being chosen.
+    `other` is a submission that does not play although the team may expect it to, and `reason` says
+    why. `has_entered` is set if `agent` is the team's entry in a started tournament. `must_qualify`
+    is set until a knockout that takes only the best teams has started. `takes_uploads` is set while
+    a new upload would replace the entry automatically.
     """
 
     team: Team
@@ -177,9 +177,9 @@ def must_qualify(tournament: Tournament) -> bool:
 
 
 def entrant_with(tournament: Tournament, chosen: Agent, otherwise: Entrant) -> Entrant:
-    """Return the team of `otherwise` with the submission `chosen`, if that can play.
+    """Return an `Entrant` that plays with the submission `chosen`, if that is eligible.
 
-    If it cannot, return `otherwise` with the reason why `chosen` does not play.
+    Otherwise return the fallback `otherwise`, with the reason why `chosen` does not play.
     """
     if _eligible(Tournament(backend=tournament.backend)).filter(pk=chosen.pk).exists():
         return Entrant(otherwise.team, AgentVersion.of(chosen), must_qualify=otherwise.must_qualify)
@@ -195,7 +195,8 @@ def _by_deadline(
 ) -> Iterator[tuple[Tournament, QuerySet[Team]]]:
     """Group the teams by deadline, and yield (a tournament copy with that deadline, teams).
 
-    A submission that was chosen for the late window enters only when the window ends.
+    If a team has chosen a submission for the late window, that window does not extend its deadline,
+    because the choice takes effect only when the window ends.
     """
     closes = tournament.submissions_close_at
     ends: dict[int, datetime | None] = {one.team_id: one.until for one in extensions}
@@ -263,7 +264,7 @@ def _entrant(
 ) -> Entrant:
     """Build the `Entrant` for a team that plays with `agent`, which may be None.
 
-    `others` are the submissions that the team might expect to play instead, newest first.
+    `others` are the candidates for `Entrant.other`, newest first.
     """
     reasons = [(other, _reason(tournament, other, agent)) for other in others]
     # A submission with a pending check can still change who plays, so it is reported first.
@@ -341,11 +342,11 @@ _UNDECIDED = Q(state=AgentState.CHECKING, check_row__isnull=False)
 def _other_versions(
     tournament: Tournament, teams: QuerySet[Team], playing: Mapping[int, AgentVersion]
 ) -> Iterable[AgentWithPriority]:
-    """Return the submissions that teams might expect to play instead of those in `playing`.
+    """Return the submissions that do not play although their teams might expect them to.
 
-    `playing` is keyed by team ID. The candidates are a team's newest submission, its chosen one,
-    and any with a pending check. Only those that are newer or have a higher priority than the
-    playing one are loaded in full. Usually there are none.
+    `playing` maps a team ID to the version that plays. A team's newest, chosen and unchecked
+    submissions are returned if they are newer than that version or precede it in `by_priority`.
+    Usually there are none.
     """
     same_team = Agent.objects.filter(team=OuterRef("team")).order_by("-version")
     newest = Q(version=Subquery(same_team.values("version")[:1])) & ~Q(state=AgentState.CHECKING)

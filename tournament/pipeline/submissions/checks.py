@@ -132,7 +132,7 @@ class CheckInputs:
         return settings.SANDBOX == "wasm" and imports(self.archive, "numpy", self.game.library)
 
     def numpy_step(self) -> str:
-        """Request the numpy image if needed. Return its build step, or "" if there is no wait."""
+        """Request the numpy image if needed. Return its build status, or "" if not waiting."""
         return request_numpy() if self.uses_numpy else ""
 
     def notes(self, warnings: list[str]) -> dict[str, Any]:
@@ -174,7 +174,7 @@ def _run_engine_check(
 ) -> Report:
     """Run the engine's check on a free lab machine, or else locally, and return the report.
 
-    A machine with an older release rejects the `game` argument, so it never uses other rules.
+    A machine with older software rejects a custom `game` instead of playing by the wrong rules.
     """
     image = image_for_team(archive, game.library) if settings.SANDBOX == "wasm" else None
     if image is not None and not offers_native():

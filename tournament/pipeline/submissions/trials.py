@@ -37,7 +37,7 @@ def startable_trials(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
 def playable(claimed: Collection[int]) -> dict[int, bool]:
     """Return `{trial ID: is_replaced}` for the trials that this process may play.
 
-    `is_replaced` means that the team has a newer submission. `claimed` has this process's trials.
+    `is_replaced` means the team has a newer submission. `claimed` has the IDs this process holds.
     """
     unfinished = Trial.objects.filter(state__in=(work.WorkState.QUEUED, work.WorkState.RUNNING))
     rows = startable_trials(unfinished).only("state", "owner", "lease_until")

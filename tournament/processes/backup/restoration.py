@@ -116,7 +116,7 @@ def _replace_site(
 
 
 def _save_old_data(path: Path, contents: _Contents, write: Write) -> State:
-    """Back up the site before a restore, omitting intact files that the restored backup has too."""
+    """Back up the site before a restore, except for intact files that are also in `contents`."""
     try:
         creation.back_up(path, without=contents.names)
     except DatabaseError as error:

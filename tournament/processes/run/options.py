@@ -51,8 +51,8 @@ _HEADED_SECTIONS = (Section.LIMITS, Section.COMPUTING)
 class Options:
     """The `run` command's options. `settings` has the tournament settings, not yet validated.
 
-    `saved_exclude` is the part of `exclude` that comes from the TOML file. `own_layouts` are the
-    played layouts that this file defines, and `notes` name the parts of the file that are ignored.
+    Three fields come from the TOML file: `saved_exclude` is its part of `exclude`, `own_layouts`
+    are its custom layouts that will be played, and `notes` name its ignored parts.
     """
 
     submissions: Sequence[Path] = ()

@@ -64,7 +64,7 @@ def counted_results(*tournaments: Tournament) -> list[JobResult]:
 def counts_for(side: str, tournament: Tournament) -> Q:
     """Return a filter for the jobs that count for the team on `side`, "first" or "second".
 
-    In a `Tournament.as_restored` preview, a team counts its restored submission's jobs instead.
+    If `tournament.restored` is an earlier submission, its jobs replace its team's current jobs.
     """
     if (earlier := tournament.restored) is None:
         return COUNTS_FOR[side]
@@ -77,7 +77,7 @@ def counts_for(side: str, tournament: Tournament) -> Q:
 
 
 def _as_restored(job: JobResult, earlier: ReplacedSubmission) -> JobResult:
-    """Return the job's result as if `earlier` were restored in place of the current submission."""
+    """Return the job's result as if the replaced submission `earlier` counted again."""
     exchanged = {None: earlier.pk, earlier.pk: None}
     if job.first == earlier.entry_id:
         return replace(job, first_replaced=exchanged.get(job.first_replaced, job.first_replaced))

@@ -68,7 +68,7 @@ def activate_course(request: HttpRequest) -> None:
 
 
 def _reject_hidden_result(request: HttpRequest, pk: int) -> None:
-    """Reject a request for a hidden job or match, keeping its course off the error page."""
+    """Reject a request for a hidden job or match, without revealing which course it belongs to."""
     try:
         reject_hidden_result(request, request.path_info.split("/")[1], pk)
     except (Http404, PermissionDenied):

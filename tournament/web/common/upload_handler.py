@@ -19,10 +19,10 @@ MAX_IN_MEMORY_BYTES = 5_000_000
 
 
 def upload_limit(limit: Callable[[HttpRequest], int]) -> Callable[[View], View]:
-    """Return a view decorator that replaces `UPLOAD_MAX_BYTES` with the result of `limit`.
+    """Return a view decorator that replaces `UPLOAD_MAX_BYTES` with `limit(request)`.
 
-    The CSRF check reads the request's body before the view runs, so `limit` must check the user's
-    permission itself.
+    `limit` must check the user's permission itself, because the CSRF check reads the upload before
+    the view can reject the user.
     """
 
     def decorate(view: View) -> View:

@@ -64,5 +64,5 @@ class ListCard:
 
     @property
     def _can_act_on_list(self) -> bool:
-        """False during a search, because an action would also affect the rows that it hides."""
+        """True if bulk actions are offered. During a search they would affect hidden rows too."""
         return self.may_change_teams and not self.search and bool(self.page)

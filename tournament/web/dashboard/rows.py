@@ -75,7 +75,6 @@ class TeamRow:
 
 
 def team_rows(course: Course, teams: Sequence[TeamStatus]) -> list[TeamRow]:
-    """Return a row for each of `teams`, in the same order."""
     members = _member_links(course, [team.pk for team in teams])
     shown = Q(pk__in=[team.agent for team in teams if team.agent])
     shown |= Q(team__in=[team.pk for team in teams if not team.agent])

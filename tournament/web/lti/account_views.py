@@ -67,7 +67,7 @@ def enter(request: HttpRequest) -> HttpResponse:
 @sign_in_reason("Sign in once to link your account. The link in your course then signs you in.")
 @launch_step
 def link(request: SignedInRequest) -> HttpResponse:
-    """Link the launch to the signed-in account. Ask first: the account may be someone else's."""
+    """Link the platform's user to the signed-in account, once they confirm that it is theirs."""
     launch, platform = waiting_launch(request)
     require(request.user, Resource.ACCOUNT)
     visitor = _visitor(launch, platform)
@@ -84,7 +84,7 @@ def link(request: SignedInRequest) -> HttpResponse:
 def _is_for_connecting(launch: Launch, user: User | AnonymousUser) -> bool:
     """Return True if the platform's course needs connecting to a course on this site.
 
-    This includes a connection to an archived course in which `user` has no role.
+    A connection to an archived course counts only if `user` has a role in that course.
     """
     if not ((connection := connections.of_launch(launch)) and connection.is_connected):
         return True

@@ -60,7 +60,7 @@ def sign_in(request: HttpRequest, user: User) -> None:
 
 
 def sign_out(request: HttpRequest, launch: Launch) -> None:
-    """Sign the browser out, but keep its launch."""
+    """Sign the user out, but keep the LTI launch in the session."""
     auth.logout(request)
     keep_launch(request, launch)
 

@@ -78,7 +78,7 @@ def sent(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 def _selection(request: HttpRequest, pk: int | None, given: QueryDict) -> Selection:
     """Select grading `pk`, or the totals if it is None, for sending to the learning platform.
 
-    Unless `given` has `missing`, totals count missing grades as zero if they did so last time.
+    `missing=zero` in `given` counts missing grades as zero. Totals default to the last choice.
     """
     grading = None if pk is None else get_object_or_404(Grading, pk=pk)
     course = course_of(request)

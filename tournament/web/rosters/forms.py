@@ -182,5 +182,5 @@ def _initial_data(table: Table, meanings: Iterable[Meaning]) -> QueryDict:
 
 
 def _members_salt(data: QueryDict) -> str:
-    """Return a salt that ties the signed user IDs to their roster table, and to no other rows."""
+    """Return a salt that makes the signed user IDs valid only with this roster table."""
     return f"{_SALT}.origin.{data['table']}"

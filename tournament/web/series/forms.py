@@ -111,7 +111,7 @@ class SeriesForm(TournamentForm):
 
     @cached_property
     def run_days(self) -> list[date]:
-        """The future dates, including those of drafts that were kept outside the schedule."""
+        """The future dates of the schedule, plus those of existing draft runs."""
         if self.dates is None:
             return []
         drafts = self.dates.open_drafts.values_list("night", flat=True) if self.dates.pk else ()

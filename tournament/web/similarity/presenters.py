@@ -30,7 +30,7 @@ _MAX_NAMED_REFERENCES, _MAX_PATHS = 3, 100
 
 
 class Excerpt(NamedTuple):
-    """A passage of the code called `name`. A reference solution has no `entry`."""
+    """A passage from the team or reference solution called `name`. Only a team has an `entry`."""
 
     name: str
     entry: Entry | None
@@ -73,7 +73,7 @@ class Circumstances(NamedTuple):
 
 @dataclass
 class Findings:
-    """A comparison with its teams and the names of its reference solutions.
+    """The result of a similarity check, with the entries and reference solutions that it compared.
 
     The `run` command passes no `tournament`, because its teams have no members.
     """
@@ -151,7 +151,7 @@ class Findings:
         return self.entries.keys() >= {first, second}
 
     def group_row(self, key: str) -> GroupRow:
-        """Return the row of the group or sample with this key. Raises Refusal if there is none."""
+        """Return the row in `groups` or `samples` with this key, or raise Refusal."""
         for row in (*self.groups, *self.samples):
             if row.group.key == key:
                 return row
@@ -202,7 +202,7 @@ class Findings:
 
     @cached_property
     def _teams(self) -> dict[Upload, int]:
-        """The primary key of each upload's team. A solution from a file has none."""
+        """The team ID of each entry, and of each reference solution from another course."""
         teams: dict[Upload, int] = {number: one.team.pk for number, one in self.entries.items()}
         teams.update(earlier_teams(self.references).items())
         return teams

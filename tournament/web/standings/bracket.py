@@ -57,7 +57,7 @@ def plural_stage(stage: str) -> str:
 
 
 def decision_note(pairing: Pairing) -> str:
-    """Say how a pairing was decided, unless the matches won already show it."""
+    """Return a note such as "Won on total score", or "" if the winner simply won more matches."""
     if pairing.decided_by == DecidedBy.RESULT and len(set(pairing.wins.values())) == 1:
         return "Won on total score"
     return _NOTES.get(pairing.decided_by, "") if pairing.decided_by else ""

@@ -37,7 +37,7 @@ class Podium:
 
     @property
     def steps(self) -> list[Step]:
-        """The teams that are shown. A runner-up is shown only if all teams of its rank fit."""
+        """The first `MAX_TEAMS` teams. A tie below first place is shown whole or not at all."""
         cut_off = {step.rank for step in self.top[MAX_TEAMS:]} - {1}
         return [step for step in self.top[:MAX_TEAMS] if step.rank not in cut_off]
 

@@ -70,7 +70,7 @@ class NewTournament:
 
     @property
     def kind(self) -> str:
-        """The key of the offered preset that describes the form."""
+        """The preset that matches the form's values: "final", "league" or "practice"."""
         if self.form.value("system") == System.KNOCKOUT and not self.repeats:
             return "final"
         return "league" if self.repeats else "practice"

@@ -63,7 +63,7 @@ class RankingRules:
 
     @property
     def shared_ranks(self) -> str:
-        """The rule for the losers of a knockout."""
+        """The sentence that explains which of a knockout's losers share a rank."""
         rule = "Teams that lose in the same round share a rank"
         if self.tournament.third_place:
             return f"{rule}, except for those that play for third place."

@@ -18,10 +18,10 @@ from tournament.web.dashboard.rows import members_of
 
 @dataclass(frozen=True)
 class TeamRow:
-    """A team's row. `people` are its participants, or its members if it has no `entry`.
+    """A team's row. `people` are the students of its `entry`, or else its current members.
 
-    In a knockout, `effects` previews removing or reinstating the team. `replaced` has the
-    submissions whose results can be restored, and `earned` describes those results by version.
+    In a knockout, `effects` previews removing or reinstating the team. `replaced` has earlier
+    submissions that staff can restore, and `earned` describes their results by version.
     """
 
     team: Team
@@ -46,7 +46,7 @@ class TeamRow:
 
     @property
     def previews_bracket(self) -> bool:
-        """True if the row previews effects on the bracket: in every knockout, even without any."""
+        """True in a knockout, where the row lists its `effects` on the bracket, even if empty."""
         return self.effects is not None
 
     @property
@@ -83,7 +83,7 @@ def team_rows(source: Tournament, teams: list[Team]) -> list[TeamRow]:
 
 
 def _toggled(entry: Entry) -> Entry:
-    """Return an unsaved copy that is removed if `entry` is active, and active if it is not."""
+    """Return an unsaved copy of `entry`: withdrawn if it was active, and otherwise active."""
     changed = copy(entry)
     changed.state = EntryState.WITHDRAWN if entry.is_active else EntryState.ACTIVE
     return changed

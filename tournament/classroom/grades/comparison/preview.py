@@ -36,7 +36,7 @@ class Column:
 
 
 class Change:
-    """One student's released and new grade. `team` is the team that the grade is released with.
+    """One student's released and new grade. The preview lists the student under `team`.
 
     `has_own_override` is True if the student, rather than the team, has an override.
     """
@@ -88,7 +88,7 @@ class Change:
         return Change(self.column, self.person, self.team, decision)
 
     def to_model(self, at: datetime | None = None, runs: list[int] | None = None) -> Grade:
-        """Return the `new` grade, which must exist, as an unsaved row."""
+        """Return the `new` grade, which must exist, as an unsaved `Grade` released at `at`."""
         mark = cast(Mark, self.new)
         grade = Grade(
             grading=self.column.grading,

@@ -66,7 +66,7 @@ class Total:
 
     @property
     def missing(self) -> list[Grading]:
-        """The gradings that count so far and in which this student has no grade."""
+        """The gradings in `parts` in which this student has no grade."""
         return [part.grading for part in self.parts if part.grade is None]
 
     @property
@@ -93,7 +93,7 @@ class Total:
 
 
 class Weighting:
-    """Each grading's share of the total, for all students excused from the same gradings."""
+    """Each grading's share of the total. Students with the same excusals can use one instance."""
 
     def __init__(self, counted: Sequence[Grading], whole: Decimal) -> None:
         self.whole = whole
@@ -161,7 +161,7 @@ def total_of(
 ) -> Total:
     """Return the total of one student's `grades`, which are keyed by grading ID.
 
-    `gradings` are all gradings of the course. `counted` are those that count so far.
+    Of the course's `gradings`, `counted` are already graded and `pending` are not.
     """
     excused = [one for one in gradings if one.weight and is_excused(grades, one)]
     whole = weight_sum(gradings) - weight_sum(excused)

@@ -70,7 +70,10 @@ def _ask_for_marks(layout: MarksTable, candidates: list[int], questions: Questio
 
 
 def _maximum_column(layout: MarksTable, marks: int, others: list[int]) -> int | None:
-    """Find the marks' maximum. A bare "Max" belongs to the nearest number column on its left."""
+    """Find the column that says what `marks` is out of.
+
+    A plain "Max" heading describes the nearest column of numbers on its left.
+    """
     subjects = {at: headings.maximum_subject(layout.header[at]) for at in others}
     rivals = [
         at for at in others if subjects[at] is None and any(map(is_cell_value, layout.cells(at)))

@@ -60,7 +60,7 @@ def _stated(layout: MarksTable, columns: Columns) -> set[Decimal]:
 
 
 def _hints(layout: MarksTable, column: int, top: Decimal) -> set[Decimal]:
-    """Return the numbers that may be the maximum, as in "Report (20)" or in a title."""
+    """Return possible maxima from the heading, as in "Report (20)", and from the rows above it."""
     found = {
         one for _, cells in layout.above for text in cells for one in headings.stated_maxima(text)
     }

@@ -46,7 +46,7 @@ def verified_claims(platform: Platform, id_token: str) -> dict[str, Any]:
 
 
 class _Message(MessageLaunch[Any, Any, Any, Any]):
-    """A launch without the library's session and cookies, which `launches` replaces."""
+    """A PyLTI1p3 launch without session or cookies. The `launches` module does their checks."""
 
     def __init__(self, platform: Platform, id_token: str) -> None:
         registration: Any = {

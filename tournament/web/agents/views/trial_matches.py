@@ -77,9 +77,9 @@ def _recorded_match(agent: Agent, number: int) -> dict[str, Any] | None:
 
 
 def _same_match_of_others(agent: Agent, found: dict[str, Any]) -> Iterator[tuple[Agent, int]]:
-    """Yield (submission, match number) for the team's other submissions that played match `found`.
+    """Yield (submission, match number) for the team's other versions that played the same match.
 
-    The numbers differ, because each trial's results decide the order of its matches.
+    `found` is the match's report. Its number varies, because trials adapt to earlier results.
     """
     others = agent.team.agents.exclude(pk=agent.pk).exclude(trial=None).select_related("trial")
     for other in others.order_by("-version"):
