@@ -89,7 +89,6 @@ class FileJournal:
         return len(self._spans)
 
     def find(self, key: str) -> Entry | None:
-        """Return the saved result of the task with this key, or None if there is none."""
         with self._lock:
             span = self._spans.get(key)
             if span is None:

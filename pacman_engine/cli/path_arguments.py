@@ -20,7 +20,7 @@ def typed_path(text: str) -> str:
 
 
 class Paths(argparse.Action):
-    """Stores several paths. A pattern that matches nothing is kept, for the command to report."""
+    """Expands wildcards in paths. A pattern without matches is kept, for the command to report."""
 
     def __call__(
         self,

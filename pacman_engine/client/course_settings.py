@@ -98,10 +98,9 @@ def save_course_settings(connection: Connection, course: str) -> CourseSettings:
 
 
 def claim_refresh(course: CourseSettings) -> bool:
-    """Return True if the settings are due for a refresh, and record the attempt.
+    """Return True if the settings are due for a refresh, and if so restart the timer.
 
-    A refresh is due at most once in `MAX_AGE` seconds, so offline play rarely waits for the
-    network.
+    A refresh is due at most every `MAX_AGE` seconds, so offline play rarely waits for the network.
     """
     path = _path(course.site_url, course.slug)
     try:

@@ -72,7 +72,7 @@ def is_maze(name: str) -> bool:
 
 
 def any_maze_dialect(name: str, default: str = BUILT_IN) -> str | None:
-    """Return the dialect of a maze name without a seed, such as `RANDOM`. Otherwise None."""
+    """Return the generator (dialect) that a seedless name like `RANDOM` asks for, or else None."""
     digits, dialect = _split(name) if is_maze(name) else (name, "")
     return (dialect or default) if is_maze(name) and not digits else None
 

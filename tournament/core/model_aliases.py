@@ -16,7 +16,7 @@ _ROOT = "tournament."
 def _package_of(alias: str) -> str:
     """Return the package of the installed app that the alias `tournament.LABEL` names, or "".
 
-    Models cannot be imported before Django is set up, so this function need not import Django.
+    This does not import Django: until Django is loaded, no model could be imported anyway.
     """
     registry = getattr(sys.modules.get("django.apps"), "apps", None)
     if registry is None or not alias.startswith(_ROOT):

@@ -118,7 +118,7 @@ def project_folder(folder: Path, url: str) -> Path:
 def copy_machine_code(image: Image, folder: Path) -> Path:
     """Copy the image's machine code into `folder`, as if the volunteer app had compiled it.
 
-    The code comes from the Python runtime's cache. Both runtimes generate identical code.
+    The code comes from this site's own cache. The volunteer app would generate identical code.
     """
     if not wasm.is_compiled(image):
         wasm.prepare(image)

@@ -21,7 +21,7 @@ def raise_open_file_limit(wanted: int) -> None:
 
 
 def connection_limit() -> int:
-    """Return how many connections a process may accept, if each can be sending a file."""
+    """Return how many connections a process may accept, allowing two file descriptors for each."""
     files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     if files == resource.RLIM_INFINITY:
         return MAX_CONNECTIONS

@@ -1,4 +1,4 @@
-"""Adding the source lines of timeouts to a tournament's logs when they are read.
+"""Adding to a team's match log, when it is read, the source line at which its agent timed out.
 
 A stored log never changes, so a line that is found later is stored in the match's `Fault` row.
 """

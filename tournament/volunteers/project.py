@@ -65,9 +65,9 @@ def native_app(wasmtime: str = WASMTIME) -> str:
 
 
 def programs() -> dict[str, tuple[str, ...]]:
-    """Map each engine version's BOINC app name to the BOINC apps that may play its jobs.
+    """Map the BOINC app to which each engine version's jobs go to the apps that may compute them.
 
-    Jobs are submitted under the key. In each value, the preferred app is listed first.
+    The preferred app is listed first.
     """
     native = native_app()
     return {

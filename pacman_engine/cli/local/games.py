@@ -105,7 +105,7 @@ def _play(series: GamesSeries, options: argparse.Namespace) -> Generator[Played,
 
 @contextmanager
 def _uninterrupted() -> Iterator[None]:
-    """Delay Ctrl-C, which usually ends a training run, so that no file is left half written."""
+    """Delay Ctrl-C until the block ends, so a stopped training run leaves no partial file."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return

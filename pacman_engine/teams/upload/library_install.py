@@ -35,7 +35,7 @@ def is_metadata_folder(name: str) -> bool:
 
 
 def without_junk(found: Sequence[Member]) -> list[Member]:
-    """Remove junk as `cleaned` does, but keep metadata, where many packages read their version."""
+    """Remove junk files, but keep package metadata, from which many packages read their version."""
     found = normalise_paths(found)
     hidden = [replace(one, path=_METADATA_FOLDER.sub("_", one.path)) for one in found]
     kept = {one.path for one in cleaned(hidden)}
@@ -60,16 +60,16 @@ def without_wrapper(found: Sequence[Member]) -> Sequence[Member]:
 def arrangements(found: Sequence[Member]) -> list[list[Member]]:
     """Return three ways to arrange a library's files on the import path, in order of preference.
 
-    The first supports the imports of both others. The second (from release 0.23) resembles a pip
-    install. The third (from release 0.16) moves nothing. The last two are used only if the first is
-    rejected, or to find an earlier match's library by its hash.
+    The first makes modules in `src/` importable with and without `src.`. The second (from release
+    0.23) resembles a pip install. The third (from release 0.16) moves nothing. The last two are
+    used only if the first is rejected, or to find an earlier match's library by its hash.
     """
     as_given = [one for one in found if not _METADATA.fullmatch(one.path)]
     return [_installed(_with_both_paths(found)), _installed(_as_project(found)), as_given]
 
 
 def left_out(found: Sequence[Member], kept: Sequence[Member]) -> list[str]:
-    """Return the top-level modules and folders with a Python file that `kept` lacks."""
+    """Return the top-level modules and folders that lose a Python file if only `kept` is used."""
     by_path = {one.path: one for one in kept}
     lost = (one.path for one in _installed(found) if by_path.get(one.path) != one)
     return sorted({"".join(path.partition("/")[:2]) for path in lost if path.endswith(".py")})
@@ -100,8 +100,8 @@ def _installed(found: Sequence[Member]) -> list[Member]:
 def _with_both_paths(found: Sequence[Member]) -> list[Member]:
     """Keep every file in place, and copy those in `src/` to the top level.
 
-    If the upload declares itself a package, its tests and build scripts are dropped unless its code
-    imports them. In such an upload, the modules in `src/` also win name clashes.
+    If a file such as `pyproject.toml` declares a package, tests and build scripts are dropped
+    unless the code imports them, and the modules in `src/` win name clashes.
     """
     is_declared = any(
         one.path in _DECLARATIONS and not one.fault and _DECLARATIONS[one.path].search(one.read())
@@ -122,7 +122,7 @@ def _with_both_paths(found: Sequence[Member]) -> list[Member]:
 
 
 def _as_project(found: Sequence[Member]) -> Sequence[Member]:
-    """Return only a source project's modules, which may be in `src/`."""
+    """Return roughly what pip would install: the contents of `src/`, and no tests or examples."""
     is_project = any(one.path in _DECLARATIONS for one in found)
     wanted = [one for one in found if not _NOT_INSTALLED.fullmatch(one.path)]
     if _has_source_folder(found):

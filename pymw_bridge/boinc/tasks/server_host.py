@@ -97,7 +97,7 @@ class ServerHost:
         return reported or started > 0
 
     def run(self, task: Task) -> None:
-        """Run a task that no host may compute. Call this from the thread that calls `step`."""
+        """Run a task that only the server may compute. Call it in the thread that calls `step`."""
         task.set_progress(0.0)
         self._tasks.begin(task, self._open_master())
 

@@ -40,7 +40,7 @@ _TOOL = 3  # A `sys.monitoring` tool ID that is not reserved for any kind of too
 
 
 class _Call:
-    """A function call on the stack, with the range of lines that it ran in each period."""
+    """A function call on the stack, with the range of lines that it ran in each sampling period."""
 
     def __init__(self, frame: FrameType, period: int) -> None:
         self.frame = frame

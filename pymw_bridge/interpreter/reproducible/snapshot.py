@@ -20,7 +20,10 @@ _MAX_HEAP_SIZE = 2048
 
 
 def erase_build_traces(image: LinkedImage) -> None:
-    """Zero the build's clock and random values. Raises `ImageError` for unknown libraries."""
+    """Zero the clock readings and random numbers that the build left in the image's memory.
+
+    Raises `ImageError` if the image's C libraries are not the expected builds.
+    """
     memory = image.main.memory()
     for start, size in [*_variables(image, memory)]:
         memory[start : start + size] = bytes(size)
@@ -49,7 +52,7 @@ def _static_addresses(
 ) -> list[int]:
     """Return the addresses that a function computes by adding a number to a base address.
 
-    If the opcode `used_by` is given, keep only addresses that it uses next, with an offset of zero.
+    With `used_by`, an address counts only if the next instruction has that opcode and offset zero.
     """
     module = image.module_named(library)
     index = module.function_indices().get(function)

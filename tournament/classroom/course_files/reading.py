@@ -65,7 +65,7 @@ class CourseFile:
     notes: tuple[str, ...] = ()
 
     def layouts(self, more: Sequence[str] = (), *, more_mazes: bool = False) -> LayoutChoice:
-        """Return the layouts to play: the file's layouts plus those named in `more`."""
+        """Return the file's layouts plus `more`. `more_mazes` means that the caller adds mazes."""
         has_list = "layouts" in self.options or more
         named = [*self.options.get("layouts", ()), *more] if has_list else None
         has_mazes = more_mazes or any(one.strip(" ,") for one in self.options.get("mazes", ()))

@@ -73,10 +73,10 @@ def save(
 ) -> None:
     """Create or replace the override of a student or team.
 
-    An excuse ignores `value`. Neither an excuse nor a grade in a manual grading needs a comment. A
-    team's override keeps the members with whom it was first saved.
+    Excusing a student ignores `value` and needs no comment. Nor does a grade in a manual grading
+    need one. A team's override applies to the members for whom it was first saved.
 
-    Raises EditConflict unless `seen` is the `version_of` the stored override.
+    Raises EditConflict unless `seen` equals `version_of(stored_override)`.
     """
     grading = lock_grading(grading)
     override = _check_unchanged(grading, target, seen) or Override(
@@ -154,8 +154,7 @@ def replace_many(
 ) -> None:
     """Save each student's validated (value, comment) pair in `cells` as their own override.
 
-    The caller must have called `lock_grading`. Only the replacement of an override gets its own
-    entry in the activity log.
+    The caller must have called `lock_grading`. Replaced overrides are logged, but new ones are not.
     """
     existing, new = {one.person_id: one for one in grading.overrides.exclude(person=None)}, []
     for person, (cell, comment) in cells.items():
@@ -190,10 +189,10 @@ def remove(*, grading: Grading, target: Target, seen: str, actor: User) -> None:
 
 
 def erase_overrides(user: User, own_teams: list[Team], replacement: str) -> None:
-    """Delete a user's overrides, and erase the name and the comments from the activity log.
+    """Delete a user's overrides, and erase the user's name and the comments from the activity log.
 
-    `own_teams` are the teams that had no other member. Such a team's override stays if it also
-    belongs to a former member. The caller must hold the course locks.
+    `own_teams` are the teams with no other member. Their overrides are deleted too, unless they
+    also apply to a former member. The caller must hold the course locks.
     """
     shared = OverrideMember.objects.exclude(person__user=user).values("override__team")
     unshared = list(

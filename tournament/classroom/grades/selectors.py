@@ -97,7 +97,7 @@ def preview_of(
 ) -> Preview:
     """Compare the released grades with `grades`, which default to the stored calculation.
 
-    A page that names only a few of the students turns off `with_users`, and loads those itself.
+    Pass `with_users=False` to skip loading the students' accounts if only a few names are needed.
     """
     current = None if grades is None else calculated.Calculation(grades, False)
     if current is None and not calculated.is_current(grading):
@@ -121,7 +121,7 @@ def causes_of_changes(grading: Grading) -> list[AuditEvent]:
 
 
 def preview_for(grading: Grading, target: Enrolment | Team) -> Preview:
-    """Return the release preview for one student, or for those with a team's grade or override."""
+    """Return the release preview for one student, or for the students graded with one team."""
     is_team = isinstance(target, Team)
     members = grading.override_members.filter(override__team=target.pk).values_list("person")
     own = {pk for (pk,) in members} if is_team else {target.pk}
@@ -200,7 +200,7 @@ def team_issues(grading: Grading) -> list[TeamIssue]:
 
 
 def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
-    """Group the preview's rows by team: teams with an issue first, students without one last."""
+    """Group the preview's rows by team. Teams with an issue come first, teamless students last."""
     by_team: defaultdict[Team | None, list[TeamIssue]] = defaultdict(list)
     for issue in issues:
         by_team[issue.team].append(issue)
@@ -295,13 +295,13 @@ def hidden(course: int) -> set[tuple[int, int]]:
 
 
 def _withheld(course: int) -> dict[int, int | None]:
-    """Map the ID of each tournament with hidden results to its series' ID, or to None."""
+    """Map the ID of each tournament with hidden results to its series' ID, if it is in a series."""
     runs = Tournament.objects.filter(withholding(), course=course).order_by()
     return dict(runs.values_list("pk", "series"))
 
 
 def _reveals(grade: Grade, played: int | None, withheld: Mapping[int, int | None]) -> bool:
-    """Return True if the grade uses hidden results. `played` is the tournament ID of its entry."""
+    """Return True if the grade uses hidden results. `played` is the tournament it was earned in."""
     grading = grade.grading
     if grading.tournament_id in withheld or played in withheld:
         return True

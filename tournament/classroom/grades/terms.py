@@ -72,9 +72,9 @@ def with_runs_kept(
 ) -> list[Document] | None:
     """Return `Grading.earlier_terms` after a change, so that `started` runs keep their terms.
 
-    Terms that equal the `new` ones are left out, so a change that is undone leaves no trace. If the
-    marks change, runs that have the new parts get the new maximum too. Otherwise equal results
-    under equal parts would earn different marks.
+    Terms that equal `new` are left out, so an undone change leaves no trace. If the scheme changes,
+    runs whose scheme has the same parts as the new one also get its maximum. Otherwise equal
+    results under equal parts would earn different marks.
     """
     remaining, found = set(started), []
     was, now = Terms.read(old).scheme, Terms.read(new).scheme
@@ -97,11 +97,11 @@ def differs_in_maximum(one: Scheme, other: Scheme) -> bool:
 
 
 def history_for_digest(earlier: list[Document] | None, current: Document) -> str:
-    """Return text for a grading's digest that changes with `Grading.earlier_terms`.
+    """Return the text that represents the `earlier` terms in the digest that detects stale grades.
 
-    The text is "" if the only earlier terms are those that the upgrade to 0.18 recorded, with
-    unrounded thresholds, so that older calculations stay current. Without earlier terms, the text
-    is the constant `ROUNDED` if a threshold has decimals.
+    The upgrade to 0.18 began to round thresholds, and recorded the unrounded terms as earlier ones.
+    Those alone give "", so that older calculations stay current. Without earlier terms, the text is
+    `ROUNDED` if a threshold has decimals.
     """
     if not earlier:
         return ROUNDED if any(map(_has_decimals, current.get("parts", []))) else ""

@@ -21,7 +21,7 @@ def site_url(name: str) -> str:
 
 
 def origin_of(url: str) -> str:
-    """Return the scheme, host and port of a plain HTTP URL in one spelling, or else ""."""
+    """Return the normalised scheme, host and port of an HTTP(S) URL, or "" if it is invalid."""
     try:
         parts = urlsplit(url)
         host, port = (parts.hostname or "").encode("idna").decode(), parts.port
@@ -34,7 +34,7 @@ def origin_of(url: str) -> str:
 
 
 def checked_origin(url: str) -> str:
-    """Return the origin of a platform's URL. A site with HTTPS sends nothing unencrypted."""
+    """Return the URL's origin. If this site uses HTTPS, refuse `http://` except on loopback."""
     origin = origin_of(url)
     if not origin or (origin.startswith("http:") and settings.HTTPS and not _is_loopback(origin)):
         raise Refusal(f"{url[:200]!r} is not a URL that begins with https://.")
@@ -42,7 +42,7 @@ def checked_origin(url: str) -> str:
 
 
 def activity_page(connection: Connection) -> str:
-    """Return the Moodle page that starts a launch, or "". A tool cannot start one itself."""
+    """Return the URL of the Moodle activity that opens this site, or "". Only Moodle can launch."""
     root, is_moodle, _ = connection.platform.auth_url.partition("/mod/lti/")
     is_known = is_moodle and connection.link_id.isdecimal()
     return f"{root}/mod/lti/view.php?l={connection.link_id}" if is_known else ""

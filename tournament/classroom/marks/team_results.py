@@ -19,8 +19,8 @@ class Verdict(NamedTuple):
 class Stage:
     """A team's results in the whole tournament, or in the part of it that `phrase` names.
 
-    `tally` is as in the standings, with walkovers. `against` has only the pairings that were
-    played, by the opponent's team ID.
+    `tally` totals the results, including walkovers. `against` maps each opponent's team ID to the
+    results of the pairings that were really played.
     """
 
     tally: Tally
@@ -33,9 +33,8 @@ class Stage:
 class TeamResults:
     """Everything that a scheme can measure about one team.
 
-    A share of points uses the best of the `stages`, so reaching a final never lowers a grade.
-    `baselines` has the IDs of the baselines that play, and `verdicts` says which ones the team
-    beat.
+    Marks for the share of points won use the best of the `stages`, so reaching a final never lowers
+    a grade. `baselines` has the IDs of those that play, and `verdicts` says which the team beat.
     """
 
     rank: int

@@ -22,10 +22,10 @@ _WITH_REASON = [
 
 
 class Reader:
-    """Splits old sentences into parts.
+    """Splits the activity log's plain-text sentences into names and other text.
 
-    `names` maps every known name of one kind to its subject's key, not only the names to erase.
-    The longest name wins, so "Night" is not found in "Night Owls".
+    `names` maps every known name of one kind, such as all team names, to the key of its owner. Pass
+    them all, because the longest match wins: "Night" is not found in "Night Owls".
     """
 
     def __init__(self, names: Mapping[str, str]) -> None:
@@ -34,9 +34,9 @@ class Reader:
         self._pattern = re.compile(rf"(?<!\w)({'|'.join(map(re.escape, longest_first))})(?!\w)")
 
     def parts(self, sentence: str, concerns: str | None = None) -> list[Part]:
-        """Split a sentence. `concerns` is the key of the team whose reason it gives, if known.
+        """Split a sentence. `concerns` is the key of the team that the sentence is about, if known.
 
-        That key is needed because the team may have been renamed since.
+        It identifies a team that has been renamed since the sentence was written.
         """
         for pattern in _WITH_REASON:
             if found := pattern.fullmatch(sentence):

@@ -34,7 +34,7 @@ _SPLIT = "Split it into several files."
 
 
 class Packed(NamedTuple):
-    """The zip to store, the number of its solutions, and messages about what it lacks."""
+    """A zip of reference solutions, their number, and notes on the files that were left out."""
 
     data: bytes
     solutions: int
@@ -52,7 +52,7 @@ class SolutionZip:
         return dict(self._index()["names"])
 
     def paths(self) -> dict[int, list[str]]:
-        """Return every path at which each solution was found. Earlier releases stored none."""
+        """Map each solution's number to the paths where it was found. Old zips have no paths."""
         return dict(self._index().get("paths", []))
 
     def left_out(self) -> list[tuple[str, str]]:
@@ -104,7 +104,7 @@ def pack_solutions(path: Path, exclude: Sequence[Path] = ()) -> Packed:
 def _write_solutions(
     archive: zipfile.ZipFile, solutions: Iterable[Solution], title: str
 ) -> tuple[dict[int, str], dict[int, list[str]]]:
-    """Return the name and the paths of each distinct solution."""
+    """Write each distinct solution to `archive`. Return their names and paths, by number."""
     names, paths = dict[int, str](), dict[int, list[str]]()
     numbers, size = dict[bytes, int](), 0
     for solution in solutions:

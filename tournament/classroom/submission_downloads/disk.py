@@ -56,7 +56,7 @@ def list_folder(folder: Path, excluded: Collection[Path], usage: Usage, max_file
 
 
 def decoded(name: str) -> str:
-    """Decode a file name as UTF-8, or else as code page 437, which unzip programs leave."""
+    """Decode a file name as UTF-8, or else as code page 437, the default encoding in zips."""
     raw = os.fsencode(name)
     try:
         return raw.decode()
@@ -65,7 +65,7 @@ def decoded(name: str) -> str:
 
 
 def open_file(path: str | Path) -> IO[bytes]:
-    """Open a file, without following or waiting for a link or FIFO that has since replaced it."""
+    """Open a file, but do not follow a symbolic link or block on a FIFO that took its place."""
     return open(path, "rb", opener=lambda name, flags: os.open(name, flags | _SAFE_FLAGS))
 
 

@@ -1,4 +1,4 @@
-"""The alternatives to a team's main file, and recognition of starter code that nobody changed."""
+"""Finding a team's other possible main files, and recognising unchanged starter code."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _STATEMENT = re.compile(r"\b(?:if|for|while|lambda|min|max)\b")
 
 
 def other_agents(team: TeamArchive) -> tuple[str, ...]:
-    """Return the files that could be the main file instead, except the contest's sample team."""
+    """Return the team's other files that could be its main file, except `baselineTeam.py`."""
     return tuple(
         path
         for path, source in sorted(team.files.items())
@@ -55,5 +55,5 @@ def _starters() -> frozenset[str]:
 
 
 def _squashed(code: str) -> str:
-    """Remove white space, and the empty strings that stand for docstrings."""
+    """Remove white space, and the `""` that `without_literals` leaves in place of a docstring."""
     return "".join(code.split()).replace('""', "")

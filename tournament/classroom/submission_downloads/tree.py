@@ -22,7 +22,7 @@ _MAX_NAME = 300  # No file system allows longer names, but a zip file does.
 
 @dataclass(frozen=True)
 class DownloadFile(Member):
-    """A file of a submission. `location` is its path in the download, whatever it is renamed to."""
+    """A file of a submission. `location` is its original path in the download."""
 
     location: str = ""
     entry: Entry = field(kw_only=True, compare=False, repr=False)
@@ -32,7 +32,7 @@ class DownloadFile(Member):
 class Entry:
     """A file or folder. Only a file has `open`, or a `fault` that says why it cannot be read.
 
-    `is_searched` marks an archive whose contents have been accounted for as a tree of their own.
+    `is_searched` is True for an archive that has already been searched for submissions.
     """
 
     name: str

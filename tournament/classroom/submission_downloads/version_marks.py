@@ -33,7 +33,10 @@ Words = tuple[str, ...]
 
 
 def is_only_marks(name: str) -> bool:
-    """Return True for a name such as "v2" or "2026-10-05". A plain number may be a student's ID."""
+    """Return True if the name is only a date, time or version, such as "v2" or "2026-10-05".
+
+    A plain number does not count, because it may be a student's ID.
+    """
     return not name.isdigit() and bool(_WORD.search(name)) and not without_marks(name)
 
 
@@ -43,10 +46,9 @@ def without_marks(name: str) -> Words:
 
 
 def without_possible_marks(name: str) -> Words:
-    """Return a name's words without dates, versions or doubtful suffixes such as "rev2" or "1005".
+    """Like `without_marks`, but also drop words that may be versions or IDs ("rev2", "1005").
 
-    Such a suffix may be an ID. A counter stays, because it usually distinguishes teams such as
-    team-1 and team-2.
+    Numbers of up to three digits stay, because they usually tell teams apart (team-1, team-2).
     """
     words = _WORD.findall(_NUMBER_PAIR.sub("", _MARK.sub(" ", name.casefold()).strip("-_. ")))
     return (*words[:1], *filter(_identifies_team, words[1:]))

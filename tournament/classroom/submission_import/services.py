@@ -76,9 +76,9 @@ def upload_for_team(
 ) -> Agent:
     """Store `archive` as the team's next submission, and record that in the activity log.
 
-    `deadline` is a key of `closed_tournaments`, if the submission is to count as on time. `late`
-    and `keep` list the tournaments that it should or should not enter late, as in `uploads.upload`.
-    Raises Refusal if the course is archived or if the upload would change nothing.
+    `deadline` is the ID of a closed tournament for which the upload counts as on time, or "".
+    `late` and `keep` list the tournaments that it should or should not enter late. Raises Refusal
+    if the course is archived or if the upload would change nothing.
     """
     sha256, report = store.put(archive.to_zip()), first_report(archive)
 

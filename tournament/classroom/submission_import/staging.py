@@ -53,7 +53,7 @@ _MAX_NAME_LENGTH = 60  # characters; a file system allows 255 bytes
 
 @dataclass(frozen=True)
 class StagedDownload:
-    """An unconfirmed download. `reports` maps each `FoundTeam.key` to its first check report."""
+    """Uploaded submissions that await import. `reports` has their first checks, by team key."""
 
     folder: Path
     filename: str

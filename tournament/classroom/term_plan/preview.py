@@ -37,10 +37,10 @@ class FirstDayNeeded(Refusal):
 
 @dataclass(frozen=True)
 class TermPlan:
-    """A course's plan, ready to be copied. `began` is its first date in the former course, or None.
+    """The tournaments and gradings that a new course would copy from the course `former`.
 
-    `baselines` maps the ID of each copied baseline to its name. `columns` are the gradings without
-    a tournament. `dropped` are the gradings whose tournament is not copied.
+    `began` is their first date in `former`. `baselines` maps copied baselines' IDs to their names.
+    `columns` are gradings without a tournament, and `dropped` those whose tournament is not copied.
     """
 
     former: Course

@@ -154,7 +154,7 @@ class _Journal:
         return constraints
 
     def _take(self, kind: str, step: str) -> bool:
-        """Use up one record of `step` from an earlier attempt. Return False if none is left."""
+        """Return True if an earlier attempt recorded `step`. Each record matches only one call."""
         if not self._recorded[kind, step]:
             return False
         self._recorded[kind, step] -= 1

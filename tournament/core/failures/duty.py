@@ -1,4 +1,4 @@
-"""A recurring activity of a long-running process, which backs off without stopping the others."""
+"""A recurring action of a long-running process. A failure delays only that action's next run."""
 
 from __future__ import annotations
 

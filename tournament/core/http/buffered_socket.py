@@ -47,7 +47,7 @@ class BufferedSocket(socket.socket):
         self._buffered += len(data)
 
     def sendfile(self, file: Any, offset: int = 0, count: int | None = None) -> int:
-        """Queue a file for sending. A large deleted file is sent at once, to free disk space."""
+        """Queue a file. Send it now if it is large and already deleted, to free its disk space."""
         status = os.fstat(file.fileno())
         length = min(status.st_size - offset, count or status.st_size)
         if length <= SMALL_FILE:

@@ -25,7 +25,7 @@ def offered_layouts(
 
 
 def listed_layouts(own: Iterable[CourseLayout], *, retired: bool) -> list[CourseLayout]:
-    """Filter a course's `own` layouts. Pass `retired=True`, for instructors, to keep them all."""
+    """Return the course's `own` layouts, without the retired ones unless `retired` is true."""
     return [row for row in own if retired or not row.retired]
 
 

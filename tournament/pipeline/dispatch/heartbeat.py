@@ -48,7 +48,7 @@ class Heartbeat:
             )
 
     def _lasting_outages(self) -> list[Outage]:
-        """Return the outages to report, except new ones, which may be just a single deadlock."""
+        """Return the outages to report. A new one may be brief, so it waits for one heartbeat."""
         found = [Outage(*cause) for cause in outages.current()]
         trouble = self._remote_trouble()
         if trouble and not any(one.kind in _EXPLAIN_WORKERS for one in found):

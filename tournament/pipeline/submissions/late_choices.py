@@ -36,8 +36,8 @@ from tournament.results.notices.services import Notification, notify_teams
 def choose(*, agent: Agent, slug: str, user: User) -> None:
     """Choose `agent` as the team's late entry in the tournament with this slug.
 
-    It enters when the team's time ends, whatever is uploaded later. In extra time, choosing the
-    active submission instead clears the choice. Raises Refusal if the entry cannot change now.
+    `agent` enters when the team's time ends, despite later uploads. In extra time, choosing the
+    active submission just undoes an earlier choice. Raises Refusal if the entry cannot change now.
     """
     with submitting(agent.team) as arrival:
         lock_team(agent.team_id)
@@ -76,8 +76,8 @@ def _active_version(offer: Offer) -> int:
 def _restore_default(offer: Offer, active: Agent, arrival: datetime) -> bool:
     """Undo the team's choice, so that its `active` submission enters. Return False if unchanged.
 
-    If `active` has not passed its check yet, it is stored as the choice instead. Code that the team
-    declined then stays out even if that check fails.
+    If `active` has not passed its check yet, it becomes the team's choice. Otherwise a failed check
+    would let in the code that the team declined.
     """
     if offer.choice is None:
         return False
@@ -113,7 +113,7 @@ def keep_playing(team: Team, slugs: Sequence[str], user: User | None, arrival: d
 
 
 def keep_out(*, agent: Agent, user: User) -> None:
-    """Keep the team's entry in every tournament in which `agent` would replace it."""
+    """Withdraw `agent` from every tournament in which it would replace the team's earlier entry."""
     with submitting(agent.team) as arrival:
         lock_team(agent.team_id)
         lock_rows(agent.team.agents.all())
@@ -128,10 +128,7 @@ def _keep(offer: Offer, version: int, user: User | None, arrival: datetime) -> N
 
 
 def admit_activation(team: Team, arrival: datetime) -> None:
-    """Let a newly activated submission enter in extra time, as a new upload would.
-
-    This deletes the team's choices that apply only until new code arrives.
-    """
+    """After an activation, delete the team's choices that last only until new code arrives."""
     if LateChoice.objects.filter(team=team).exclude(last_declined=None).exists():
         for offer in late_window.open_offers(team, arrival):
             if offer.is_extra_time and offer.takes_uploads:

@@ -28,7 +28,7 @@ _NICE = 1
 
 @dataclass(eq=False)
 class Attempt:
-    """A submitted match. It runs on the server if it has a `pause_file`, or else in the lab.
+    """A match sent to a lab machine or to this server. Only the latter has a `pause_file`.
 
     `seconds` is how long it has had a core, an estimate of its CPU time until the result arrives.
     """
@@ -82,7 +82,7 @@ def lab_master() -> Master:
 
 
 class Computers:
-    """Submits matches to the server or the lab. `wake` is called from any thread when one ends."""
+    """Starts matches on this server or on lab machines. Any thread may call `wake` as one ends."""
 
     def __init__(self, workers: int, wake: Callable[[], None]) -> None:
         self._workers, self._wake = workers, wake

@@ -27,7 +27,7 @@ def target_of(name: str) -> Path:
 class Unpacker:
     """Writes a backup's many small files, syncing the disk once per batch, not once per file.
 
-    Temporary names are fixed, so a repeated restore reuses those that a killed one left behind.
+    Each file's temporary name is always the same, so a retry overwrites a killed restore's files.
     """
 
     def __init__(self) -> None:

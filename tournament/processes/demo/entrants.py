@@ -34,7 +34,7 @@ An agent's 45th move is move 177 to 180 of the match, and that test plays only 1
 def entrant_names(number: int = MAX_TEAMS) -> list[str]:
     """Return the names of the first `number` sample teams, by default one per demo student.
 
-    The teams that share their code are left out, so that the demo's tournament stays short.
+    The `ROLE_TEAMS` are left out, so that the demo's tournament stays short.
     """
     return [name for name in team_names() if name not in ROLE_TEAMS][:number]
 

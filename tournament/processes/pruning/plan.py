@@ -2,7 +2,7 @@
 
 A file is deleted only if all of these conditions hold:
 
-1. The database released it (see `ReleasedFile`), so the database is the right one for this file.
+1. It is marked as released (see `ReleasedFile`), so a wrong or empty database deletes nothing.
 2. No row refers to it. All tables are read from one snapshot, so a reference that moves is seen.
 3. Its last release is older than the grace period. A transaction that read the digest from a row
    just before the row was deleted, in order to copy it, has ended by then.
@@ -33,7 +33,7 @@ ORPHAN_AGE = timedelta(days=1)
 class File(NamedTuple):
     """A file to delete. `name` is its digest, or the path of a temporary file.
 
-    `size` is its space on disk. If it was stored again after the Unix time `stored_by`, it is kept.
+    `size` is its space on disk. Saving it again after the Unix time `stored_by` prevents deletion.
     """
 
     name: str

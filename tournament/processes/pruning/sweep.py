@@ -1,7 +1,7 @@
 """One pruning run: apply the retention period, then delete what nothing needs.
 
-The process may be killed at any time. A file is deleted before the record of its release, so the
-next run continues the work.
+The process may be killed at any time. Each file is deleted before the `ReleasedFile` rows that mark
+it for pruning, so the next run finds the remaining work.
 """
 
 from __future__ import annotations

@@ -19,10 +19,10 @@ LAB_TIMEOUT = 30
 
 
 def set_up_django(options: Options, folder: PrivateFolder) -> None:
-    """Load Django with the command's settings, and send log messages to the private folder.
+    """Load Django with the `run` command's settings, keeping its data and log in `folder`.
 
-    A site's environment variables, such as `DATABASE_URL`, are ignored. Only the runtime images are
-    shared, because they are slow to build.
+    A site's environment variables, such as `DATABASE_URL`, are ignored. Only the site's runtime
+    images are reused, because they are slow to build.
     """
     backend = options.settings["backend"]
     variables = {

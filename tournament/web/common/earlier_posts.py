@@ -27,8 +27,8 @@ def course_settings(
 ) -> tuple[dict[str, Any], set[str]]:
     """Complete a posted course settings form. Return the data and the field names not to save.
 
-    Browsers omit unticked boxes, so the hidden field `complete` tells these from boxes that an old
-    form lacks. `stored` values fill the gaps, in case the form is shown again with errors.
+    A missing checkbox counts as unticked only if the post has the hidden field `complete`, because
+    an older form may lack the box. `stored` fills the gaps, in case the form is shown again.
     """
     newer = _PRACTICE_LIMITS if "complete" in posted else {"is_private", *fields}
     kept = newer - _FIRST_COURSE_FIELDS - posted.keys()
@@ -71,7 +71,7 @@ def new_series(posted: QueryDict, repeat: str) -> None:
 def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[str, Any]:
     """Return the `values` to save for a series.
 
-    If an old form without a weekly release was posted, the stored release time is left unchanged.
+    Old forms have no fields for the weekly time of releasing results, so that time is not changed.
     """
     withholds = posted.get("results") in ("frozen", "hidden")
     if "release" in posted or "publish_weekday" in posted or not withholds:
@@ -80,7 +80,7 @@ def series_settings(posted: Mapping[str, Any], values: dict[str, Any]) -> dict[s
 
 
 def grading_settings(posted: Mapping[str, Any], stored: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the `stored` settings that an old grading form cannot post. Old forms lack `seen`."""
+    """Return the `stored` values of the fields that an old grading form does not have."""
     newer = () if "seen" in posted else ("source", "is_shown_to_students")
     return {name: stored[name] for name in newer if name not in posted}
 
@@ -96,7 +96,7 @@ def allows_no_layout(cleaned: Mapping[str, Any]) -> bool:
 
 
 def regrading(posted: Any, first_run: str) -> Any:
-    """Translate the old `regrade` box into `regrade_from=first_run`, unless a run is chosen."""
+    """Treat an old form's ticked `regrade` box as a request to regrade from `first_run` onwards."""
     data = posted.copy()
     if _is_ticked(posted, "regrade") and not posted.get("regrade_from"):
         data["regrade_from"] = first_run

@@ -85,10 +85,11 @@ def get_match_with_replay(request: HttpRequest, pk: int) -> Match:
 def reject_hidden_result(
     request: HttpRequest, segment: str, pk: int, *, as_staff: bool = True
 ) -> None:
-    """Refuse a URL that starts with `segment`, if it names a hidden or missing job or match.
+    """Raise 403 or 404 if the job or match with the ID `pk` is hidden or does not exist.
 
-    Call this before any check that depends on the object's course, because a missing object has no
-    course. With `as_staff=False`, the user's staff roles do not count.
+    `segment` is the start of the URL, and tells which kind of object `pk` identifies. Call this
+    before any check that needs the object's course, because a missing object has none. With
+    `as_staff=False`, the user's staff roles do not count.
     """
     if segment not in _PATHS_TO_JOB:
         return

@@ -9,7 +9,10 @@ from tournament.domain.tournaments.models import Tournament
 
 @dataclass(frozen=True)
 class TournamentEffects:
-    """Sentences on what a deletion removes and keeps. `has_contents` means a list precedes them."""
+    """Sentences on what a deletion removes and keeps.
+
+    `has_contents` is True if the page has already listed other things that will be deleted.
+    """
 
     tournament: Tournament
     has_contents: bool

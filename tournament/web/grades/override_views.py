@@ -135,7 +135,7 @@ def _submit(request: SignedInRequest, grading: Grading, target: Target) -> bool:
 
 
 def _recipients(grading: Grading, team: Team, override: Override | None) -> str:
-    """Return text that names who gets the team's grade, and how to include the other members."""
+    """Return a message such as "This grade goes to Ann and Bo." It also names who is left out."""
     people = team_members.recipients(grading, team, override)
     text = f"This grade goes to {listed(list(map(str, people))) or 'nobody'}."
     if others := team_members.left_out(team, people):

@@ -62,7 +62,7 @@ class PartText:
         return bool(self.values["brief"]) and self.measure in _HAVE_BRIEF_FORM
 
     def expanded(self) -> PartText:
-        """Return the same part with its table and options."""
+        """Return a brief part in its full form, which has inputs for a table and options."""
         if not self.is_brief:
             return self
         whole, marks = PartText.of(in_proportion(self.measure, ONE)), self.values["marks"]
@@ -73,7 +73,7 @@ class PartText:
 def read_texts(data: Mapping[str, Any], prefix: str) -> list[PartText]:
     """Return the posted parts without their blank rows.
 
-    One part and one row beyond each limit are read, so that validation can report the excess.
+    Up to `MAX_PARTS + 1` parts and `MAX_ROWS + 1` rows are read, so validation can detect too many.
     """
     found = []
     for number in range(MAX_PARTS + 1):

@@ -1,4 +1,4 @@
-"""Middleware that answers spectators' polls from shared copies."""
+"""Middleware that answers spectators' polls for live results from a cache that they share."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ _ENDINGS = ("/live/feed/", "/live-strip/")
 
 
 class LiveFeedMiddleware:
-    """Middleware that serves a feed from memory, skipping all later middleware.
+    """Serves polls for live results from memory, skipping all later middleware.
 
-    It must come before the session middleware. A request that `granted_scope` does not recognise
-    goes on to its view.
+    It must come before the session middleware. If the visitor is not already known to have access,
+    the request goes on to its view.
     """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:

@@ -58,7 +58,7 @@ class CourseTotalCard:
 
     @property
     def columns(self) -> str:
-        """The names of the platform's columns that this course will have filled, as one text."""
+        """A phrase that lists the platform's columns that will hold this course's grades."""
         names = [
             f"“{column.label}”" + (f" ({plain(column.maximum)})" if column.maximum else "")
             for part in self.plan.sections
@@ -99,7 +99,7 @@ class CourseTotalCard:
 
     @property
     def overlap_warning(self) -> tuple[str, str]:
-        """Two phrases that warn of wrongly counted marks. The columns' names follow them."""
+        """A warning in two halves, such as "Some marks would count twice," and "because ..."."""
         others = (one.grading for part in self.plan.sections for one in part.overlaps)
         own = self.plan.selection.grading
         if any(one == own or (part := one or own) is None or part.weight for one in others):

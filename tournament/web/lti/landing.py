@@ -1,7 +1,7 @@
-"""The page that a launch ends on.
+"""Choosing the page that a user sees after arriving from a learning platform (an LTI launch).
 
-The browser remembers the last page that asked for a sign-in. That may have been for another course,
-or for the computer's previous user.
+This is the last page that asked the browser for a sign-in, unless that page was meant for another
+course or for the computer's previous user.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ def land(request: HttpRequest, visitor: Visitor, person: Enrolment | None) -> Ht
 
 
 def _in_course(url: str, course: Course) -> str:
-    """Return `url` with the prefix of `course` if it needs one, or "" if it is another course's."""
+    """Return `url` as a page of `course` where possible, or "" if it belongs to another course."""
     if named := course_id_at(url):
         return url if named == course.pk else ""
     parts = urlsplit(url)

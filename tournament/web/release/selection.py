@@ -20,18 +20,18 @@ _OUTDATED = (
 
 
 def is_browsing(posted: QueryDict) -> bool:
-    """Return True if the form was posted to show it again, and not to release anything."""
+    """Return True if the user only turned the page or changed which boxes are ticked."""
     return "page" in posted or "select" in posted
 
 
 def posted_keys(posted: QueryDict, name: str) -> list[str]:
-    """Return the keys posted under `name`. A value can hold several, to keep large forms small."""
+    """Return the space-separated keys in the field `name`. Joining keys keeps large forms small."""
     return [key for value in posted.getlist(name) for key in value.split()]
 
 
 @dataclass(frozen=True)
 class Selection:
-    """The ticked boxes: groups to release (`only`), and students whose grade may fall (`lower`)."""
+    """The ticked boxes: teams to release (`only`), and students whose grade may fall (`lower`)."""
 
     only: set[str]
     lower: set[str]

@@ -1,4 +1,4 @@
-"""The replay viewer page for a tournament match, and the look-up for its JSON views."""
+"""The replay viewer page for a tournament match, and finding the match for its JSON endpoints."""
 
 from __future__ import annotations
 

@@ -90,7 +90,7 @@ def _next_step(request: HttpRequest, series: Series, status: dict[str, Any]) -> 
 
 
 def _shown_column(gradings: list[Grading], runs: list[Run], wanted: str) -> Grading | None:
-    """Return the grading with the ID `wanted`, else one for the latest run. None means ranks."""
+    """Return the grading with the ID `wanted`, else the latest run's, or None to show ranks."""
     latest = max((run.day for run in runs if run.started), default=date.min)
     chosen = sorted(gradings, key=lambda one: (str(one.pk) != wanted, not one.covers(latest)))
     return chosen[0] if chosen and wanted != RANKS else None

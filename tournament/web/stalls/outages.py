@@ -1,4 +1,4 @@
-"""Stalls for the outages that the master process has reported, and for its missing heartbeat."""
+"""Messages (`Stall`) on why work has stopped: an outage, or a silent master process."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def unwritable_database(master: MasterStatus) -> Stall | None:
 
 
 def missing_heartbeat(master: MasterStatus) -> Stall:
-    """Return a `Stall` that explains the master's missing heartbeat. It may still be running."""
+    """Return a `Stall` that explains why the master, running or not, sends no heartbeat."""
     if stall := unwritable_database(master):
         return stall
     if master.is_alive_here:

@@ -13,7 +13,7 @@ MAX_FILES = 3
 
 
 class RosterMatch(NamedTuple):
-    """A submitter's match on the roster. An unmatched one is named only if `is_one_of_several`."""
+    """A submitter's match on the roster. `is_one_of_several` means there are other submitters."""
 
     match: PersonMatch
     is_one_of_several: bool

@@ -20,7 +20,7 @@ class BlockMenu:
 def block_menus(
     system: str, available: tuple[list[Block], list[Block]], chosen: tuple[int, int]
 ) -> list[BlockMenu]:
-    """Return the menus, or [] for a single page. `available` and `chosen` are (rows, columns)."""
+    """Return the menus, or [] if the table fits on one page. Both tuples are (rows, columns)."""
     rows, columns = available
     if len(rows) <= 1 and len(columns) <= 1:
         return []

@@ -1,7 +1,7 @@
 """The arrangement of the tournament form's fields, for `tournaments/_form.html`.
 
-The form for a new tournament has only the settings that most people choose. It carries the others
-in hidden fields, unless they differ from their defaults, as those of a copy can.
+The form for a new tournament shows only the settings that most people choose. The others are hidden
+fields, unless they differ from their defaults, for example in a copied tournament.
 """
 
 from __future__ import annotations
@@ -98,7 +98,7 @@ class FoldedSection:
 
 @dataclass(frozen=True)
 class FormLayout:
-    """Decides which form sections are shown or expanded. Only a new tournament has `marks`."""
+    """Decides which form sections are shown or expanded. `marks` is None when editing."""
 
     form: TournamentForm
     marks: MarksForm | None = None

@@ -73,7 +73,7 @@ OFFERED = (
 
 
 def _only_season(course: Course) -> str:
-    """Return the `seeded_from` key of the course's only series, or "" if it has none or several.
+    """Return the form value that seeds from the course's series, or "" unless it has exactly one.
 
     Guessing which series seeds a knockout could change marks.
     """

@@ -41,10 +41,11 @@ def parse_cell(
     is_extra_credit: bool = False,
     rounds: bool = False,
 ) -> CellValue | None:
-    """Return the marks or the excuse in a cell, or None if it is empty. Raises Refusal.
+    """Parse a cell's marks, or `EX` for an excused student. Return None if the cell is empty.
 
     `85%` and `17/20` are proportions of `maximum`, and so is a plain number if `out_of` is given.
-    `rounds` accepts more than two decimal places, which a spreadsheet's formulas produce.
+    Invalid text raises Refusal. So do over two decimals (as from a formula), unless `rounds` is
+    set.
     """
     if not (text := text.strip()):
         return None

@@ -1,7 +1,7 @@
-"""Messages that tell a team which submission its late code replaces, and at what penalty.
+"""Messages that tell a team whether late code enters a tournament, and with what penalty.
 
-Forms show them before the change. The team's pages, the API and the terminal show them after it.
-`late_window.py` decides what they say.
+Forms show them before an upload or activation. The team's pages, the API and the terminal show them
+afterwards. `late_window.py` has the rules.
 """
 
 from __future__ import annotations
@@ -32,8 +32,8 @@ _NO_ENTRY = ("has no entry in", "enter")
 class LatePenalty(NamedTuple):
     """The effect of a late submission on one tournament.
 
-    If `needs_choice`, it plays only if the team chooses it. `kept_version` is the earlier version
-    that the team can still keep instead, and `replaces` is the version that it displaces.
+    If `needs_choice`, the submission plays only if the team chooses it. It would displace the
+    version `replaces`. By declining it, the team can still keep the version `kept_version`.
     """
 
     tournament: Tournament
@@ -51,7 +51,7 @@ class LatePenalty(NamedTuple):
 class UploadOffer(NamedTuple):
     """Whether uploading or activating a submission would enter it late in one tournament.
 
-    `field` and `label` describe the checkbox that reverses the default, or are "" if there is none.
+    `field` and `label` describe the checkbox with which the team chooses the opposite, if any.
     """
 
     slug: str
@@ -166,9 +166,9 @@ def _days(offer: Offer, submitted: datetime) -> int:
 
 
 def _effect(offer: Offer, subject: str, replaced: int, *, enters: bool, ends: str = "") -> str:
-    """Return a sentence on whether the code called `subject` enters the tournament.
+    """Return a sentence such as "v3 replaces v2 in Final", where `subject` is "v3".
 
-    `replaced` is the version that it would replace, or 0. `ends` is a deadline to mention, or "".
+    `replaced` is the version that would be replaced, or 0. `ends` is the team's deadline, or "".
     """
     run = offer.tournament
     risk = ", even if its results are worse" if replaced else ""

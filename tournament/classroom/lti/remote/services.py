@@ -54,7 +54,7 @@ def next_page(header: str) -> str | None:
 
 @contextmanager
 def open_clients(sections: Sequence[Connection], seconds: float) -> Iterator[list[Client]]:
-    """Yield a client for each section. They share their access tokens and their `seconds`."""
+    """Yield a client per section. Those of one platform share tokens and a `seconds` time limit."""
     with ExitStack() as stack:
         connectors = {}
         for platform in {one.platform for one in sections}:
@@ -76,7 +76,7 @@ class Client:
         self._grades = AssignmentsGradesService(self._connector, endpoint)
 
     def members(self) -> list[Member]:
-        """Return the course's active members. Moodle's pages can list someone twice."""
+        """Return the course's active members once each, although Moodle may list someone twice."""
         url = self.connection.members_url
         with platform_errors(self._name):
             pages = self._connector.get_paginated_data([MEMBERS_SCOPE], url, accept=_MEMBERS_TYPE)
@@ -120,7 +120,10 @@ class Client:
             return dict(map(messages.read_result, self._grades.get_grades(LineItem({"id": url}))))
 
     def send(self, url: str, user_id: str, value: Decimal, maximum: Decimal, comment: str) -> None:
-        """Send a grade as "FullyGraded". Another status, or an empty comment, would erase data."""
+        """Send a grade and its comment, overwriting both on the platform.
+
+        The status must be "FullyGraded", or the grade is erased. An empty comment erases feedback.
+        """
         grade = Grade().set_user_id(user_id).set_comment(comment).set_extra_claims(_NO_SUBMISSION)
         grade.set_score_given(float(value)).set_score_maximum(float(maximum))
         grade.set_activity_progress("Completed").set_grading_progress("FullyGraded")

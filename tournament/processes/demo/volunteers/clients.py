@@ -52,7 +52,7 @@ def find_client() -> str:
 def running_clients(program: str, site: SiteProcess, instructor: User) -> Iterator[None]:
     """Approve the volunteers, and run a client for each for the duration of the `with` block.
 
-    `site.pause` raises CommandError if a client exits.
+    If a client exits, the next call of `site.pause` raises CommandError.
     """
     with ExitStack() as stack:
         for username, computer in COMPUTERS.items():

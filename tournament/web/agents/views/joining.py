@@ -72,7 +72,7 @@ def _join(request: SignedInRequest, offer: offers.Offer) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 @require_POST
 def paste_link(request: SignedInRequest) -> HttpResponse:
-    """Redirect to the confirmation page of a pasted link."""
+    """Redirect to the confirmation page of the team's join link that the user pasted."""
     form = offers.PastedLinkForm(request.POST)
     if form.is_valid():
         return redirect(form.cleaned_data["link"].path)

@@ -1,4 +1,4 @@
-"""The correction of the team for which a student counts in a tournament."""
+"""The view with which staff correct which team a student was on in a tournament."""
 
 from __future__ import annotations
 
