@@ -99,7 +99,7 @@ class MazeDistances(dict[Cell, Row]):
         return digits, unseen
 
     def _read(self, digits: list[int], unreached: int, bit: int) -> Sequence[int]:
-        """Extract the distances from start number `bit` of a `_search`, in `numbers` order."""
+        """Return the distances from `starts[bit]` in a `_search` result, ordered as `numbers`."""
         lengths: Sequence[int] = self._bytes(digits[:_BITS], bit)
         for place in range(_BITS, len(digits), _BITS):
             higher = self._bytes(digits[place : place + _BITS], bit)
@@ -124,7 +124,6 @@ class MazeDistances(dict[Cell, Row]):
 
 @lru_cache(maxsize=16)
 def distances_of(walls: int, width: int, height: int) -> MazeDistances:
-    """Return the cached distance table for a maze whose walls are given as a bitboard."""
     return MazeDistances(walls, width, height)
 
 

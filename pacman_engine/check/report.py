@@ -62,7 +62,6 @@ class Reporter:
         self.write(**{field: earlier[field] for field in ("warnings", *_initial_results())})
 
     def write(self, **fields: Any) -> None:
-        """Update fields of the report, and call the `changed` callback."""
         with self._lock:
             if self._open:
                 self._report.update(fields)

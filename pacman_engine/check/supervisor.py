@@ -1,4 +1,4 @@
-"""The interim verdict of an upload check, and its safety limits."""
+"""Enforcing an upload check's safety limits, and reporting "undecided" while it is slow."""
 
 from __future__ import annotations
 

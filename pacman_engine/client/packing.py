@@ -20,7 +20,7 @@ class Package:
     archive: TeamArchive
 
     def upload(self, max_bytes: int) -> tuple[str, bytes]:
-        """Return the name and content of a file from which the site builds the same archive.
+        """Return the name and content of the file to upload for this team.
 
         A zip file is packed again, so that its skipped files stay on this computer. The original
         zip is sent only if the repacked, uncompressed zip exceeds `max_bytes`.

@@ -27,7 +27,7 @@ class JobRandom:
         return hmac.new(self._key, text.encode(), "sha256").hexdigest()
 
     def number(self, below: int, *purpose: str | int) -> int:
-        """Return an integer from 0 to `below` - 1, always the same for the same `purpose`."""
+        """Return an integer from 0 to `below` - 1, derived from the secret and `purpose`."""
         return int(self._digest(*purpose), 16) % below
 
     def seed(self, match: int) -> str:

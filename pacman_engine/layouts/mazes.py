@@ -254,7 +254,6 @@ def _start_spots(half: Grid) -> tuple[Spot, Spot]:
 
 
 def _distances_from(half: Grid, sources: list[Spot]) -> dict[Spot, int]:
-    """Return the distance of each reachable floor cell from the nearest of `sources`."""
     steps = dict.fromkeys(sources, 0)
     queue = deque(sources)
     while queue:

@@ -93,5 +93,5 @@ def _parents(path: str) -> Iterator[str]:
 
 
 def sha256_of(library: Library | None) -> str:
-    """Return the library's SHA-256, or "" for None, as documents store it."""
+    """Return the library's SHA-256, or "" if there is no library."""
     return library.sha256 if library else ""

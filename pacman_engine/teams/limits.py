@@ -68,7 +68,7 @@ class Resource(Enum):
 
 
 class ResourceLimits(NamedTuple):
-    """A backend's limits as hints show them. `memory` and `written` include their unit."""
+    """A backend's limits, for error hints. `memory` and `written` are sizes such as "64 MB"."""
 
     memory: str
     written: str

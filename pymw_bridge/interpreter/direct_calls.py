@@ -120,9 +120,9 @@ class DirectImports:
         self._add(instance, name, callback)
 
     def _add(self, instance: LinkerInstance, name: str, function: Callable[..., int]) -> None:
-        """Link a C callback. It gets three pointers, then an address and count per value array.
+        """Register `function` with wasmtime as the C callback for the import `name`.
 
-        The first array holds the inputs, and the second holds the results.
+        It gets three pointers, the inputs' address and count, and the results' address and count.
         """
         from wasmtime import WasmtimeError, _ffi
 

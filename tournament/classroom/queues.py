@@ -132,7 +132,7 @@ class PracticeQueue(Queue):
         return latest(self.since, Practice.objects.aggregate(last=Max("progressed_at"))["last"])
 
     def longest_item(self) -> timedelta:
-        """Return the longest time that a match of a waiting request may take."""
+        """Return the longest time that one match of a queued practice request may take."""
         conditions = self._requests.values_list("conditions", flat=True)
         times = (longest_match(one["length"], one["limits"]) for one in conditions)
         return max(times, default=timedelta())
@@ -191,7 +191,6 @@ def background_queues(backlogs: list[Backlog]) -> list[BackgroundQueue]:
 
 
 def last_worker_activity() -> datetime | None:
-    """Return the time at which a worker last started or finished any background task."""
     return max(filter(None, map(_last_activity, work_queue.worker_kinds())), default=None)
 
 
@@ -226,7 +225,7 @@ def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime,
 
 
 def _jobs() -> Queue:
-    """Return the queue of jobs. A requeued job does not count as waiting since its creation."""
+    """Return the queue of jobs. A requeued job's waiting time starts when it was requeued."""
     events = AuditEvent.objects.filter(
         tournament__in=running_tournaments(), action__in=QUEUEING_ACTIONS
     )

@@ -149,7 +149,6 @@ def missing_native_layers() -> list[str]:
 
 
 def status_report() -> list[str]:
-    """Return a status report on the backends, the engine, wasmtime and numpy, as lines of text."""
     wasm = backend_status("wasm")
     image = current_image_or_none()
     wasm_status = (

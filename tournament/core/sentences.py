@@ -53,7 +53,7 @@ def mention(*subjects: models.Model, name: str = "") -> Sentence:
 
 
 def private_reason(text: str, *subjects: models.Model) -> Sentence:
-    """Mark `text` for removal from stored sentences when one of `subjects` is deleted."""
+    """Mark `text` as personal data, to be erased if any of the rows `subjects` is deleted."""
     return Sentence.of([Part(text, tuple(map(subject_key, subjects)), is_reason=True)])
 
 
@@ -99,7 +99,7 @@ def about(rows: models.QuerySet[Any], keys: Iterable[str]) -> models.QuerySet[An
 
 
 def share_mentions(rows: models.QuerySet[Any], old: models.Model, new: models.Model) -> None:
-    """Mark each mention of `old` in the rows' sentences as also about `new`, the same person."""
+    """Add `new` as a subject of each sentence part about `old`, as both are the same person."""
     old_key, new_key = subject_key(old), subject_key(new)
 
     def add(part: Part) -> Part:

@@ -109,7 +109,6 @@ A team implies its course. None means no course, so that no user counts as staff
 
 
 def allowed(user: Person, resource: Resource, scope: Scope = None) -> bool:
-    """Return True if `user` may access `resource` in the given course or team."""
     if resource in WRITE_RESOURCES and scope and _access_to(user, scope).course.archived_at:
         return False
     return not PERMISSIONS[resource].isdisjoint(audiences(user, scope))

@@ -46,7 +46,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _named_image(target: str | None, numpy: bool) -> tuple[str, str]:
-    """Return a description of the target, and the SHA-256 of the image that it names."""
+    """Return a label and the image SHA-256 for `target`: a file, a SHA-256, a match or a site."""
     if target is None:
         if numpy:
             raise UsageError("No SHA-256 is recorded for the image with numpy. Give a target.")

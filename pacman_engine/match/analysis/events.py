@@ -1,6 +1,6 @@
 """Detection of deaths and of scored food, by comparing the states before and after a move.
 
-A `move` is the first frame that shows the event.
+An event's `move` field is the number of the first replay frame that shows it.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from pacman_engine.state import AGENTS, State
 
 
 class Death(NamedTuple):
-    """An agent was eaten on `cell`, either as a Pacman or as a scared ghost, and dropped `lost`."""
+    """An agent was eaten on `cell`, as a Pacman or a scared ghost, and dropped `lost` food dots."""
 
     move: int
     agent: int
@@ -69,7 +69,7 @@ def _is_scared_ghost(state: State, agent: int) -> bool:
 
 
 def _takes_eaten_food(mover: int, before: State, after: State) -> bool:
-    """Return True if the mover ate food that did not go to a teammate on the same cell."""
+    """Return True if this move ate food and the mover got it, not a teammate on that cell."""
     eaten = after.food_eaten
     return eaten is not None and not (mover >= 2 and before.agents[mover - 2].cell == eaten)
 

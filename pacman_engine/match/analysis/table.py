@@ -32,7 +32,7 @@ class Totals(NamedTuple):
 
 
 class Row(NamedTuple):
-    """An agent's statistics in one match. `moves` maps each column to the frames that it counts."""
+    """An agent's statistics in one match. `moves` has the frames of each column's events."""
 
     agent: int
     totals: Totals

@@ -93,7 +93,6 @@ def action_hint(fault: TeamFault) -> Hint | None:
 
 
 def _closest_action(given: str) -> str:
-    """Return the action that the student probably meant by `given`, or "" if none is similar."""
     from difflib import get_close_matches  # Imported only after a fault, to save start-up time.
 
     word = given.strip(" \t\r\n'\"").rpartition(".")[2].lower()

@@ -61,7 +61,7 @@ class DebugSession:
         self._renamed: list[tuple[CodeType, str]] = []
 
     def add_copy(self, folder: Path, sources: Mapping[str, Path]) -> None:
-        """Register a team's temporary copy before loading. `sources` maps names to originals."""
+        """Map the files of a team's temporary `folder` to their originals. Call before loading."""
         for name, source in sources.items():
             self._sources[str(folder / name)] = os.path.abspath(source)
 
@@ -116,7 +116,7 @@ def _loaded_code() -> Iterator[CodeType]:
 
 @cache
 def _watched_sessions() -> WeakSet[DebugSession]:
-    """Return the sessions to which an audit hook passes all code, from any loader, before it runs.
+    """Return a set of sessions. An audit hook calls their `rename` on all code before it runs.
 
     The hook slows Python down and cannot be removed, so it is added on first use.
     """

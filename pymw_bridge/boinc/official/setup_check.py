@@ -34,7 +34,6 @@ _LOCAL_HOSTS = ("127.0.0.1", "::1", "localhost")
 
 
 def find_problems(client: Client, app: str) -> Iterator[str]:
-    """Yield a message for each problem with the project's set-up."""
     if urlsplit(client.url).scheme == "http" and urlsplit(client.url).hostname not in _LOCAL_HOSTS:
         yield "Your account key is being sent unencrypted. Use the project's https:// URL."
     try:

@@ -73,7 +73,7 @@ def _start_time() -> int:
 
 
 def _no_metadata(path: object) -> "NoReturn":
-    """Replace `stat`, whose timestamps would stay in the padding of later objects."""
+    """Stand in for `stat`, whose timestamps would stay in memory and make each image differ."""
     raise FileNotFoundError(path)
 
 

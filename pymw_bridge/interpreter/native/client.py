@@ -176,7 +176,6 @@ class JailClient:
         return self._channel
 
     def close_and_get_stderr(self) -> str:
-        """Kill the process and return the end of its standard error."""
         self.close()
         return self.stderr.text()[-_STDERR_TAIL_LENGTH:] or "no reason given"
 

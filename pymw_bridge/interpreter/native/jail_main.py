@@ -89,7 +89,6 @@ def _serve(
 
 
 def _write_files(files: dict[str, str]) -> None:
-    """Write the Base64-encoded files from the parent to the working directory."""
     for name, content in files.items():
         folder = os.path.dirname(name)
         if folder:

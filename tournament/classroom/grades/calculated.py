@@ -76,7 +76,8 @@ def read(grading: Grading) -> list[Grade]:
 def for_release(grading: Grading) -> list[Grade]:
     """Return the grades as they will be once the hidden `grading.released_runs` are public.
 
-    This may fit ratings. The result is only cached, as stored grades must leave hidden runs out.
+    This may fit ratings. The result is cached but not saved, because the grades in the database
+    must leave hidden runs out.
     """
     digest = _digest(grading)
     if digest == grading.calculated_from and not lacks_basis(grading):
@@ -86,7 +87,7 @@ def for_release(grading: Grading) -> list[Grade]:
 
 
 def lacks_basis(grading: Grading) -> bool:
-    """Return True if older software stored the grades, correctly but without per-run numbers."""
+    """Return True if older software stored the grades, so they lack `basis` (per-run numbers)."""
     return grading.calculated.filter(basis="").exists()
 
 

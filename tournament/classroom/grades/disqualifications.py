@@ -83,7 +83,7 @@ def describe(own: Sequence[Disqualification]) -> str:
 
 
 def as_seen(mark: Mark, own: Sequence[Disqualification]) -> Sanctions | None:
-    """Return `mark.sanctions`, with each disqualification in `own` recorded as seen by staff."""
+    """Return `mark.sanctions`, adding that staff saw the student's disqualifications `own`."""
     if mark.sanctions is None:
         return None
     others = (one for one in own if f"{DISQUALIFIED}{one.entry}" not in mark.sanctions)
@@ -91,15 +91,15 @@ def as_seen(mark: Mark, own: Sequence[Disqualification]) -> Sanctions | None:
 
 
 def warning(course: int, grades: Mapping[int, Grade | Mark]) -> str:
-    """Return a sentence about the disqualified students whom `grades` give marks, or ""."""
+    """Return a sentence naming the disqualified students who get marks in `grades`, or ""."""
     return _sentence(_with_marks(course, grades), grades)
 
 
 def new_warning(course: int, grades: Mapping[int, Grade | Mark], grading: Grading | None) -> str:
-    """Return `warning` without the cases that staff have accepted by releasing a grade.
+    """Like `warning`, but omit disqualifications that staff accepted by releasing a grade.
 
-    `grading` is None for the total. An override of a calculated grade is never accepted, because
-    staff may have entered it for other reasons. In a manual grading, a changed mark is a new case.
+    `grading` is None for the total. Adding an override to a calculated grade is not acceptance,
+    because staff may have had other reasons. Changing a manual mark brings the warning back.
     """
     if not (found := _with_marks(course, grades)):
         return ""

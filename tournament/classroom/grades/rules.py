@@ -60,7 +60,7 @@ class Overrides:
     def of(self, person: int, team: int | None) -> tuple[Rule, ...]:
         """Return the team's override and then the student's own, where they exist.
 
-        In a series, `team` can differ between runs, so the team recorded in `members` is used.
+        In a series, a student can change teams, so `self.members` is used instead of `team`.
         """
         team = self.members.get(person) if self.is_series else team
         return tuple(filter(None, (self.teams.get(team), self.people.get(person))))
@@ -70,8 +70,8 @@ class Mark(NamedTuple):
     """One student's grade, whether it is calculated, released or about to be released.
 
     `result` is the value before overrides, or None if the grade comes from overrides alone.
-    `overrides` is empty in a stored grade. The other fields are as in `Grade`, with IDs for rows,
-    because creating a model for each of a large course's grades would take most of a page's time.
+    `overrides` is empty in a stored grade. The other fields are as in `Grade`, but foreign keys are
+    IDs, because creating model instances for a large course would take most of a page's time.
     """
 
     value: Decimal
@@ -109,12 +109,12 @@ class Decision(NamedTuple):
 
     @property
     def is_kept(self) -> bool:
-        """True if keeping the released result gives another grade than recalculating would."""
+        """True if the student keeps the released result, and so does not get `recalculated`."""
         return not _is_same(self.new, self.recalculated)
 
     @property
     def is_lowered(self) -> bool:
-        """True if a release lowers or removes the grade. An excuse does not."""
+        """True if a release lowers or removes the grade. Excusing the student is not lowering."""
         old, new = self.old, self.new
         if not (old and new):
             return old is not None
@@ -151,7 +151,10 @@ def with_overrides(mark: Mark, overrides: tuple[Rule, ...]) -> Mark | None:
 
 
 def value_after(override: Rule, before: Decimal, most: Decimal) -> Decimal:
-    """Apply an override. An addition stops at the maximum, but keeps earned extra credit."""
+    """Return the grade `before` with the override applied.
+
+    Unless added marks are extra credit, they stop at `most`, or at `before` if that is higher.
+    """
     if override.kind == EXCUSE:
         return ZERO
     value = scaled_value(override, most)
@@ -164,7 +167,8 @@ def value_after(override: Rule, before: Decimal, most: Decimal) -> Decimal:
 def scaled_value(override: Override | Rule, most: Decimal) -> Decimal:
     """Return the override's value in proportion to the grading's current maximum.
 
-    Unlike `rescaled`, this rounds a few exact halves down. Released grades depend on that.
+    This divides first, so it rounds down a few ties that `rescaled` rounds up. Keep it that way,
+    because released grades depend on it.
     """
     return rounded(override.value * (most / override.maximum if override.maximum else 1))
 
@@ -178,9 +182,9 @@ def decide(
 ) -> dict[int, Decision]:
     """Return a decision for each student who has or would have a grade, by enrolment ID.
 
-    A team's override applies to its recorded members. In a single tournament, the students who are
-    graded with the team take their place, so that a correction of the participants moves the
-    override too. `calculated` must therefore include those students.
+    A team's override applies to `overrides.members`. In a single tournament, it applies instead to
+    the students whom `calculated` grades with that team, so it follows a correction of the
+    participants. `calculated` must therefore include those students.
 
     The students in `left` have left the course. Only an override changes their released grades.
 
@@ -225,7 +229,7 @@ def _decide(old: Mark | None, now: Mark, overrides: Overrides, person: int) -> D
 
 
 def new_sanctions(old: Mark, new: Mark) -> list[str]:
-    """Return the keys of the sanctions that are new or larger since the released grade."""
+    """Return the keys of late penalties and disqualifications that are new or larger in `new`."""
     if not new.sanctions:
         return []
     if old.sanctions is None:  # releases up to 0.2.0 recorded them only in the explanation

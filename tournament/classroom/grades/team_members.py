@@ -28,7 +28,6 @@ def recipients(grading: Grading, team: Team, override: Override | None) -> list[
 
 
 def left_out(team: Team, chosen: list[Enrolment]) -> list[Enrolment]:
-    """Return the team's current students who are not among `chosen`."""
     members = Enrolment.objects.filter(
         course=team.course_id, role=CourseRole.STUDENT, user__in=team.members.all()
     )

@@ -16,7 +16,10 @@ from .status import Progress, is_sent_in_total, progress
 
 
 def notify_if_incomplete(ending: Transfer) -> None:
-    """Notify instructors, who may have left the page, of unsent grades once all transfers end."""
+    """If grades are unsent when the last transfer ends, notify the instructors.
+
+    They may have left the page that shows the progress.
+    """
     course, key = ending.connection.course, ending.grading_id
     outcome = progress(course, [key]).get(key)
     if not outcome or ending.is_superseded:
@@ -35,10 +38,10 @@ def todo_items(
     *,
     is_final: bool = False,
 ) -> list[TodoItem]:
-    """Return to-do items for released grades that the platform lacks, even if never sent.
+    """Return to-do items for released grades that are unsent or missing in the learning platform.
 
-    `sent` is the course's `progress`, if already loaded. Set `is_final` before archiving, to report
-    also the grades that need no action, such as an excuse.
+    `sent` is the course's `progress`, if already loaded. Set `is_final` before archiving, to
+    include missing grades that need no action, such as an excused student's.
     """
     gradings = [one for one in gradings if one.published_at]
     if not (gradings and (sections := connections.of_course(course))):

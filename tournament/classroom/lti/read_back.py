@@ -1,7 +1,8 @@
-"""Reading a platform's column, and correcting the site's record of which grades are there.
+"""Reading a learning platform's grade column, to correct the site's record of sent grades.
 
-Only such a read marks a grade as missing. A student's absence from the member list does not,
-because Moodle keeps the grades when an enrolment ends, but drops them when it is deleted.
+A grade is marked as missing only if the column lacks it. A student's absence from the member list
+is not enough, because Moodle keeps the grades when an enrolment ends, but drops them when it is
+deleted.
 """
 
 from __future__ import annotations
@@ -33,9 +34,9 @@ State = SentGrade.State
 
 
 class ColumnReader:
-    """Reads a platform's columns for one page.
+    """Reads a learning platform's grade columns while one page is rendered.
 
-    Load a transfer before reading its column, or grades sent in between would look lost.
+    Load the `Transfer` row before reading its column, or grades sent in between would look lost.
     """
 
     def __init__(self, course: Course) -> None:
@@ -48,7 +49,7 @@ class ColumnReader:
     def read(
         self, client: Client, column: Column, transfer: Transfer | None, most: Decimal
     ) -> Comparison:
-        """Read a column's grades. `most` is the maximum if the platform does not reveal one."""
+        """Read a column's grades. They are out of `most` if the platform gives no maximum."""
         earlier = {one.person_id: one for one in transfer.grades.all()} if transfer else {}
         comparison = Comparison(
             client.connection,

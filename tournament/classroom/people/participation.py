@@ -45,7 +45,7 @@ def started_tournaments(course: int) -> QuerySet[Tournament]:
 
 
 def played(person: Enrolment) -> list[Played]:
-    """Return the started tournaments, oldest first, with the runs of a series kept together."""
+    """Return the person's team in each started tournament, oldest first, grouped by series."""
     own = Participant.objects.filter(user=person.user_id, entry__team__course=person.course_id)
     rows = own.order_by().values_list(
         "entry__tournament", "entry__team__name", "entry__team__slug", "entry__state"

@@ -32,7 +32,8 @@ from .sources import (
 class Sample(NamedTuple):
     """Code that the similarity check ignores because it was probably handed out to students.
 
-    `name` names a file, and `uploads` counts the uploads with it. For a baseline, `uploads` is 0.
+    `name` is the name of a baseline, or of a file. `uploads` counts the uploads that contain the
+    file, and is 0 for a baseline.
     """
 
     name: str
@@ -42,16 +43,16 @@ class Sample(NamedTuple):
 
 @dataclass(frozen=True)
 class Comparison:
-    """The result of a similarity check. Teams are `Entry.number`s, and references are keys.
+    """The result of a similarity check, which identifies a team by its `Entry.number`.
 
-    It holds no code and no names but those of files and baselines, so it can outlive a deletion.
+    It has no code, and names only files and baselines, so it can stay when an account is deleted.
 
-    - `pairs` has the pairs of similar teams, and `matches` the teams that resemble a reference.
+    - `pairs` has the similar teams, and `matches` the teams that resemble a reference solution.
     - `groups` has the widespread code.
     - `ignored` has the teams' fingerprints that are given to everyone or widespread.
     - `cut` lists each team's files that were too long to be compared in full.
     - `samples` lets staff see who has the code of a baseline that they did not hand out.
-    - `same_files` names a file that may be a sample team, but that too few uploads have.
+    - `same_files` maps two uploads to a file that they share, which may be a sample team.
     """
 
     pairs: list[Pair]
@@ -160,7 +161,7 @@ def _read_references(
     given: set[int],
     sample_files: SampleFiles,
 ) -> dict[str, dict[str, array[int]]]:
-    """Return the fingerprints that each reference file shares with any team."""
+    """Return the fingerprints that each file of each reference solution shares with any team."""
     wanted = set(chain.from_iterable(teams.values()) if references else ())
     wanted -= given
 

@@ -68,7 +68,8 @@ class Verdict(NamedTuple):
     """The code of the sample files, by the strength of the evidence that it was handed out.
 
     `doubtful` code may be a sample team or a solution that has spread, so staff must judge it.
-    `undecided` names each other file that two independent uploads have, keyed by those uploads.
+    `undecided` maps a pair of independent uploads to the name of a file that both have, but for
+    which there is too little evidence.
     """
 
     handed_out: list[SampleFile]
@@ -80,7 +81,7 @@ class SampleFiles:
     """A record of which uploads contain which version of a file named like a sample team.
 
     A name proves nothing, because students also write solutions into such a file. Its code counts
-    as handed out only on evidence that two students cannot arrange.
+    as handed out only if more uploads have it than two colluding students could supply.
     """
 
     def __init__(self) -> None:
@@ -110,9 +111,9 @@ class SampleFiles:
     ) -> Verdict:
         """Decide which of the files named like a sample team were handed out to students.
 
-        `read` returns an upload's files, and `teams` has each team's fingerprints. A copy in the
-        reference solutions is evidence only if a team does not run the file, because a team that
-        runs it may have copied a reference solution.
+        `read` returns an upload's files, and `teams` has each team's fingerprints. Finding the file
+        in reference solutions counts only if some team has it without running it, because a team
+        that runs it may have copied a reference solution.
         """
         verdict, known, repeated = Verdict([], set(), {}), set(given), list(self._unedited())
         used = set(chain.from_iterable(teams.values() if repeated else ()))
@@ -136,10 +137,10 @@ class SampleFiles:
         return verdict
 
     def _unedited(self) -> Iterator[tuple[str, dict[Upload, str]]]:
-        """Yield the versions of each sample file that several uploads share.
+        """Yield each sample file's name and uploads, for versions that several uploads share.
 
-        If teams share several versions, only the most frequent counts. A tie goes to the shortest,
-        because students add their solutions to a sample team.
+        If teams share several versions, only the most common is yielded. A tie goes to the
+        shortest, because students add their solutions to a sample team.
         """
         for name, versions in sorted(self._versions.items()):
             ranks = {
@@ -153,7 +154,7 @@ class SampleFiles:
     def _in_most_teams(
         self, teams: Mapping[int, Collection[int]], known: set[int]
     ) -> Iterator[SampleFile]:
-        """Yield code that several teams have in a sample file, and most teams have in some file."""
+        """Yield code that most teams have, if two or more of them have it in a sample file."""
         files = [
             (name, team, self._team_code[digest])
             for name, versions in sorted(self._versions.items())
@@ -188,7 +189,7 @@ def _count_teams(uploads: Iterable[Upload]) -> int:
 def _independent(
     uploads: Collection[Upload], ignored: set[int], read: Callable[[Upload], Files]
 ) -> tuple[list[Upload], list[Upload]]:
-    """Return a few teams and a few references among `uploads` whose code mostly differs.
+    """Return a few teams and a few reference solutions in `uploads` with mostly different code.
 
     The fingerprints in `ignored` do not count. Two uploads of one team count once, and so do forks
     of one repository. A team needs no minimum of its own code, which can be very short early on.

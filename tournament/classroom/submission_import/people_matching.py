@@ -26,10 +26,10 @@ _SHORT_FORM = 3  # letters that a given name shares with its short form, as in A
 
 @dataclass(frozen=True)
 class PersonMatch:
-    """The people whom one submitter may be.
+    """The people in the course who match one submitter of a download.
 
-    `doubt` explains why the instructor must decide. Without a doubt, there is at most one
-    candidate, and `evidence` names the detail that matched.
+    `doubt` explains why the instructor must decide. If it is empty, there is at most one candidate,
+    and `evidence` names the detail that matched.
     """
 
     label: str
@@ -119,7 +119,7 @@ class SubmitterMatcher:
         return PersonMatch(label, tuple(similar), doubt=doubt)
 
     def _similar(self, words: list[str]) -> list[Enrolment]:
-        """Return the people whose name shares one word with `words`, and the start of another.
+        """Return the people for whom `words` contain one of their names and the start of another.
 
         Canvas removes the spaces from a name, so the search is for substrings.
         """
@@ -151,7 +151,7 @@ class SubmitterMatcher:
 
 
 def _name_doubt(label: str, person: Enrolment, given: dict[str, str]) -> str:
-    """Return the reason why an equal name is not enough, or "" if it is enough."""
+    """Return why the submitter may not be `person` although their names are equal, or ""."""
     if not (person.first_name or person.last_name):
         return f"“{label}” matches the name of an account that is not on the roster."
     for kind, value in _identifiers(person.email, person.login, person.number).items():

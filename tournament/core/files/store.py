@@ -195,7 +195,8 @@ def deleting() -> Iterator[None]:
 def delete(sha256: str, *, stored_by: float) -> bool:
     """Delete a file unless it was stored after the time `stored_by`. Return True if it is gone.
 
-    Call this inside `deleting`. `stored_by` must precede the caller's search for references.
+    Call this inside `deleting`. `stored_by` must be earlier than the caller's check that no
+    database row uses the file.
     """
     for form in paths(sha256):
         with contextlib.suppress(FileNotFoundError), _locked(form, fcntl.LOCK_EX):
@@ -214,7 +215,7 @@ def _forms(name: str) -> tuple[Path, Path]:
 
 
 def _set_time(file: Path) -> None:
-    """Set the file's mtime by this machine's clock, which also dates rows, not a file server's."""
+    """Set the mtime from this machine's clock, as for database rows. A file server's may differ."""
     now = time.time()
     try:
         os.utime(file, (now, now))

@@ -78,7 +78,6 @@ def active_extensions() -> QuerySet[Extension]:
 
 
 def open_extensions() -> QuerySet[Extension]:
-    """Return the extensions under which a team can still submit."""
     running = active_extensions().filter(until__gte=earliest_open())
     return running.exclude(tournament__state=TournamentState.CANCELLED)
 

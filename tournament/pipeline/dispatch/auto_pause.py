@@ -40,7 +40,7 @@ def pause_and_requeue(*, claim: Claim, reason: str) -> None:
 def holds_up_others(*, claim: Claim) -> bool:
     """Return True if the job's tournament is not running, or if it may be delaying another.
 
-    That is the case while a tournament with a different backend or runtime image is running.
+    It may delay any running tournament that has a different backend or runtime image.
     """
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
     tournament = running.filter(pk=claim.tournament_id).first()

@@ -1,7 +1,7 @@
 """Deadline extensions for single teams, and entering late submissions into a started tournament.
 
-An extension never delays a tournament, which starts on time with the team's current submission. If
-`late_window.entrant_of` names a different one when the extension ends, `late_entry` enters it.
+An extension never delays a tournament, which starts on time with the team's current submission.
+When the extension ends, `late_entry` enters the submission that `late_window.entrant_of` chooses.
 """
 
 from __future__ import annotations
@@ -119,7 +119,7 @@ def _review_choice(extension: Extension, until: datetime, *, is_immediate: bool)
     """Update the team's choice of submission (`LateChoice`) before its extra time changes.
 
     If staff enter the team at once, the choice is deleted. If expired extra time is renewed, the
-    choice keeps out only the code that existed when it expired, so new uploads can enter.
+    choice stops applying to submissions uploaded after the expiry, so those can enter.
     """
     team, ended = extension.team, extension.own_until if extension.pk else None
     choice = extension.tournament.late_choices.filter(team=team, is_for_extra_time=True)
@@ -238,7 +238,8 @@ def _may_enter() -> Q:
 def settle(extension: Extension, *, ends: bool = True) -> Outcome | None:
     """Process an extension by entering the team's submission. Return None if it is too early.
 
-    With `ends=False`, the team keeps its remaining time, but may not change a public bracket again.
+    With `ends=False`, the extension stays open, but no longer permits changing a knockout's public
+    bracket.
     """
     seen = _inputs(extension, extension.tournament)
     entrant = late_window.entrant_of(extension.tournament, extension.team_id, extension)
@@ -288,7 +289,7 @@ def settle(extension: Extension, *, ends: bool = True) -> Outcome | None:
 
 
 def _inputs(extension: Extension, tournament: Tournament) -> tuple[object, ...]:
-    """Return the facts that a request can change while `settle` does not yet hold the lock."""
+    """Return the data that `settle` reads before locking, so it can detect a concurrent change."""
     team, end = extension.team_id, end_of(extension.until)
     choices = tournament.late_choices.filter(team=team).order_by("pk")
     return (
@@ -301,7 +302,7 @@ def _inputs(extension: Extension, tournament: Tournament) -> tuple[object, ...]:
 def _enter(tournament: Tournament, extension: Extension, agent: Agent, image: str) -> str:
     """Enter `agent` through the extension, and return a message about the effect.
 
-    A submission from the late window never counts for the opponents.
+    If it was uploaded in the late window, its results never count for its opponents.
     """
     if extension.window_until is None:
         terms = {"on_time": extension.is_on_time, "counts_for_all": extension.counts_for_all}

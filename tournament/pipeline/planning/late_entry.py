@@ -155,7 +155,7 @@ def restore(*, entry: Entry, version: int, actor: controls.Actor) -> None:
 
 
 def _decline_existing_code(tournament: Tournament, entry: Entry) -> None:
-    """Stop the team's existing submissions from replacing a restored entry during extra time."""
+    """Choose the entry's submission for extra time, so that only a future upload can replace it."""
     newest = entry.team.agents.latest("version").version
     fields = {"agent": entry.agent, "chosen_at": timezone.now(), "last_declined": newest}
     tournament.late_choices.update_or_create(

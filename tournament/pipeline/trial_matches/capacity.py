@@ -40,10 +40,10 @@ def runnable_threads() -> int | None:
 
 
 class Capacity:
-    """The cores for trial matches, out of `workers`.
+    """Decides how many of the `workers` cores trial matches may use.
 
-    While a tournament or practice is played, trials get one core, or as many as are idle because
-    the jobs run elsewhere. Each running check takes a core from them in any case.
+    During a tournament or practice, they get the idle cores, or one if none is idle. They never get
+    a core that a running check needs.
     """
 
     def __init__(self, workers: int, has_practice: Callable[[], bool]) -> None:
@@ -64,9 +64,9 @@ class Capacity:
         return Slots(max(0, min(cores, self._workers - checks, in_memory)), not has_jobs, in_memory)
 
     def _in_memory(self, jobs: int) -> int:
-        """Return how many trial matches fit in memory beside `jobs` and background work.
+        """Return how many trial matches fit in memory beside `jobs` jobs and background tasks.
 
-        A server that is too small for its `MATCH_WORKERS` still plays one.
+        Even if memory is short, there is assumed to be room for `MATCH_WORKERS` + 1 matches.
         """
         free = max(memory.live_matches(), self._workers + 1) - jobs
         if free - settings.WORKER_PROCESSES >= self._workers + MAX_PAUSED:

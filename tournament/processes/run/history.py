@@ -68,8 +68,8 @@ def _seeding(top: int | None, agents: Sequence[Agent]) -> dict[str, Any]:
     """Return a knockout's `seeded_from` and `top` settings.
 
     The seeds come from the last tournament that was not a knockout, so that repeating the command
-    keeps them. Only ranked teams qualify for `top`. If fewer than two teams are ranked, a `top`
-    that admits every team is dropped.
+    keeps them. `top` admits only that many of the best teams. If fewer than two teams have a rank,
+    `top` is ignored if it would admit every team, and otherwise raises RunError.
     """
     finished = Tournament.objects.filter(state=TournamentState.FINISHED)
     source = finished.exclude(system=System.KNOCKOUT).order_by("pk").last()

@@ -35,7 +35,7 @@ def check_marks(options: Options, teams: Mapping[str, bool]) -> Plan:
 
 
 def marks_lines(options: Options, plan: Plan, absent: int) -> list[str]:
-    """Return lines that describe the marks. `absent` counts the submissions that do not play."""
+    """Return a summary of the marking scheme. `absent` counts the teams that do not play."""
     if (marks := options.marks) is None:
         return []
     notes = scheme_doubts(marks.scheme)

@@ -47,7 +47,7 @@ def pairs_of(tournament: Tournament) -> Pairs:
 def split_pairs(tournament: Tournament) -> tuple[Pairs, dict[int, Pairs]]:
     """Return the match outcomes of `pairs_of`, split into regular and one-sided matches.
 
-    A one-sided match counts only for a late submission. The second part is keyed by its ID.
+    A one-sided match counts only for a late submission, and is keyed by that submission's ID.
     """
     agents = dict(tournament.entries.filter(state=EntryState.ACTIVE).values_list("pk", "agent"))
     done = Job.objects.filter(VALID, tournament=tournament).order_by()

@@ -40,7 +40,7 @@ class RecentLosses:
 
 
 def recent_losses(active: Agent | None, pairings: Sequence[PairingResult]) -> RecentLosses | None:
-    """Return the active submission's losses or, if it has none, those of the last one that lost.
+    """Return the losses of `active`, or if it has none, of the team's submission that lost last.
 
     Tournament matches are taken only from `pairings`, which must contain only public results.
     """

@@ -24,8 +24,8 @@ if TYPE_CHECKING:
 class NewestCard:
     """The card for a team's newest submission, shown while another submission is `active`.
 
-    If the team selected the active submission itself, `passed_over` is the newest one that passed
-    its check. `late_offers` lists the tournament entries that `passed_over` could replace.
+    If the team chose `active` itself, `passed_over` is its newest accepted submission.
+    `late_offers` says, for each tournament, whether activating `passed_over` would enter it late.
     """
 
     agent: AgentWithPriority

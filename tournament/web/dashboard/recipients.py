@@ -26,7 +26,10 @@ class Recipient:
 
 @dataclass(frozen=True)
 class Recipients:
-    """The recipients of an email to a dashboard list, and the teams to warn its sender about."""
+    """The recipients of an email to a dashboard list.
+
+    The sender is warned of teams with no members, and of those that crashed only in hidden results.
+    """
 
     reachable: list[Recipient]
     unreachable: list[Recipient]

@@ -123,9 +123,10 @@ def standing_rows(team: Team) -> list[ExtraTimeRow]:
 
 
 def _rows(course: Course, one_off: Q, planned: Q, standing: Q) -> list[ExtraTimeRow]:
-    """Return open extra time (earliest first), accommodations, then ended time (latest first).
+    """Return rows for open extensions, then accommodations, then ended extensions.
 
-    An ended extension that came from an accommodation alone is left out.
+    The extensions that end nearest to now come first. An ended extension that came from an
+    accommodation alone is left out.
     """
     is_listed = GRANTED | Q(outcome="") | Q(window_until__isnull=False)
     extensions = Extension.objects.filter(one_off, is_listed)

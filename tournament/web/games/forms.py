@@ -150,7 +150,7 @@ class GameForm(forms.Form):
         return data
 
     def _may_follow(self, ticked: list[str]) -> bool:
-        """Return True if a fully ticked list can be stored as "all", including future layouts."""
+        """Return True if ticking every layout can be saved as "all", including future layouts."""
         is_offered = set(ticked) <= {*game_layout_names(CourseGame(course_id=self.game.course_id))}
         return is_offered and set(ticked) != set(self.game.layouts)
 

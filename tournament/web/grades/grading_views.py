@@ -74,7 +74,7 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
 
 
 def _grade(request: SignedInRequest, source: Tournament | Series) -> HttpResponse:
-    """Show the form that adds a grading to a tournament or series.
+    """Show the form that adds a grading to `source`, a tournament or series.
 
     If `source` is already graded, redirect to its grading, unless the URL has `?add` or `?copy`.
     """

@@ -34,13 +34,13 @@ class RegradeCard:
 
     @property
     def units(self) -> tuple[str, str]:
-        """Suffixes such as " of 20" for the old and new grades, if their maximums differ."""
+        """Text such as " of 20" to show after the old and the new grade, if the maximum changes."""
         before, after = self.effect.most_before, self.effect.most_after
         return ("", "") if before == after else (f" of {plain(before)}", f" of {plain(after)}")
 
     @property
     def rows(self) -> list[Row]:
-        """The rows to show. A row has no explaining steps if only its maximum changes."""
+        """The rows to show, without explanations where the marks stay but the maximum changes."""
         return [
             row._replace(steps=() if is_plain else tuple(shortened(list(row.steps))))
             for row in self.effect.rows[:MAX_ROWS]

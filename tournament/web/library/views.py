@@ -36,7 +36,6 @@ def index(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.PLAY)
 def browse(request: HttpRequest, path: str) -> HttpResponse:
-    """Render one folder or file of the current library."""
     library, path = load_library(game_of(course_of(request)).library), path.rstrip("/")
     entries = folder_entries(library, path) if library and path else []
     if library is None or not (entries or path in library.files):

@@ -78,7 +78,7 @@ def _choice_context(launch: Launch, courses: list[Course]) -> dict[str, Any]:
 @require_POST
 @requires(Resource.MANAGE)
 def disconnect(request: SignedInRequest) -> HttpResponse:
-    """Disconnect the posted `section`, or all if none is posted. Posting `remove` removes one."""
+    """Remove the section posted as `remove`. Otherwise disconnect `section`, or all sections."""
     course, removed, section = course_of(request), *map(request.POST.get, ("remove", "section"))
     if removed is not None:
         with flash_result(request, "The section has been removed."):

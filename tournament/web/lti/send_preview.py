@@ -101,7 +101,7 @@ class TickList:
 
     @property
     def label(self) -> str:
-        """The label of the "Send all" box, or "" if there is only one grade."""
+        """The label of the checkbox that ticks all of these grades, or "" if there is only one."""
         count = count_students(self.every)
         if self.rows.omitted:
             return f"Send all {count}, of which the first {count_students(self.rows)} are listed"

@@ -58,7 +58,7 @@ def get_match(request: HttpRequest, pk: int, number: int) -> PracticeMatch:
 
 
 def stored_logs(match: PracticeMatch, side: Side) -> dict[Side, StoredLog]:
-    """Return the logs by side: the requesting team's under `side`, and any partner team's."""
+    """Return each team's log, keyed by side. The team that requested the match played `side`."""
     logs = {side: StoredLog(match.practice.team, match.logs)}
     if match.practice.partner:
         logs[side.other] = StoredLog(match.practice.partner, match.partner_logs)

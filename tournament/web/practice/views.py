@@ -100,7 +100,6 @@ def _start_practice(data: dict[str, Any], boards: list[Layout], *, in_browser: b
 @requires(Resource.ACCOUNT)
 @require_POST
 def allow(request: SignedInRequest) -> HttpResponse:
-    """Set whether other teams may practise against the user's team."""
     team, wanted = team_of(request.user, course_of(request)), bool(request.POST.get("allowed"))
     if team is not None:
         require(request.user, Resource.UPLOAD, team)
@@ -122,7 +121,6 @@ def set_limits(request: SignedInRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def team_practices(request: HttpRequest, slug: str) -> HttpResponse:
-    """List the team's practice runs that the visitor may see."""
     team = get_object_or_404(Team, slug=slug)
     found = selectors.practices_of(team, private=allowed(request.user, Resource.LOGS, team))
     page = Paginator(found, PER_PAGE).get_page(request.GET.get("page"))

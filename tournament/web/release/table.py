@@ -62,8 +62,9 @@ class Line:
 class GradeTable:
     """One page of the *Release* page's table of teams and their grades.
 
-    `other_only` and `other_lower` keep the boxes ticked on other pages. Unless `has_all_boxes` is
-    set, a team has a checkbox only if it has an issue or is left out of the release.
+    `other_only` and `other_lower` list the ticked teams and the grades to lower that have no
+    checkbox on this page, so that the form can post them again. Unless `has_all_boxes` is set, a
+    team has a checkbox only if it has an issue or is left out of the release.
     """
 
     def __init__(

@@ -37,12 +37,15 @@ class StaffChoice(NamedTuple):
 
     @property
     def identifier_note(self) -> str:
-        """A comma and the person's first identifier, or "" if that is already shown as `name`."""
+        """Text to show after `name`, such as ", ada@example.org", or "" if the row has no name."""
         return f", {self.line.keys[0][1]}" if self.line.name else ""
 
 
 class Unmatched(NamedTuple):
-    """A student whom a sync cannot match, and the only listed person with the same name."""
+    """A student whom a roster sync cannot match to anyone in the platform's member list.
+
+    `namesake` is the person in that list with the same name, if there is exactly one.
+    """
 
     person: Enrolment
     namesake: Enrolment | None
@@ -101,8 +104,8 @@ class RosterReview:
     def shows_values_card(self) -> bool:
         """True if the roster's role and status values get a card of their own.
 
-        Doubtful values are shown among the questions instead. A platform sync has a checkbox per
-        row.
+        Doubtful values appear among the questions instead. A platform sync needs no card, because
+        each person's row has a checkbox.
         """
         return bool(self.values) and not (self.values_are_doubtful or self.is_sync)
 

@@ -45,7 +45,7 @@ def switched(posted: QueryDict, *, course: Course, preset: Preset) -> NewTournam
 
 
 def _marks(data: QueryDict, untouched: NewTournament, new: NewTournament) -> MarksForm:
-    """Return the new preset's marks form. If the user edited any part, all their parts are kept."""
+    """Return the new preset's marks form. If the user edited the scheme, all of it is kept."""
     entered, suggested = untouched.marks_form(data), new.marks_form(None)
     typed = {
         name: entered[name].value()

@@ -11,7 +11,7 @@ from tournament.volunteers.models import Host
 
 @dataclass(frozen=True)
 class HostDetails:
-    """A host's details. A browser tab's memory and BOINC version are left out."""
+    """A host's details. If the host is a browser tab, memory and BOINC version are not shown."""
 
     host: Host
     is_own: bool

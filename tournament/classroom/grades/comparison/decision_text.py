@@ -42,7 +42,10 @@ def explained(decision: Decision, *, is_manual: bool) -> Decision:
 
 
 def _explained(mark: Mark, result: Explanation, whole: Explanation, is_manual: bool) -> Mark:
-    """Return `mark` explained by `whole`, which starts with `result`, and a line per override."""
+    """Return `mark` with the explanation `whole`, extended by a line for each override.
+
+    `result` is the start of `whole`, which explains the grade before overrides.
+    """
     value = mark.result or ZERO
     for override in mark.overrides:
         line = _line(override, value, mark.most, is_manual)

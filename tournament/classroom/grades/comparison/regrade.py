@@ -39,7 +39,7 @@ class Row(NamedTuple):
 
 
 class Effect(NamedTuple):
-    """The grade changes of a regrade, largest drop first. Hidden runs count, overrides do not."""
+    """A regrade's grade changes, largest drop first, with hidden runs but without overrides."""
 
     rows: list[Row]
     warnings: list[str]

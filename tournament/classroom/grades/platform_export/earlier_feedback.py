@@ -54,10 +54,10 @@ _LOGGED_REASON = re.compile(" was (?:withdrawn|disqualified): (.+)", re.DOTALL)
 
 
 class EarlierExplanations:
-    """Finds old explanations, which have no delimiter lines, in a feedback cell.
+    """Finds the grade explanations that old releases exported, undelimited, to a feedback cell.
 
     The reason for a team's removal is free text, which a teacher's text may follow. It counts as
-    part of the explanation only if it is one of `reasons`, or if the explanation goes on after it.
+    part of the explanation only if it is in `reasons`, or if more of the explanation follows it.
     """
 
     def __init__(self, reasons: Iterable[str] = ()) -> None:
@@ -68,7 +68,7 @@ class EarlierExplanations:
 
     @classmethod
     def of_course(cls, course_id: int) -> EarlierExplanations:
-        """Return a finder that knows the logged reasons for removing the course's teams."""
+        """Return an instance whose `reasons` are those logged for removing the course's teams."""
         events = AuditEvent.objects.filter(
             tournament__course=course_id, action__in=("withdrawn", "disqualified")
         )
@@ -79,7 +79,7 @@ class EarlierExplanations:
         return self._sentence.sub("", text)
 
     def leaves_reason(self, text: str) -> bool:
-        """Return True if `remove` keeps text that may be the reason for a team's removal."""
+        """Return True if `remove(text)` may leave behind the reason why a team was removed."""
         return any(
             re.fullmatch(_REMOVAL, found[0]) and re.match(r" \S", text[found.end() :])
             for found in self._sentence.finditer(text)

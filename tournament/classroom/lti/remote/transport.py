@@ -50,7 +50,7 @@ def platform_errors(name: str) -> Iterator[None]:
 
 
 def _reason(error: LtiServiceException) -> str:
-    """Return the platform's quoted reason, or just ".", to append to an error message."""
+    """Return the end of an error message: `: “the platform's reason”`, or "." if it gave none."""
     with suppress(ValueError, RecursionError):
         if reason := read_error(error.response.json()):
             return f": “{reason}”"
@@ -62,7 +62,7 @@ def _unreadable(name: str) -> PlatformError:
 
 
 class _Adapter(HTTPAdapter):
-    """Enforces the session's origins and limits, on redirects too."""
+    """Rejects a request or redirect to an origin outside `origins`, and limits time and size."""
 
     def __init__(self, name: str, origins: Collection[str], deadline: float) -> None:
         super().__init__()

@@ -203,7 +203,6 @@ def _deadlines_card(
 @requires(Resource.ACCOUNT)
 @require_safe
 def status(request: SignedInRequest) -> HttpResponse:
-    """Render the status panel that the *My team* page polls for updates."""
     team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return HttpResponse(status=404)
@@ -221,7 +220,7 @@ def upload_offers(request: HttpRequest, statements: Statements) -> list[UploadOf
 
 
 def late_boxes(request: HttpRequest) -> dict[str, Any]:
-    """Return the tournament slugs ticked under `late` and under `keep`, as keyword arguments."""
+    """Return the tournament slugs in the POST fields `late` and `keep`, as keyword arguments."""
     return {name: request.POST.getlist(name) for name in ("late", "keep")}
 
 

@@ -60,7 +60,7 @@ class Query:
 
     @property
     def phrases(self) -> list[str]:
-        """Each word as it is indexed, so `getFood` is "get food"."""
+        """The question's words as the index has them, so `getFood` is "get food"."""
         return list(filter(None, map(_phrase, self.words)))
 
 

@@ -116,7 +116,6 @@ def live_pending_checks(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
-    """Show the paginated table of each team's result against every other team."""
     tournament = get_tournament(request, slug)
     available = blocks_of(tournament)
     rows, columns = nearest_blocks(requested_blocks(request.GET), available)

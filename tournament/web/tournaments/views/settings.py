@@ -81,7 +81,7 @@ def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
 def form_context(
     request: HttpRequest, form: TournamentForm, summary: str, marks: MarksForm | None = None
 ) -> dict[str, Any]:
-    """Return the context of `tournaments/_form.html`. A preview shows only errors in the dates."""
+    """Return the context of `tournaments/_form.html`. A preview hides all but schedule errors."""
     is_preview = "preview" in request.POST
     if is_preview:
         form.drop_errors_for_preview()
