@@ -112,7 +112,6 @@ class _Job:
         self._future = MapReduceTask(0)
 
     def start(self, slices: list[Any]) -> MapReduceTask:
-        """Submit the map tasks and return the job's future."""
         self._maps = len(slices)
         each = self._red_worker == -1
         self._reduces = self._maps if each else None

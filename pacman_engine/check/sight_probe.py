@@ -1,4 +1,4 @@
-"""An experiment that tells whether a hidden opponent caused a crash on None.
+"""Re-runs a crashed match to test whether an unseen opponent's position, None, caused the crash.
 
 The error message is not enough, because a missing capsule and a hidden opponent both give None.
 """
@@ -72,16 +72,15 @@ def crash_site(fault: Fault) -> tuple[object, ...]:
 
 
 def first_fault(record: MatchRecord, step: str) -> Fault | None:
-    """Return the checked team's fault, if any. The team is red, or both sides in step "self"."""
+    """Return the checked team's fault, if any. It plays red, or both sides if `step` is "self"."""
     sides = list(Side) if step == "self" else [Side.RED]
     return next(filter(None, (record.logs[side]["fault"] for side in sides)), None)
 
 
 def needs_sight(step: str, crashed: MatchRecord, with_sight: MatchRecord) -> bool | None:
-    """Compare a match that crashed with the same match under full sight.
+    """Return whether a crash goes away when the match is re-run with all opponents visible.
 
-    Returns True if the team got past the crash, False if the crash recurred, and None if the
-    second match ended too early to tell, or had the same error on other lines.
+    Returns None if the re-run ended too early to tell, or raised the same error on other lines.
     """
     before, after = first_fault(crashed, step), first_fault(with_sight, step)
     if before and after and before["message"] == after["message"]:

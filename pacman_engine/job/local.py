@@ -9,7 +9,7 @@ from pacman_engine.job import play_job
 
 
 def play(spec: Mapping[str, Any]) -> dict[str, Any]:
-    """Play a job without a progress callback, which PyMW would pass to `play_job` itself.
+    """Call `play_job` through this wrapper, so that PyMW passes it no progress callback.
 
     Each progress report costs CPU time, because it switches threads.
     """

@@ -105,7 +105,10 @@ class _Square:
 
 
 class _Board:
-    """The whole maze. Items go in the left half, from column `left`, with a rotated copy."""
+    """The whole maze. Each item is placed in the left half and copied, rotated, to the right.
+
+    Dots and capsules go no further left than column `left`.
+    """
 
     def __init__(self, square: Grid, draws: _Draws, left: int) -> None:
         self._side, self._draws, self._left = len(square), draws, left

@@ -17,7 +17,7 @@ Match = Mapping[str, Any]
 class Verdict(StrEnum):
     """The result against one opponent.
 
-    `EVEN` means that the record is not a losing one, but the level does not count the opponent.
+    `EVEN` means that the team won at least as often as it lost, but that did not raise its level.
     """
 
     NOT_PLAYED = "not played"
@@ -41,8 +41,8 @@ def letter_of(match: Match) -> str:
 class Record:
     """The matches that a team has played against one opponent.
 
-    `is_counted` says whether the level counts the opponent as beaten. It is None in trials of
-    releases up to 0.18.0, in which each record had its own verdict.
+    `is_counted` says whether the opponent counts as beaten in the team's level. It is None in
+    trials from versions up to 0.18.0, which judged each opponent separately.
     """
 
     opponent: str
@@ -96,7 +96,7 @@ class Record:
 
     @property
     def was_cut_short(self) -> bool:
-        """True if a match was abandoned, or was stopped to save time by an earlier release."""
+        """True if a match was abandoned, or stopped early as old versions did to save time."""
         return any(match["end"] in (GIVEN_UP, STOPPED) for match in self.matches)
 
 

@@ -185,9 +185,9 @@ class TaskServer:
         return self._health is not None and self._health.is_failing(worker)
 
     def give_up_without_progress(self, task: Task, seconds: float) -> str:
-        """Blame the task's worker if the task has made no progress for `seconds`.
+        """Count a failure against the worker if its task has made no progress for `seconds`.
 
-        Return the reason for giving up, or "" if the worker is not blamed.
+        Return the reason to abandon the task, or "" if no failure was counted.
         """
         with self._lock:
             pending = self._pending.get(task)

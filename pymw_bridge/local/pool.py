@@ -73,7 +73,6 @@ class Pool:
         self._wake = wake
 
     def free_slots(self) -> int:
-        """Return how many more tasks the pool can take now."""
         with self._lock:
             if self._closing:
                 return 0

@@ -34,7 +34,7 @@ def folder_digest() -> str:
 
 
 def packages_of(archive: TeamArchive, library: Library | None) -> list[str]:
-    """Return the packages in `NATIVE_PACKAGES` that the team's code may import and that work."""
+    """Return the `NATIVE_PACKAGES` that the team's code may import, except broken ones."""
     folder = packages_folder()
     files = library.beside(archive.files, archive.main) if library else archive.files
     modules = modules_to_import(files, archive.main, folder) if folder else []

@@ -56,7 +56,7 @@ _UNFINISHED = (work.WorkState.QUEUED, work.WorkState.RUNNING)
 
 
 def queue(*, tournament: Tournament) -> None:
-    """Queue a search for each team that may have timeouts without a line.
+    """Queue a search for each team that may have timeouts whose source line is unknown.
 
     Call this in the transaction that finishes the tournament.
     """
@@ -84,7 +84,7 @@ def startable_searches(waiting: QuerySet[TimeoutSearch]) -> QuerySet[TimeoutSear
 
 
 def run_search(search: TimeoutSearch) -> None:
-    """Search the team's next fault, unless other work has priority."""
+    """Find the source line of the team's next timeout, unless other work has priority."""
     if _has_other_work() or any(work.started_before(other, search) for other in _running()):
         work.postpone(search)
         return
@@ -102,7 +102,7 @@ def run_search(search: TimeoutSearch) -> None:
 
 
 def run_whole_search(search: TimeoutSearch) -> None:
-    """Search all of the team's faults now, for the `run` command, which has no other work."""
+    """Locate the team's timeouts without pausing, as the `run` command has no other work."""
     while not search.is_over:
         _search_next(search, work.renew_lease, lambda: None)
 
@@ -139,7 +139,7 @@ def _search_next(
 
 
 def _finish(search: TimeoutSearch, groups: list[list[Fault]]) -> None:
-    """Finish the search. Unlocated timeouts get the most frequent source line of their group."""
+    """Finish the search. A timeout with no known source line gets its group's most common one."""
     # `_is_timeout` may read hundreds of logs, so it must run before the tournament is locked.
     inferred = [
         ([fault for fault in group if not fault.location and _is_timeout(fault)], location)
@@ -159,9 +159,9 @@ def _lock_tournament(search: TimeoutSearch) -> Tournament:
 
 
 def _possible_timeouts(entry: Entry) -> list[list[Fault]]:
-    """Return the team's faults that may be timeouts, in groups of the same kind and visibility.
+    """Return the team's possible timeouts, grouped by kind and by whether the match is public.
 
-    Each group starts with the faults that have the fewest moves to repeat.
+    In each group, faults at earlier moves come first, because they are quicker to reproduce.
     """
     faults = Fault.objects.filter(OWN_FAULTS, entry=entry, kind__in=SEARCHED_KINDS).order_by(
         "move", "pk"

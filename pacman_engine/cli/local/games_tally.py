@@ -70,7 +70,10 @@ class Totals:
 
 
 class Tally:
-    """A series' totals by opponent, layout and colour, and over time if the team is training."""
+    """Totals of matches by opponent, layout and colour.
+
+    If the team `trains`, consecutive matches are also totalled in stages, to show its progress.
+    """
 
     def __init__(
         self, opponents: Sequence[str], layouts: Sequence[str], games: int, *, trains: bool
@@ -96,7 +99,7 @@ class Tally:
 
     @property
     def trend(self) -> str | None:
-        """How the win rate changed from the first stage to the last: rose, fell or unclear."""
+        """Whether the win rate "rose" or "fell" during training, or "unclear"."""
         if not self._stages:
             return None
         first, *later = self._stages

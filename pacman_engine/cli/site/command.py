@@ -138,7 +138,7 @@ def open_session(options: argparse.Namespace) -> Iterator[Session]:
 
 @contextmanager
 def advising(advice: str) -> Iterator[None]:
-    """Print the upgrade `advice` after the block, or add it to an error that it may explain."""
+    """Print the upgrade `advice` after the block, or add it to errors that an upgrade may fix."""
     try:
         yield
     except ClientError as error:
@@ -151,7 +151,7 @@ def advising(advice: str) -> Iterator[None]:
 
 
 def _connect(login: Login) -> Connection:
-    """Connect to the login's site. If the URL is unsafe for the token, ask the site for its URL."""
+    """Connect to the site. If the token may not go to the saved URL, use the site's own URL."""
     try:
         return login.connect()
     except ClientError as error:

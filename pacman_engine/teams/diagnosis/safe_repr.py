@@ -28,7 +28,7 @@ _BRACKETS: dict[Any, str] = {
 
 
 def safe_repr(value: object) -> str:
-    """Return a description such as `[1, 2, …] (40 items)`. Other objects show only their type."""
+    """Return text such as `[1, 2, …] (40 items)`, or only the type's name for an unknown type."""
     text = _repr(value, _MAX_DEPTH)
     base = _container_type(value)
     is_cut = len(text) > MAX_VARIABLE_VALUE

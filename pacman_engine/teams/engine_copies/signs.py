@@ -53,10 +53,10 @@ _USES_RANDOM = re.compile(r"\brand(?:om|int|range)\b")
 class EngineCopy:
     """The rules of a contest engine in a submission. The fields are stored with a staged import.
 
-    `rules` is a rule set's name. Its base is always `classic`, because the source does not reveal
-    the base. If the rules are not supported, `rules` is empty and `problem` says why. `is_partial`
-    is true if `captureAgents.py` is missing. That file can give agents full sight whatever
-    `capture.py` says.
+    `rules` is a rule set's name. It is always `classic` plus options, because the source reveals
+    only the options. If the rules are not supported, `rules` is empty and `problem` says why.
+    `is_partial` is true if `captureAgents.py` is missing. That file can give agents full sight
+    whatever `capture.py` says.
     """
 
     rules: str = ""
@@ -64,7 +64,7 @@ class EngineCopy:
     is_partial: bool = False
 
     def may_play(self, rules: Rules) -> bool:
-        """Return True if nothing in the copy contradicts the options of `rules`."""
+        """Return True if this engine's code is consistent with the options of `rules`."""
         if self.problem:
             return False
         own = Rules.named(self.rules).options

@@ -1,4 +1,4 @@
-"""A team's server on the user's own file system, where symbolic links may not be allowed."""
+"""The handler of the referee's requests to a team that runs on the user's own file system."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pacman_engine.teams.runners.rpc_server import TeamServer
 
 
 class LocalServer(TeamServer):
-    """Falls back on hard links, because Windows reserves symbolic links for administrators."""
+    """A `TeamServer` that falls back on hard links, as Windows restricts symbolic links."""
 
     def __init__(self, folder: Path) -> None:
         super().__init__(str(folder), self._create_link)

@@ -26,7 +26,7 @@ class TextFunctions(NamedTuple):
     wrapper: Any
 
     def install(self) -> TextFunctions:
-        """Install these functions for the whole process, and return the previous ones."""
+        """Replace `open` and `io.TextIOWrapper` in the whole process. Return the previous ones."""
         previous = TextFunctions(builtins.open, io.open, io.TextIOWrapper)
         builtins.open, io.open, io.TextIOWrapper = self  # type: ignore[misc]
         return previous
@@ -60,7 +60,7 @@ def _encoding(given: str | None) -> str:
 
 
 def _newline(given: str | None, *, is_readable: bool) -> str | None:
-    """Default `newline` to LF for write-only files. Readable ones need None to translate CRLF."""
+    """Return LF as the default for write-only files. Reading needs None, which translates CRLF."""
     return "\n" if given is None and not is_readable else given
 
 

@@ -12,7 +12,7 @@ _BYTE_ORDER_MARKS = (
 
 
 def is_guessed(mode: str, encoding: str | None, errors: str | None) -> bool:
-    """Return True if `open` should guess the encoding. `pathlib` always passes an encoding."""
+    """Return True if `open` should guess the encoding. Never for `pathlib`, which passes one."""
     return encoding is errors is None and mode.strip("t") == "r"
 
 

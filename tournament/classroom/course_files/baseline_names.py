@@ -11,10 +11,10 @@ from .reading import name_key
 
 
 def file_names(course: Course) -> dict[Team, str]:
-    """Return the name of each baseline in a course file, weakest first.
+    """Return the name under which a course file lists each baseline, weakest first.
 
-    A baseline with a built-in team's code gets that team's name, so that the `run` command and
-    other sites can play it. It keeps its own name if another baseline has the built-in name.
+    A baseline with a built-in team's code is listed under that team's name, so that the `run`
+    command and other sites can play it, unless another baseline already has that name.
     """
     built_in = {
         archive.sha256: name

@@ -1,4 +1,4 @@
-"""Loading overrides as the values that `rules` applies."""
+"""Loading staff's manual changes to grades from the database, as `rules.Overrides`."""
 
 from __future__ import annotations
 

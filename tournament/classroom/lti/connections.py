@@ -40,7 +40,7 @@ def of_course(course: AnyCourse, *, even_disconnected: bool = False) -> list[Con
 
 
 def of_launch(launch: Launch) -> Connection | None:
-    """Return the launch's section, or else the newest one that was disconnected."""
+    """Return the course section that an LTI launch came from. Prefer connected, then newest."""
     found = Connection.objects.filter(
         platform=launch.platform_id,
         deployment_id=launch.deployment_id,
@@ -51,7 +51,10 @@ def of_launch(launch: Launch) -> Connection | None:
 
 
 def _is_free(connection: Connection | None) -> bool:
-    """Return True unless the section belongs to an active course. Platforms reuse sections."""
+    """Return True unless the section is connected to an active course.
+
+    A learning platform may reuse a section for a later course.
+    """
     return not (connection and connection.is_connected and not connection.course.archived_at)
 
 
@@ -76,9 +79,10 @@ def connectable(user: User, platform: Platform) -> QuerySet[Course]:
 
 
 def obvious_course(launch: Launch, courses: Sequence[Course]) -> Course | None:
-    """Return the only course in `courses`, or None if the launch may be for a new course.
+    """Return the only course in `courses`, or None if the user may need a new course instead.
 
-    In a launch, next term's copy of a course looks exactly like another section of this term's.
+    An LTI launch does not show whether it comes from next term's copy of a course or from another
+    class in this term.
     """
     if len(courses) != 1:
         return None
@@ -122,7 +126,7 @@ def connect(*, launch: Launch, course: Course, by: User) -> Connection:
 
 
 def update(connection: Connection, launch: Launch) -> None:
-    """Store a launch's names and URLs. If it has no column URL, keep the stored one."""
+    """Store the names and URLs that an LTI launch sent. Never clear `link_column_url`."""
     details = launch.details.items()
     changes = {name: value for name, value in details if value != getattr(connection, name)}
     if not changes.get("link_column_url"):
@@ -158,7 +162,7 @@ def remove(*, course: Course, by: User, section: int) -> None:
 
 
 def mark_removed(connections: QuerySet[Connection]) -> None:
-    """Remove sections. The caller must hold the locks on their courses.
+    """Mark learning platform sections as removed. The caller must hold their courses' locks.
 
     A course that loses its last section also loses its enrolments' LTI user IDs.
     """

@@ -1,6 +1,6 @@
-"""Valid percentages that probably do not mean what was intended, such as 0.5 for a half.
+"""Warnings about percentages that are probably mistakes, such as 0.5 for 50%.
 
-These are questions and not errors, because earlier releases accepted them.
+They are not errors, because earlier versions accepted such values.
 """
 
 from __future__ import annotations

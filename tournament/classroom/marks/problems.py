@@ -69,7 +69,7 @@ def plan_problems(scheme: Scheme, plan: Plan, names: Names) -> list[SchemeProble
 
 
 def ranking_note(scheme: Scheme, plan: Plan) -> str:
-    """Return a warning if the scheme marks both matches and rank, but ranks depend on pairings."""
+    """Return a warning if marks count both rank and matches, but the rank counts pairings."""
     is_mixed = scheme.part(Measure.RANK) and scheme.part(Measure.MATCHES)
     if not is_mixed or plan.ranked_by != RankedBy.PAIRINGS or plan.system == System.KNOCKOUT:
         return ""

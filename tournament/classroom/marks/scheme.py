@@ -63,8 +63,8 @@ class Condition(NamedTuple):
 class Part:
     """One part of a grade: a table that converts a measure, such as the rank, into marks.
 
-    With `has_lines`, marks are interpolated between rows. A share of points counts the results
-    against the one baseline in `baselines`, or else `against` a kind of opponent.
+    With `has_lines`, marks are interpolated between rows. A share of points counts only the results
+    against the baseline in `baselines` or, if that is empty, the kind of opponent in `against`.
     `Measure.BASELINES` has one row for each of its `baselines`.
 
     `is_stored` marks a part from the fields of release 0.12.0 or earlier. Its marks and explanation
@@ -198,7 +198,10 @@ def best_baseline(marks: Mapping[int, Decimal]) -> Part:
 
 
 def with_part(parts: Iterable[Part], new: Part) -> tuple[Part, ...]:
-    """Replace the first part that has `new`'s measure, or remove it if `new` gives no marks."""
+    """Put `new` in place of the first part with the same `measure`, or at the end.
+
+    If `new` gives no marks, that part is only removed.
+    """
     found = list(parts)
     at = next((at for at, part in enumerate(found) if part.measure is new.measure), len(found))
     found[at : at + 1] = [new] if new.most else []

@@ -1,4 +1,4 @@
-"""The schemes and the single parts from which the editor starts."""
+"""Preset marking schemes and parts, which staff can start from in the scheme editor."""
 
 from __future__ import annotations
 

@@ -34,7 +34,7 @@ _SOURCE_FOLDERS = ("src", "source", "code")
 
 
 class Solution(NamedTuple):
-    """A reference solution. `path` is its innermost folder or archive, or the agent's file."""
+    """A reference solution. `path` is the folder or archive with its files, or its only file."""
 
     name: str
     path: str
@@ -42,7 +42,7 @@ class Solution(NamedTuple):
 
 
 class ReferenceReader:
-    """A search of one file or folder. Paths are relative to it. Raises DownloadError."""
+    """Finds reference solutions in `path`, and reports relative paths. Raises DownloadError."""
 
     def __init__(self, path: Path, exclude: Sequence[Path], limits: DownloadLimits) -> None:
         self._path, self._unpacked = path, Usage(limits)
@@ -61,7 +61,7 @@ class ReferenceReader:
         self._left_out |= {one.path: _UNCLAIMED for one in self._discovery.leftovers.skipped}
 
     def left_out(self) -> list[tuple[str, str]]:
-        """Return the (path, reason) of files skipped so far, with engine and unused files last."""
+        """Return (path, reason) for the files skipped so far, `UNUSED` and `ENGINE_FILE` last."""
         rows = [(self._relative(path), reason) for path, reason in self._left_out.items()]
         return sorted(rows, key=lambda row: (row[1] == ENGINE_FILE, row[1] == UNUSED, row[0]))
 

@@ -98,9 +98,8 @@ class Download:
     Every file is part of a team or a skipped submission, or is listed in `superseded` or `ignored`.
     `ignored` has the paths of receipts, notes and other files that contain no code.
 
-    `engines` has an item for each current submission that is no baseline, whether or not it can
-    play: the copy of a contest engine among its files, or None. `own_engine` is the first one
-    among the baselines' files.
+    `engines` has the contest engine found in each student submission, or None. It includes skipped
+    submissions, but not superseded ones. `own_engine` is the first engine found in a baseline.
     """
 
     teams: tuple[FoundTeam, ...]

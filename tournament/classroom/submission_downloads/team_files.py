@@ -41,8 +41,8 @@ def read_team(
 ) -> tuple[TeamArchive, dict[str, str]]:
     """Return the team and the SHA-256 of each of its files as submitted.
 
-    `main` chooses the main file, or one of several archives. Raises `ArchiveError` if the
-    submission cannot play.
+    `main` names the main file, or the archive to read if there are several. Raises `ArchiveError`
+    if the submission cannot play.
     """
     if ARCHIVE_SUFFIX.search(main):
         submission, main = _with_one_archive(submission, main), ""
@@ -76,7 +76,7 @@ def _with_one_archive(submission: Submission, path: str) -> Submission:
 def _read_single(
     file: Member, limits: Limits, main: str
 ) -> tuple[TeamArchive, Sequence[Member]] | None:
-    """Read a one-file submission as an upload. Return None if it should be tried as loose files."""
+    """Read a one-file submission as an upload. Return None if `_read_merged` should try instead."""
     data = read_whole(file, limits)
     try:
         team = read_upload(data, file.path, limits, main)

@@ -57,7 +57,7 @@ def _store_cause(error: BaseException) -> Cause | None:
 
 @contextmanager
 def site_errors(*, ignore: tuple[type[Exception], ...] = ()) -> Iterator[None]:
-    """Turn an unexplained error in the block into SiteError if the server fails its self-test."""
+    """Raise SiteError for an error of unknown cause if the server also fails its self-test."""
     try:
         yield
     except ignore:

@@ -11,7 +11,7 @@ from tournament.domain.games.models import CourseLibrary
 
 
 def store_library(course: AnyCourse, library: Library) -> str:
-    """Keep a library for the life of the course, and return its SHA-256. The game is unchanged."""
+    """Store a library for the life of the course, without activating it. Return its SHA-256."""
     sha256 = store.put(library.to_zip())
     CourseLibrary.objects.get_or_create(course_id=key_of(course), sha256=sha256)
     return sha256

@@ -96,7 +96,7 @@ def events_of(tournament: Tournament) -> QuerySet[AuditEvent]:
 
 
 def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
-    """Return the team's latest finished jobs from its most recent tournaments, unless cancelled."""
+    """Return the team's latest finished jobs from recent tournaments that were not cancelled."""
     entries = Entry.objects.filter(not_hidden(), team=team, tournament__state__in=STARTED_STATES)
     last = F("tournament__finished_at").desc(nulls_first=True)
     latest = list(entries.order_by(last, "-pk").values_list("pk", flat=True)[:RECENT_TOURNAMENTS])
@@ -117,7 +117,7 @@ class TodoItem:
     """An item that needs an instructor's attention.
 
     `sentence` describes the problem, and `advice` suggests a fix. `url` is an optional page to
-    visit, and `link` is its label. An item that `can_wait` is never the next thing to do.
+    visit, and `link` is its label. An item that `can_wait` is never shown as the next step.
     """
 
     sentence: str

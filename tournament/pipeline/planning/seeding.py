@@ -59,7 +59,7 @@ class Seeding:
 def leaderboard_ranks(tournament: Tournament) -> dict[int, int]:
     """Return the ranks on the course's leaderboard by team ID, or {} if it is not used.
 
-    An incremental tournament ignores the leaderboard, which its own earlier runs have changed.
+    An `incremental` tournament reuses earlier results, which have already changed the leaderboard.
     """
     lines = [] if tournament.incremental else leaderboard(course=tournament.course_id)
     return {line.team.pk: line.rank for line in lines}
@@ -68,8 +68,8 @@ def leaderboard_ranks(tournament: Tournament) -> dict[int, int]:
 def seed_teams(tournament: Tournament, teams: Sequence[Team]) -> Seeding:
     """Seed the `teams` that are ready to play. The knockout need not have been saved.
 
-    Teams that share a rank, or have none, are ordered at random. If only the top teams play, a team
-    needs a rank, however few teams there are.
+    Teams that share a rank, or have none, are ordered at random. If only the top teams play,
+    unranked teams are left out even if places remain.
     """
     source = _source_of(tournament)
     if source.problem:
@@ -165,7 +165,7 @@ def _unready(source: Tournament) -> str:
 
 
 def _removals(knockout: Tournament, teams: Sequence[Team]) -> list[Entry]:
-    """Return the `teams`' removed entries that could keep them out of the knockout.
+    """Return the entries of `teams` whose removal may exclude the team from the knockout.
 
     These are disqualifications, and withdrawals from a series or from the seeding tournament.
     """
@@ -180,7 +180,7 @@ def _removals(knockout: Tournament, teams: Sequence[Team]) -> list[Entry]:
 
 
 def _bars(removal: Entry, knockout: Tournament) -> bool:
-    """Return True if a team's removal from a tournament that decides the seeds keeps it out.
+    """Return True if a team's removal from an earlier tournament excludes it from the knockout.
 
     Seeds from the leaderboard depend on all rated tournaments. Removal from a single run of a
     series matters only if the seeds come from that run. If the knockout is not limited to the `top`

@@ -1,4 +1,4 @@
-"""The state of the nightly backups. No finding is an error, because the site works without them."""
+"""Checks of the nightly backups. Problems are only warnings, as the site works without backups."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ def _last_good_backup(status: Status) -> Iterator[str]:
 
 
 def _space(folder: Path) -> Iterator[str]:
-    """Yield a warning unless two more backups fit in `folder`, which may grow by one a night."""
+    """Yield a warning unless `folder` has space for two more backups. Each night may add one."""
     size, free = space.estimate(), shutil.disk_usage(folder).free
     needed = backup_status.space_needed(size)
     if free < needed + size:

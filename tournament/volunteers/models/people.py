@@ -77,5 +77,5 @@ class Device(models.Model):
 
     @property
     def label(self) -> str:
-        """The name for display. It corrects the old spelling in the stored name `BY_EMAIL`."""
+        """The name for display. It spells the "e-mail" in the stored `BY_EMAIL` as "email"."""
         return "Attached by email" if self.is_by_email else self.name

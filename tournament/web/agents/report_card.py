@@ -58,7 +58,7 @@ class ReportCard:
 
     @property
     def shows_replacement(self) -> bool:
-        """True if the report must say that this submission was replaced, as no error card does."""
+        """True if the report needs a "Replaced by" tag. A report with failures already says so."""
         return self.replaced_by is not None and not self.failures
 
     @property
@@ -68,7 +68,7 @@ class ReportCard:
 
     @property
     def trial_matches(self) -> list[TrialRow]:
-        """The played matches of an old trial, stored before trials had a ladder, or else []."""
+        """The played matches of a trial in the old format, which has no `ladder`. Otherwise []."""
         return self.trial.played if self.trial and not self.trial.ladder else []
 
     @property

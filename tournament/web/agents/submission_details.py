@@ -89,7 +89,7 @@ def submission_rows(
     may_choose: bool,
     may_be_late: bool = True,
 ) -> list[SubmissionRow]:
-    """Return the table's rows. `may_be_late=False` saves queries if the team cannot submit late."""
+    """Return a row per submission. `may_be_late=False` skips the queries for `late_offers`."""
     is_staff = may(request, Resource.STAFF)
     may_choose = may_choose and not course_of(request).archived_at
     agents = list(agents)

@@ -39,7 +39,7 @@ def cleaned_data(form: BaseForm, names: Mapping[str, str] | None = None) -> dict
 
 
 def invalid(*errors: tuple[str, str]) -> Problem:
-    """Return the problem for invalid input. Each error is a field name, or "", and a message."""
+    """Return a 422 error. Each of `errors` is (field name or "", message)."""
     field, message = errors[0]
     listed = [{"field": name, "message": text} for name, text in errors]
     return Problem(422, "invalid", f"{field}: {message}" if field else message, errors=listed)

@@ -41,7 +41,7 @@ MOTIFS = (
 
 
 class Emblem(NamedTuple):
-    """A colour's number, and two SVG paths in a square of 24 units."""
+    """A team's emblem. `colour` is a number, and the others are SVG paths in a 24-unit square."""
 
     colour: int
     outline: str

@@ -26,8 +26,8 @@ class PlatformLink(NamedTuple):
 class PlatformSignIn:
     """Sign-in links to a learning platform. `links` is empty unless the course is connected to it.
 
-    `course_pages` still work if the platform's activity was hidden or deleted, which this site
-    cannot detect.
+    `course_pages` are fallback links, in case the activity that launches this site was hidden or
+    deleted in the platform. This site cannot detect that.
     """
 
     name: str
@@ -36,7 +36,7 @@ class PlatformSignIn:
 
     @property
     def needs_click(self) -> bool:
-        """True if some of the `links` lead only to a course's page in the platform."""
+        """True if a link opens only the platform's course page, where the user must click again."""
         return len(self.course_pages) < len(self.links)
 
 

@@ -52,7 +52,7 @@ class NameAndAccessForm(forms.Form):
         self._offer_access(self.initial.get("access"))
 
     def _offer_access(self, *kept: object) -> None:
-        """Show the usual `access` options and those in `kept`. Old forms may post all four."""
+        """Show `OPEN`, `ROSTER` and `kept` as choices. Old pages may post any `Access` value."""
         self.fields["access"].widget.choices = Access.offered(*kept, self.data.get("access"))
 
     def clean_name(self) -> str:
@@ -140,7 +140,7 @@ class RulesForm(forms.Form):
 
 
 class NewCourseForm(CourseForm, PlanFields):
-    """Creates a course. After validation, `plan` is an earlier course's plan to copy, or None."""
+    """Creates a course. Validation sets `plan` to the tournaments and gradings to copy, if any."""
 
     ADVANCED = ("students_choose_teams", "hides_names", "best")
 

@@ -1,4 +1,4 @@
-"""The terms of the tournaments that are open for submissions, for the *Course rules* page."""
+"""The deadline and game of each tournament that is open for submissions, for *Course rules*."""
 
 from __future__ import annotations
 

@@ -96,7 +96,7 @@ class RecheckRow:
 
 @dataclass(frozen=True)
 class RechecksCard:
-    """The progress and the outcome of the checks that followed the last change."""
+    """The progress and outcome of rechecking submissions after the course's game changed."""
 
     status: RecheckStatus
 

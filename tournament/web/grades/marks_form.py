@@ -54,7 +54,7 @@ class MarksForm(PartsForm, LateRateFields):
 
     `run_days` has the dates of a repeating tournament, and may be assigned until validation. None
     means that the tournament runs once. `find_places` returns the ranks that a new tournament will
-    have. A number or date that a post lacks keeps its value in `grading`.
+    have. Number and date fields that are not posted keep their values from `grading`.
     """
 
     best_runs = IntegerField(

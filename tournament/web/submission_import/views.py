@@ -1,4 +1,4 @@
-"""The pages of an import: uploading a download, reviewing it, and assigning one submission."""
+"""Pages for importing submissions: upload, review, and choosing a submission's team or student."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def upload(request: HttpRequest) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def review(request: SignedInRequest, token: str) -> HttpResponse:
-    """Show what an import would change. A POST saves the answers, and can confirm the import."""
+    """Preview an import. A POST saves the instructor's choices, and can run the import."""
     course = course_of(request)
     staged = staging.load(course, token)
     if staged is None:

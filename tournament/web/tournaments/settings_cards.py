@@ -63,7 +63,7 @@ class DetailsCard:
 
     @property
     def seeds_link(self) -> tuple[str, str]:
-        """The text and URL of the link to a knockout's seeding source, if not the leaderboard."""
+        """The text and URL of a link to the season or tournament that seeds this knockout."""
         key = self.tournament.seeded_from
         if series := season_in(key):
             return "a league's season", reverse("series:season", args=[series])
@@ -127,7 +127,7 @@ class ManageCard:
 
 @dataclass(frozen=True)
 class SourceCodeCard:
-    """The card for publishing code. `published` has a flag for each student submission."""
+    """The card for publishing code. `published` says whether each student submission is public."""
 
     tournament: Tournament
     published: Sequence[bool]

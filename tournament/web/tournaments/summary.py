@@ -36,7 +36,7 @@ def summary(tournament: Tournament) -> str:
 
 
 def series_summary(series: Series, gradings: list[Grading]) -> str:
-    """Return a summary of the schedule, the grade and the release. `gradings` are the course's."""
+    """Summarise a series' schedule, grade weight and release time, given all course gradings."""
     own = gradings_of(series, gradings)
     best = f"best {counted(own[0].best_runs, 'run')}" if len(own) == 1 else ""
     parts = [schedule_text(series), best, share_text(series, gradings)]
@@ -53,7 +53,7 @@ def schedule_text(series: Series) -> str:
 
 
 def share_text(source: Source, gradings: list[Grading]) -> str:
-    """Return a phrase such as "30% of the grade", or "" if the source is not graded."""
+    """Return text such as "30% of the grade", or "" for an ungraded tournament or series."""
     if not (own := gradings_of(source, gradings)):
         return ""
     if not (weight := weight_sum(own)):

@@ -1,6 +1,6 @@
-"""One grading's current grades, for a page that explains only a few of them.
+"""One grading's current grades, with explanations loaded only for selected students.
 
-A full preview loads every explanation, which is too slow for a large course.
+Loading every explanation is too slow for a large course.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class Overview:
 
     @cached_property
     def people(self) -> list[int]:
-        """The enrolment IDs of everyone a release would grade, best grade first, then by team."""
+        """The enrolment IDs of everyone who gets a grade, best grade first, then by team."""
         by_team = self.grading.calculated.order_by("pk").values_list("person", flat=True)
         found = [pk for pk in dict.fromkeys([*by_team, *self._latest]) if pk in self._latest]
         return sorted(found, key=lambda pk: (self._latest[pk].is_excused, -self._latest[pk].value))
@@ -44,7 +44,7 @@ class Overview:
 
     @cached_property
     def groups(self) -> list[list[int]]:
-        """Enrolment IDs, grouped into teammates who share their released and new grades."""
+        """Groups of enrolment IDs. Teammates whose grades are the same form one group."""
         teams = dict(self.grading.calculated.values_list("person", "entry__team"))
         teams |= self._overrides.members
         found: dict[object, list[int]] = defaultdict(list)
@@ -83,6 +83,6 @@ class Overview:
         return [pk for pk in enrolled.values_list("pk", flat=True) if pk not in self._latest]
 
     def rows(self, keys: Sequence[int]) -> list[Change]:
-        """Return the rows of the full preview for these enrolments, in the same order."""
+        """Return each enrolment's grade change with its explanation, in the order of `keys`."""
         rows = unreleased.rows(self.grading, only=keys, with_users=True)
         return sorted(rows, key=lambda row: keys.index(row.person.pk))

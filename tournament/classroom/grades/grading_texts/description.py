@@ -23,7 +23,7 @@ def describe(grading: Grading) -> list[str]:
 
 
 def describe_all(gradings: Iterable[Grading]) -> dict[int, list[str]]:
-    """Return each grading's description by ID. Preload their tournaments and series."""
+    """Return descriptions by grading ID. The caller should preload tournaments and series."""
     gradings = list(gradings)
     used = (terms.scheme for one in gradings for terms in one.all_terms)
     names = baseline_names({team for scheme in used for team in scheme.named_baselines})
@@ -88,7 +88,7 @@ def _terms(grading: Grading, terms: Terms, names: Names) -> Iterator[str]:
 
 
 def _earlier_terms(grading: Grading, days: Mapping[int, Any], names: Names) -> Iterator[str]:
-    """Describe how earlier runs' terms differ. If any part differs, list all parts."""
+    """Describe where earlier runs were graded differently. A changed scheme is listed in full."""
     current = list(_terms(grading, grading.terms, names))
     for terms in grading.all_terms[:-1] if grading.series_id else ():
         own = [day for run, day in days.items() if grading.terms_of(run) is terms]

@@ -46,7 +46,7 @@ class ExistingFeedback:
 def read_feedback(cell: str, explanation: str, earlier: EarlierExplanations) -> ExistingFeedback:
     """Separate a teacher's text from exported explanations. `explanation` is the current one.
 
-    Text that may be a teacher's is always kept, also if one of the two fixed lines is missing.
+    Text that may be a teacher's is always kept, even if `FIRST_LINE` or `LAST_LINE` is missing.
     """
     if cell.startswith("'") and cell[1:].startswith(FORMULA_STARTS):
         cell = cell[1:]
@@ -74,7 +74,10 @@ def combine(comment: str, explanation: str) -> str:
 
 
 def _inert(explanation: str) -> str:
-    """Alter any copy of a delimiter line that a team's name or an override's comment contains."""
+    """Replace the brackets of any `FIRST_LINE` or `LAST_LINE` in the text with parentheses.
+
+    A team's name or a staff comment could contain these lines, which delimit the explanation.
+    """
     return _EITHER.sub(lambda found: f"({found[0][1:-1]})", explanation)
 
 

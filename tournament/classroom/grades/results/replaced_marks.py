@@ -1,4 +1,4 @@
-"""The rank and the marks that a team would have again with a replaced submission."""
+"""The rank and marks that a team would get if its replaced submission were restored."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class Earned(NamedTuple):
 
 
 def earned_by(earlier: ReplacedSubmission, run: Tournament, gradings: Sequence[Grading]) -> Earned:
-    """Return a team's rank and marks, after any late penalty, with its `earlier` code restored."""
+    """Return a team's rank and marks, after any late penalty, if `earlier` counted again."""
     preview, entry = run.as_restored(earlier), earlier.entry_id
     extension = run.extensions.filter(team=earlier.agent.team_id).first()
     late = {entry: days_late_with(extension, earlier.agent)} if extension else {}

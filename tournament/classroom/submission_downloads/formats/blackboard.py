@@ -98,7 +98,7 @@ def _submitter(prefix: str, attempts: dict[str, _Attempt]) -> Person:
 
 
 def _guess_login(prefix: str, titles: Collection[str], prefixes: Collection[str]) -> str:
-    """Guess the login in a `TITLE_LOGIN` prefix. `titles` come from receipts and end in `_`."""
+    """Guess the login in a `TITLE_LOGIN` prefix. `titles` are the known `TITLE_` beginnings."""
     if known := [title for title in titles if prefix.startswith(title) and title != prefix]:
         return prefix.removeprefix(max(known, key=len))
     shared = os.path.commonprefix(list(prefixes))  # noqa: RUF071 (not paths)

@@ -72,7 +72,7 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
 
 
 def _person(user: str, names: list[str]) -> Person:
-    """Return the submitter. A group's attempts may be named `GROUP - MEMBER`."""
+    """Return the submitter. For a group's folders named `GROUP - MEMBER`, keep the shared part."""
     columns = zip(*(name.split(" - ") for name in names), strict=False)
     shared = [column[0] for column in takewhile(lambda parts: len(set(parts)) == 1, columns)]
     name = (" - ".join(shared) or names[0]).removeprefix(". ")

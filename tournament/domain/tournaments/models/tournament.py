@@ -213,7 +213,10 @@ class Tournament(models.Model):
 
     @property
     def has_feed(self) -> bool:
-        """True while pages must poll for results: new ones, or those the projector view reveals."""
+        """True while pages must poll for new results.
+
+        That includes a finished knockout with hidden results, which the projector view can reveal.
+        """
         is_finished = self.state == TournamentState.FINISHED
         return self.is_live or (self.is_knockout and is_finished and self.withholds)
 
@@ -267,7 +270,7 @@ class Tournament(models.Model):
         return whole
 
     def as_restored(self, earlier: ReplacedSubmission) -> Tournament:
-        """Return a copy that previews standings and marks as if `earlier` had been restored."""
+        """Return a copy whose standings and marks count the replaced submission `earlier` again."""
         preview = self.in_full()
         preview.restored = earlier
         return preview

@@ -54,7 +54,7 @@ def versions(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 @require_safe
 def summary(request: SignedInRequest) -> HttpResponse:
-    """Render the part of the header that every tab polls for updates during a check."""
+    """Render the team's summary in the *My team* header, which pages poll during a check."""
     team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return HttpResponse(status=404)

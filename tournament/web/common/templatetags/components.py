@@ -186,7 +186,7 @@ def since(when: datetime | None) -> str:
 
 @register.filter
 def time_in(began: datetime, style: StateStyle) -> str:
-    """Format the start of a state as "for 3 min" if it is temporary, or else as "3 min ago"."""
+    """Return "for 3 min" for a temporary state, and "3 min ago" for any other state."""
     return since(began) if style.lasts else ago(began)
 
 
