@@ -205,7 +205,6 @@ def _draw_pacman(brush: Brush, figure: Figure) -> None:
 
 
 def _draw_body(brush: Brush, figure: Figure, ink: Ink, inset: float = 0.0) -> None:
-    """Draw a ghost's body, domed for red and square for blue."""
     half, hem = 0.39 - inset, 0.42 - inset
     if figure.is_red:
         brush.ellipse((0, half - hem), half, half, ink)

@@ -195,14 +195,17 @@ def _next_round(trial: Mapping[str, Any]) -> list[Document]:
 
 
 def _first_round(counts: Sequence[int], steps: Sequence[int], start: int) -> list[int]:
-    """Return the opponents' ladder indices, once per colour, from `start` down and then up."""
+    """Return the first round's opponents as ladder indices, once for each colour to be played.
+
+    The opponent at `start` comes first, then the weaker ones, then the stronger ones.
+    """
     order = sorted(steps, key=lambda step: start - step if step <= start else step)
     passes = 2 if 2 * len(counts) <= MAX_MATCHES else 1
     return [step for index in range(passes) for step in order if counts[step] <= index]
 
 
 def _later_round(records: Sequence[Record], steps: Sequence[int]) -> list[int]:
-    """Return ladder indices: opponents with surprising results first, then the closest rivals."""
+    """Pick a round's opponents by ladder index: those with surprising results, then close ones."""
     values, counts = expected_values(records), [len(record.matches) for record in records]
     surprising = {
         step
@@ -225,7 +228,6 @@ def _later_round(records: Sequence[Record], steps: Sequence[int]) -> list[int]:
 
 
 def _layout_fields(layout: Layout) -> Document:
-    """Return a dict with the layout's name and, unless it is a built-in layout, its text."""
     with suppress(LayoutError):
         # Older releases lack the dialects, and their mazes depend on a system's `cos` and `log`.
         is_portable = not is_maze(layout.name) or Maze.named(layout.name).dialect == BUILT_IN

@@ -127,7 +127,7 @@ def connect_signals() -> None:
 
 
 def _restore_first_course(*, plan: Any = None, **_: Any) -> None:
-    """Recreate the default course after `manage.py flush`, whose signal has no migration `plan`."""
+    """Recreate the default course after `manage.py flush`. `plan` is set only by `migrate`."""
     if plan is None:
         Course.objects.get_or_create(pk=FIRST, defaults={"name": "Pacman", "slug": "first"})
 

@@ -107,7 +107,10 @@ def _print_result(recorded: LoadedMatch, record: MatchRecord, side: Side, summar
 def _verdict(
     recorded: LoadedMatch, record: MatchRecord, side: Side, *, is_timed: bool
 ) -> tuple[ErrorStatus, str]:
-    """Return the error's status and a message. A different exception counts as `CHANGED`."""
+    """Return whether the recorded error recurred in the re-run, as a status and a message.
+
+    The status is `CHANGED` if the re-run raised a different exception.
+    """
     status = error_status(recorded.replay, record.replay, side)
     kinds = {fault.kind for fault in faults_of(recorded.replay) if fault.team is side}
     if status is ErrorStatus.GONE and not is_timed and kinds & _TIMEOUTS:
@@ -174,7 +177,7 @@ def _library(options: argparse.Namespace, match: LoadedMatch) -> Library | None:
 
 
 def _course(options: argparse.Namespace) -> CourseSettings | None:
-    """Load the course only if it is needed, and only once, because loading it prints a line."""
+    """Return the course's settings. They are loaded on first use, as loading prints a line."""
     if "course" not in options:
         options.course = load_course(options)
     return cast("CourseSettings | None", options.course)

@@ -32,7 +32,7 @@ def layout_argument(text: str, layout: Layout) -> str:
 
 
 def play_command(options: argparse.Namespace, given: Mapping[str, str | None]) -> str:
-    """Return a `play` command with the `given` options, and the game and image of `options`."""
+    """Return a `play` command line with the `given` flags, plus `options`' game and image."""
     words = [
         word
         for name, value in {**given, "image": options.image}.items()

@@ -34,7 +34,7 @@ _NO_SANDBOX = "none"
 
 
 def run(options: argparse.Namespace) -> int:
-    """Verify replays. Return 1 if any fails, else 2 if any has another rules version, else 0."""
+    """Verify replays. Return 1 if any fails, else 2 if any uses unsupported rules, else 0."""
     _check_options(options)
     progress, bad, unknown = Progress("Verifying"), 0, 0
     for number, name in enumerate(options.replays):

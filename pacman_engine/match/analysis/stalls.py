@@ -158,7 +158,7 @@ def _is_attacker(history: History, agent: int, stalls: Sequence[Stall]) -> bool:
 def _is_guarding(history: History, stall: Stall, is_defender: bool) -> bool:
     """Return True if the agent stayed in its half to protect a lead, or as a defender at a post.
 
-    A defender's post is no excuse if the team did not win and much food got past it.
+    A defender does not count if its team lost much food during the stall and did not win.
     """
     side, layout = Side.of(stall.agent), history.layout
     if not _is_at_home(history, stall.agent, stall.first, stall.last):
@@ -174,7 +174,7 @@ def _is_at_home(history: History, agent: int, first: int, last: int) -> bool:
 
 
 def _is_post(state: State, agent: int, cell: Cell) -> bool:
-    """Return True for a cell away from the agent's start, near the border, food or a capsule."""
+    """Return True if a cell is near the border, food or a capsule, but not the agent's start."""
     layout = state.layout
     row = maze_distances(layout)[cell]
     guarded = (*layout.cells(state.food), *state.capsules)

@@ -17,7 +17,7 @@ from pacman_engine.teams.loader.team_folders import walk
 
 
 class RequiredImports:
-    """The imports of a team and their uses. `main` is the main file's path under `top`."""
+    """A team's imports and their uses. `main` is its main file, relative to its folder `top`."""
 
     def __init__(self, top: str, main: str) -> None:
         self._top = top
@@ -100,7 +100,7 @@ class RequiredImports:
 
     @cached_property
     def _modules(self) -> dict[str, str]:
-        """The relative path of each Python file under `top`, by module path (`dir/name`)."""
+        """A map from module path (`dir/name`) to relative file path, for all the team's modules."""
         found = {}
         for folder, names in walk(self._top):
             for name in sorted(names):

@@ -73,7 +73,7 @@ def _hide_unsupported_packages(folder: str) -> None:
 
 
 class _Mapping(mmap.mmap):
-    """An `mmap` whose anonymous memory is private. The jail refuses Python's default, shared."""
+    """An `mmap` that makes anonymous memory private, because the jail forbids shared memory."""
 
     def __new__(cls, fileno: int, length: int, *args: Any, **options: Any) -> Any:
         if fileno == -1:

@@ -1,7 +1,7 @@
 """Reading a course's library from an instructor's zip, wheel, Python file or folder.
 
-Unlike a submission, a library keeps every file except junk, because its users are unknown.
-`library_trial` then finds out whether it can be imported.
+Unlike a submission, a library keeps every file except junk, because teams may need any of them.
+`library_trial` then tests whether the library can be imported.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ _MAX_NAMED = 10
 
 
 class _Upload(NamedTuple):
-    """The files as they were given, and their `arrangements` in the order of preference."""
+    """A library's uploaded `files`, and the `choices` of how to arrange them, best first."""
 
     files: Sequence[Member]
     choices: list[list[Member]]
@@ -68,7 +68,7 @@ def find_library(path: Path, notes: list[str] | None = None) -> Library:
 
 
 def find_library_with_hash(path: Path, sha256: str) -> Library | None:
-    """Return the library at `path` if any release's arrangement of it has this hash, or None."""
+    """Load the library at `path` in the file arrangement that has this hash, or return None."""
     for files in _at_path(path).choices:
         with suppress(ArchiveError):
             if (library := _build(files, [])).sha256 == sha256:
@@ -180,7 +180,7 @@ def _check_agent_api(found: Sequence[Member]) -> None:
 def _check_syntax(files: Mapping[str, bytes]) -> list[str]:
     """Raise `ArchiveError` if a module does not compile. Very large literals are skipped.
 
-    Return a note for each module that is too large, which only matters to teams that import it.
+    Return a note for each module too large for the sandbox to compile, as teams may not need it.
     """
     notes = []
     for path in sorted(filter(lambda path: path.endswith(".py"), files)):

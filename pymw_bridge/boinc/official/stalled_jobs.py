@@ -25,9 +25,10 @@ _NOT_FAILED = ("Unsent", "Inactive", "In progress", "Completed", "Didn't need")
 
 
 class StalledJobCanceller:
-    """Checks a few jobs every `interval` seconds, and cancels a job stalled at two checks in a row.
+    """Cancels the jobs that are found stalled at two checks in a row.
 
-    After a cancellation, `Attempt.failed` is the number of the job's failed copies.
+    A few jobs are checked every `interval` seconds. A cancelled job's `Attempt.failed` is the
+    number of times that hosts failed to compute it.
     """
 
     def __init__(self, client: Client, ledger: Ledger, interval: float) -> None:

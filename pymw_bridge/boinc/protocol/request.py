@@ -248,7 +248,7 @@ def _platforms(root: Element) -> tuple[str, ...]:
 
 
 def _gpus(root: Element) -> Iterator[GpuRequest]:
-    """Return one work request per GPU type. Clients may list a type again without a request."""
+    """Return one work request per GPU type. If a type is listed twice, the larger request wins."""
     found: dict[str, float] = {}
     for gpu in (gpu for container in root.all("coprocs") for gpu in container.children):
         kind = _GPUS.get(gpu.name, "") or gpu.text_of("type")

@@ -45,8 +45,8 @@ class Monitor:
 
     Only one thread may update the monitor, but any thread may call `stalled`.
 
-    If `patience` is set, a workunit that has stalled for that many seconds is also offered to the
-    server and to trusted hosts.
+    If `patience` is set, the server or a trusted host is asked to compute any workunit that has
+    stalled for that many seconds.
     """
 
     def __init__(self, store: Store, tasks: OpenTasks, patience: float | None = None) -> None:
@@ -96,13 +96,13 @@ class Monitor:
             self._woken &= open_ids
 
     def _wake(self, workunits: Sequence[int], now: float) -> None:
-        """Make workunits due now, once each, because the clock has been set back."""
+        """After the clock is set back, have the server re-examine each of these workunits once."""
         if new := [number for number in workunits if number not in self._woken]:
             self._store.atomically(lambda: self._store.wake(new, now=now))
             self._woken.update(new)
 
     def _renew(self, over: Mapping[int, Task]) -> None:
-        """Requeue the tasks whose workunit another program has replaced or collected.
+        """Requeue a task if another program has replaced its workunit or taken its result.
 
         This happens when two programs submit tasks with the same `Task.key`, because those tasks
         share a workunit. `over` maps the IDs of workunits whose results have all ended to their

@@ -42,7 +42,6 @@ def prepare(poll: Callable[[int], int]) -> Callable[[bool], None]:
 
 
 def _make_callback(poll: Callable[[int], int], monitoring: Any) -> Callable[..., Any]:
-    """Return a `sys.monitoring` callback that counts jumps and function calls."""
     left = step = rest = skipped = 1
 
     def tick(code: CodeType, offset: int, destination: int = 0) -> Any:

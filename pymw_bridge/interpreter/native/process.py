@@ -195,7 +195,6 @@ class JailedProcess:
         return self.number
 
     def _read_child_pid(self) -> int:
-        """Wait for bubblewrap to report the jailed process's PID."""
         text, end = b"", monotonic() + BOOT_SECONDS
         poller = select.poll()
         poller.register(self._info, select.POLLIN)
@@ -254,7 +253,7 @@ class JailedProcess:
             )
 
     def is_folder_full(self) -> bool:
-        """Return True if the tmpfs has under 1 MB free. A large file stops short of filling it."""
+        """Return True if the tmpfs has under 1 MB free, as large writes fail before it is full."""
         return self._mounted >= 0 and os.fstatvfs(self._mounted).f_bavail * _PAGE < MEGABYTE
 
     def signal(self, number: signal.Signals) -> None:

@@ -52,7 +52,7 @@ class Placement:
 
     @cached_property
     def platform(self) -> Platform:
-        """The course's platform, or its last one. There must be a section."""
+        """The learning platform that the course uses or last used. `sections` must not be empty."""
         sections = self.sections.values()
         return max(
             sections, key=lambda one: (one.is_connected, not one.is_removed, one.pk)
@@ -81,7 +81,7 @@ class MemberLists:
 
     @property
     def everyone(self) -> list[Member]:
-        """All members, once each. A student in any section counts as a student."""
+        """All members, once each. If a person's roles differ between sections, student wins."""
         found: dict[str, Member] = {}
         for members in self.members.values():
             for one in members:
@@ -161,10 +161,10 @@ def forget(person: Enrolment) -> None:
 def _store(
     section: Connection, members: list[Member], anywhere: set[str]
 ) -> tuple[list[Member], set[str]]:
-    """Store a section's members. Return them with corrected roles, and the IDs of those who left.
+    """Store a section's members, and return `(members, IDs of the students who left)`.
 
-    `anywhere` has the students listed in any section. A closed section keeps the students who are
-    listed nowhere.
+    Known tutors whom Moodle lists as students are returned as assistants. `anywhere` has the
+    students listed in any section. A closed section keeps the students who are listed nowhere.
     """
     stored = dict(section.members.values_list("user_id", "is_staff"))
     hides_tutors = section.platform.product == Product.MOODLE

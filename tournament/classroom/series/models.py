@@ -96,13 +96,13 @@ class Series(models.Model):
         return next((one for one in self._publications_around(moment) if one > moment), None)
 
     def publication_until(self, moment: datetime) -> datetime | None:
-        """Return the last weekly release time for results at or before `moment`, or None."""
+        """Return the latest weekly release time that is not after `moment`, or None."""
         return max(
             (one for one in self._publications_around(moment) if one <= moment), default=None
         )
 
     def _publications_around(self, moment: datetime) -> list[datetime]:
-        """Return the rule's times in the five weeks around `moment`, in chronological order."""
+        """Return the weekly release times in the five weeks around `moment`, earliest first."""
         if self.publish_weekday is None or self.publish_time is None:
             return []
         zone = self.course.zone

@@ -58,10 +58,10 @@ def match_runs(
 def _extra_dates(
     before: Series, after: Series, leaving: set[date], arriving: set[date]
 ) -> dict[date, date]:
-    """Map removed extra dates, and nearby skipped dates, to the extra dates that replace them.
+    """Map removed dates to the one-off dates (`Series.also`) that replace them.
 
-    Nothing is matched unless there are as many old dates as new ones, because it is otherwise
-    unclear which replaces which.
+    A removed date qualifies if it was a one-off, or is now skipped and within a week of a new
+    one-off. If the numbers of old and new dates differ, the match is ambiguous and none is made.
     """
     new = sorted(day for day in arriving if day.isoformat() in after.also)
     old = sorted(
@@ -76,9 +76,9 @@ def _extra_dates(
 def _by_week(
     leaving: set[date], arriving: set[date], future: set[date]
 ) -> Iterator[tuple[date, date]]:
-    """Pair as many dates as possible within each week, in their order.
+    """Pair removed dates with added dates of the same week, keeping their order.
 
-    If there is a choice, future dates go with future dates, and then the nearest go together.
+    If there is a choice, prefer pairs that are both future or both past, then the closest dates.
     """
 
     def cost(pairs: list[tuple[date, date]]) -> tuple[int, int]:

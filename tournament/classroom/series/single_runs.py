@@ -1,7 +1,7 @@
 """Moving, skipping and restoring one future run of a series.
 
-Each function edits the holidays and extra dates, and returns warnings for staff. It raises
-Refusal, and changes nothing, if the run is no longer as the caller saw it.
+Each function edits the holidays and extra dates, and returns warnings for staff. It raises Refusal,
+and changes nothing, if the run has meanwhile started, moved or otherwise changed.
 """
 
 from __future__ import annotations

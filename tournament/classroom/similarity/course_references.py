@@ -92,7 +92,7 @@ def references_of(course: int) -> References:
 
 
 def earlier_teams(references: References) -> dict[str, int]:
-    """Return the team of each reference solution that is another course's submission."""
+    """Map each reference solution taken from another course to the ID of its team."""
     return {
         f"{source}-{number}": team
         for source, (_, solutions) in references.sources.items()

@@ -78,7 +78,10 @@ class _Unpacker:
         self._archives = self._bytes = 0
 
     def layers(self, files: list[Member], depth: int = 0) -> list[list[Member]]:
-        """Return lists of files: the loose files, then each archive's if the agent is in one."""
+        """Return a list of the loose files, followed by a list of files for each archive.
+
+        Archives are not unpacked if the loose files already contain an agent.
+        """
         archives = [file for file in files if is_archive(file)]
         if not archives or own_agents(files):
             return [files]
@@ -128,7 +131,7 @@ def is_archive(file: Member) -> bool:
 
 
 def _overlay(layers: list[list[Member]]) -> Merged:
-    """Combine layers so that their main files are in the same folder. Earlier layers win."""
+    """Merge lists of files, moving their main files into one folder. Earlier lists win clashes."""
     agents = [own_agents(layer) for layer in layers]
     home = max((_folder(its[0]) for its in agents if its), key=len, default="")
 
@@ -150,7 +153,7 @@ def _overlay(layers: list[list[Member]]) -> Merged:
 
 
 def _place(path: str, home: str, places: dict[str, set[str]]) -> str:
-    """Return the path of a file that was sent without an agent.
+    """Return where to put a file from an attempt or archive that contains no agent.
 
     The file replaces the only file with the same name, or else goes next to the main file.
     """

@@ -1,4 +1,4 @@
-"""Tournaments whose deadline has passed, for which an instructor can count a submission."""
+"""Tournaments past their deadline, which an instructor can still enter a submission into."""
 
 from __future__ import annotations
 

@@ -191,7 +191,7 @@ def size_limit_text(course: Course) -> str:
 
 
 def require_members(teams: Iterable[Team]) -> None:
-    """Clear `plays_without_members` on teams that are gaining members. Lock the teams first."""
+    """Clear `plays_without_members` on teams that gain members. The caller must lock the teams."""
     keys = [team.pk for team in teams if team.plays_without_members]
     Team.objects.filter(pk__in=keys).update(plays_without_members=False, retired=False)
 

@@ -12,7 +12,7 @@ MINUTE = timedelta(minutes=1)
 
 
 class CommonDeadline(NamedTuple):
-    """The deadline for teams without extra time, which is the earliest of these three times."""
+    """The deadline for teams without extra time, which is the earliest of the three fields."""
 
     announced: datetime | None
     start_asked_at: datetime | None = None
@@ -36,7 +36,7 @@ class CommonDeadline(NamedTuple):
 class Grant(NamedTuple):
     """A one-off extension until `until`.
 
-    `excused_until` ends an earlier, penalty-free extension, which stays if this one is revoked.
+    `excused_until` is the end of an earlier, penalty-free extension. Revoking this one keeps it.
     """
 
     until: datetime | None = None
@@ -63,11 +63,11 @@ class Deadline(NamedTuple):
 
     @property
     def extra_until(self) -> datetime:
-        """The end of the team's extra time. With none, or in a late window, this is `closes`."""
+        """When the team's extra time ends, or `closes` if it has none or there is a late window."""
         return self.own_until if self.own_until and not self.is_late_window else self.closes
 
     def closes_before(self, window_end: datetime) -> bool:
-        """Return True if a late window with this end gives the team more time."""
+        """Return True if this deadline closes before a late window that ends at `window_end`."""
         return self.closes < window_end
 
     def days_late(self, moment: datetime, zone: tzinfo) -> int:
@@ -77,7 +77,7 @@ class Deadline(NamedTuple):
 def team_deadline(
     common: CommonDeadline, grant: Grant, accommodation: datetime | None, window: Window | None
 ) -> Deadline:
-    """Combine a team's kinds of extra time. At least one argument must contain a deadline.
+    """Return a team's deadline with all its extra time. At least one argument must set a time.
 
     A late window's penalty starts only after any penalty-free extra time, and after the announced
     deadline, even if the tournament started early.
@@ -114,10 +114,10 @@ def end_of(deadline: datetime) -> datetime:
 
 
 def hours_after(deadline: datetime, hours: int, zone: tzinfo) -> datetime:
-    """Add whole days by the clock in `zone`, and then the remaining hours.
+    """Return the time `hours` after `deadline`, counting 24 hours as a calendar day in `zone`.
 
-    Two days after 23:59 is therefore 23:59, even if the clocks change in between. A time of day
-    that occurs twice, or not at all, has two readings. The later one counts.
+    Two days after 23:59 is therefore 23:59, even if the clocks change in between. If the clocks
+    repeat or skip that time of day, the later of the two possible instants is used.
     """
     days, rest = divmod(hours, 24)
     if days:

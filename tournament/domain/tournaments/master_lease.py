@@ -68,7 +68,7 @@ def renew(owner: str, outages: Sequence[Outage] = ()) -> bool:
 
 
 def status() -> MasterStatus:
-    """Return the master's health. If its lease expired, check that the database is writable."""
+    """Return the master's health. An unwritable database is reported if the lease has expired."""
     seat = MasterSeat.objects.filter(pk=MasterSeat.THE_SEAT).first()
     if seat is None or not seat.owner:
         return MasterStatus(has_lease=False, is_alive_here=False, outages=[])

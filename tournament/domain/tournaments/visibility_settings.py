@@ -47,7 +47,7 @@ def results_setting(shown_until: datetime | None) -> Status:
 
 
 def current_fields(source: HasVisibility) -> dict[str, datetime | None]:
-    """Return the `shown_until` and `public_at` of `source`, or both None after `public_at`."""
+    """Return `source`'s `shown_until` and `public_at`. Both are None once `public_at` passes."""
     if source.public_at and source.public_at <= timezone.now():
         return {"shown_until": None, "public_at": None}
     return {"shown_until": source.shown_until, "public_at": source.public_at}

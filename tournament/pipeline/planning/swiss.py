@@ -50,7 +50,7 @@ def pair(order: Sequence[int], points: Mapping[int, Exact], met: Met, rounds: in
 
 
 def _unplayed_legs(teams: list[int], met: Met) -> list[list[Pairing]]:
-    """Return the legs of a round robin of `teams` that repeat no pair in `met`."""
+    """Return the rounds of a round robin of `teams` in which no pair has already `met`."""
     named = ([(teams[one], teams[other]) for one, other in leg] for leg in legs(len(teams)))
     return [leg for leg in named if not any(frozenset(pairing) in met for pairing in leg)]
 

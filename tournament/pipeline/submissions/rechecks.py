@@ -48,7 +48,7 @@ def discard(course: AnyCourse) -> None:
 def queue(course: AnyCourse) -> int:
     """Queue re-checks of the course's submissions, and return their number.
 
-    Call this after `discard`, with the course locked.
+    The caller must first lock the course and delete its old re-checks with `discard`.
     """
     later = Agent.objects.filter(team=OuterRef("team"), version__gt=OuterRef("version"))
     teams = Team.objects.filter(PLAYS, course=course)
@@ -93,7 +93,7 @@ def _running() -> list[Recheck]:
 
 
 def _is_check_waiting(at_least: timedelta) -> bool:
-    """Return True if a check has been queued for `at_least`, other than in a wait for numpy."""
+    """Return True if a check has been queued for `at_least`. Checks awaiting numpy are ignored."""
     waiting = Check.objects.filter(
         state=WorkState.QUEUED, started_at=None, created_at__lte=timezone.now() - at_least
     )

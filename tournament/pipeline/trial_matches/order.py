@@ -1,4 +1,4 @@
-"""The order of trial matches, in which a slow team delays nobody else."""
+"""Ordering of the waiting trial matches, so that a slow team does not delay other teams."""
 
 from __future__ import annotations
 
@@ -37,8 +37,8 @@ class Usage:
     def turn(self, *, is_next: bool) -> tuple[Tier, float]:
         """Return the sort key of a waiting match. `is_next` is true for the trial's earliest one.
 
-        Quick trials run in order of expected finish, because sharing the CPU would delay them all.
-        Slow trials share the remaining CPU time equally.
+        Of the quick trials, the one expected to finish first runs first, because taking turns would
+        delay them all. Slow trials share the remaining CPU time equally.
         """
         each = (self.seconds + _USUAL_WEIGHT * _USUAL_SECONDS) / (self.played + _USUAL_WEIGHT)
         if self.is_replaced:

@@ -2,9 +2,9 @@
 
 Everything is derived from the folder itself, so the rules still hold after the loss of `VAR_DIR`.
 
-A site that has lost its database must not replace the backups of that database. The secret key
-cannot tell the two apart, because it may survive, and row counts recover as people register again.
-A database is therefore identified by the time of its first migration, which a restore preserves.
+A site that has lost its database must not replace the backups of that database. A database is
+identified by the time of its first migration, which a restore preserves. The secret key would not
+do, as it may outlive the database, nor would row counts, which recover as people register again.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ def mark_complete(path: Path) -> None:
 def delete_old(own: Sequence[Path], new: Path, keep: int) -> None:
     """Delete old backups, except the newest `keep` (including `new`) and the last complete one.
 
-    Backups dated after `new` stay and do not count, because either date may be wrong.
+    Backups dated after `new` are kept and not counted, because the clock is or was wrong.
     """
     backups = [new, *(path for path in own if path.name < new.name)]
     last_complete = next(filter(is_complete, backups), None)

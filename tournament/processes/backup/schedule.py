@@ -36,7 +36,7 @@ def _last_scheduled_time(now: datetime) -> float:
     """Return the Unix time at which a backup was last due, which is daily at `TIME_OF_DAY`.
 
     Unix times compare correctly across clock changes. If the clocks repeat `TIME_OF_DAY`, its first
-    occurrence counts. If they skip it, the jump counts.
+    occurrence counts. If they skip it, the backup is due when they jump forward.
     """
     zone = timezone.get_default_timezone()
     today = now.astimezone(zone).date()

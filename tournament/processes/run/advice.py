@@ -75,9 +75,9 @@ _RULE_CAUSES = (_Cause.HIDDEN, _Cause.NO_READINGS)
 def rules_notes(download: Download, options: Options, reports: Sequence[Report] = ()) -> list[str]:
     """Return a note if the teams seem to be written for other rules than those in use.
 
-    The evidence is copies of the game engine in the supplied files, or else crashes in the checks.
-    Crashes are ignored if a modified copy confirms the rules. An unmodified copy proves little, as
-    it may come from elsewhere.
+    The note is based on copies of the game engine in the supplied files, or else on crashes in the
+    checks. Crashes are ignored if a copy was modified to play the rules in use. An unmodified copy
+    proves little, as it may come from elsewhere.
     """
     own = download.own_engine or supplied_engine(options)
     finding, rules, rest = rules_notice(download.engines, options.rules, own) or ("", None, "")
@@ -120,14 +120,14 @@ def _failures(report: Report, first: str = "") -> list[tuple[str, _Cause]]:
 
 
 def _cause(hint: str | None, needs_sight: bool | None) -> _Cause:
-    """Classify a forfeit by its hint. A hidden opponent is blamed only if `needs_sight` is True."""
+    """Return a forfeit's cause. `needs_sight` is True if making all opponents visible fixed it."""
     if hint in NONE_HINTS:
         return {True: _Cause.HIDDEN, False: _Cause.OTHER, None: _Cause.UNCERTAIN}[needs_sight]
     return _Cause.NO_READINGS if hint == HintCode.NO_DISTANCE_READINGS else _Cause.OTHER
 
 
 def _closest(rules: Rules, change: Mapping[str, str]) -> str:
-    """Apply `change` to `rules`, and return the result's name, preferring a preset's name."""
+    """Return the name of `rules` with `change` applied, or of a preset with the same options."""
     if rules.options == CLASSIC.options:
         return "full-sight"
     changed = rules.changed(change)
@@ -136,10 +136,10 @@ def _closest(rules: Rules, change: Mapping[str, str]) -> str:
 
 
 def layout_notes(reports: Mapping[str, Report], tried: Sequence[str]) -> list[str]:
-    """Name every team that forfeited on one of the chosen layouts, with the cause if known.
+    """Return notes on the teams that forfeited on a layout in `tried`, with any known cause.
 
-    `reports` are the accepted teams' check reports, and `tried` the chosen layouts that checks try.
-    A check tries layouts in order, and a report's `board` is the first on which the team passed.
+    `tried` has the run's layouts that were used in checks. `reports` are the accepted teams' check
+    reports, whose `board` is the first layout on which the team passed.
     """
     groups: dict[tuple[_Cause, tuple[str, ...], bool], list[str]] = {}
     for team, report in reports.items():

@@ -1,4 +1,4 @@
-"""The `run` command's library, and the lines that describe its game. No database is needed."""
+"""Loads `--library` and describes the game for the `run` command, without a database."""
 
 from __future__ import annotations
 

@@ -42,7 +42,7 @@ class MatchJudge:
 
 
 def wait_for_finding(check: Future[Finding]) -> Finding:
-    """Return the verdict of `check` on a host's output, even if the check timed out or crashed."""
+    """Wait for the validation of a host's output. A timeout or crash also gives a `Finding`."""
     try:
         return check.result()
     except TimeoutError:

@@ -54,7 +54,7 @@ class ClosedDeadline:
 class DeadlinesCard:
     """A team's deadlines. `late` is set if the `newest` submission missed a deadline.
 
-    `penalties` pairs the newest submission, or else one that the team chose, with its penalties.
+    `penalties` has the late penalties of `newest` and of any other submission that the team chose.
     """
 
     deadlines: Sequence[TeamDeadline]
@@ -71,9 +71,9 @@ class DeadlinesCard:
 
     @property
     def upcoming(self) -> list[tuple[TeamDeadline, str, bool]]:
-        """A tuple (deadline, note on which submission will play, flag) for each open deadline.
+        """A tuple (deadline, note on which submission will play, is_repeat) for each open deadline.
 
-        The flag is True if the upload form or an earlier row already shows the late penalty.
+        `is_repeat` is True if the upload form or an earlier row already shows the late penalty.
         Deadlines of the tournaments in `penalties` are left out.
         """
         described = {one.tournament for _, own in self.penalties for one in own}

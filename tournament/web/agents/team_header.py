@@ -65,7 +65,7 @@ class TeamHeader:
         return next((one for one in self.deadlines if not self._is_optional(one)), None)
 
     def _is_optional(self, deadline: TeamDeadline) -> bool:
-        """Return True if `deadline` ends a late window, not extra time, and the team entered."""
+        """Return True if the team already has an entry and `deadline` only ends a late window."""
         if not (deadline.is_late_window and deadline.is_overtime):
             return False
         offer = deadline.offer or offer_to(self.team.pk, deadline.tournament, timezone.now())

@@ -58,7 +58,6 @@ class CheckSteps:
 
 
 def _format_seconds(seconds: float | None) -> str:
-    """Format a short duration, such as "0.4 s" or "under 0.1 s"."""
     if seconds is None:
         return ""
     return f"{seconds:.1f} s" if seconds >= 0.1 else "under 0.1 s"

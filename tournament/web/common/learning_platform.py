@@ -56,7 +56,7 @@ def is_sent_in_total(request: HttpRequest, grading: Grading) -> bool:
 
 
 def send_url(request: HttpRequest, grading: Grading) -> str:
-    """Return the URL of the page that sends a grading's grades, on their own or in the total."""
+    """Return the URL for sending a grading's grades, or for sending the total that covers it."""
     return reverse("grades:send", args=[] if is_sent_in_total(request, grading) else [grading.pk])
 
 

@@ -114,7 +114,7 @@ def _validated(texts: dict[str, Any], course: Course) -> dict[str, Any]:
 
 
 def _add_layouts(own: dict[str, str], course: Course, done: Imported) -> dict[str, str]:
-    """Return the course's name for each of the file's own layouts."""
+    """Add the layouts that a course file defines, and map their names to those in the course."""
     names = {}
     for name, text in own.items():
         # An author's row would be locked too early for `change_game`.
@@ -127,7 +127,7 @@ def _add_layouts(own: dict[str, str], course: Course, done: Imported) -> dict[st
 
 
 def _layouts(values: list[str], own: dict[str, str], course: Course) -> list[str]:
-    """Translate a course file's layout names and paths into the course's layout names."""
+    """Return the name that the course uses for each layout that a course file lists."""
     offered = {one.name.lower(): one.name for one in offered_layouts(course=course)}
     names = []
     for value in values:

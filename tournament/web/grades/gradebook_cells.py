@@ -40,7 +40,7 @@ def text_of(cell: Cell | None, implied_most: Decimal | None = None) -> str:
 
 
 class RowWriter:
-    """Renders rows. `versions` has each student override's version by (grading, enrolment) ID."""
+    """Renders gradebook rows. `versions` maps (grading ID, enrolment ID) to override versions."""
 
     def __init__(self, book: Gradebook, versions: Mapping[tuple[int, int], str]) -> None:
         self.book, self.versions = book, versions

@@ -87,7 +87,10 @@ class OverrideCard:
 
     @property
     def earlier_maximum(self) -> Decimal | None:
-        """The grading's maximum when the override was set, or None if it needs no scaling."""
+        """The grading's maximum when the override was set, if that maximum has changed since.
+
+        None for an override that excuses the student.
+        """
         override = self.override
         if override is None or override.kind == Override.Kind.EXCUSE:
             return None

@@ -79,7 +79,7 @@ _rendering_threads: set[int] = set()
 
 
 def shared_copy(scope: Scope, table: TableChoice) -> Copy | None:
-    """Return the spectators' copy of a feed, or None if `scope` turns out to be outdated.
+    """Return the cached live feed that spectators share, or None if `scope`'s settings changed.
 
     The caller must have checked that the visitor has access to the course.
     """
@@ -137,7 +137,7 @@ def _is_current(scope: Scope) -> bool:
 
 
 def _current_tournament(scope: Scope) -> Tournament | None:
-    """Return the scope's tournament, unless it is gone or has other settings now."""
+    """Return the scope's tournament, or None if it was deleted or its visibility has changed."""
     found = Tournament.objects.select_related("course").filter(pk=scope.tournament or 0).first()
     return found if found and Scope.of(found.course, found) == scope else None
 

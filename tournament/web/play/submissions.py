@@ -34,7 +34,7 @@ def describe_submission(agent: Agent) -> dict[str, Any]:
 
 
 def team_submissions(team: int | None) -> dict[str, Any]:
-    """Return the submissions of a team, if there is one, and mark the active one."""
+    """List a team's submissions and mark the active one. The list is empty if `team` is None."""
     agents = Agent.objects.filter(team=team).select_related("team", "uploaded_by")
     found = list(by_priority(agents)) if team else []
     active = next((agent for agent in found if agent.state == AgentState.READY), None)

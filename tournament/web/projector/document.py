@@ -24,7 +24,7 @@ PlaybackSource = Callable[[Match], str]
 def projector_document(
     tournament: Tournament, source_of: PlaybackSource, knockout: Knockout | None
 ) -> Document:
-    """Return the slides' data, with teams by entry number. `knockout` is None in other formats."""
+    """Return the slides' data. Teams are entry numbers. `knockout` is for knockouts only."""
     found = tables(tournament)
     lines = {line.entry.team_id: line for part in found.values() for line in part}
     podium = tournament_podium(tournament, found, url_of=lambda team: "")
@@ -52,7 +52,7 @@ def _team(entry: Entry) -> Document:
 
 
 def _standings_row(tournament: Tournament, line: StandingsLine) -> Document:
-    """Return a team's standings row. Group play omits points, which could contradict the ranks."""
+    """Return a standings row. The groups format shows no points, as they may contradict ranks."""
     points = "" if tournament.system == System.GROUPS else line.points_phrase
     return {"rank": line.rank, "team": line.entry.number, "figure": points}
 

@@ -34,7 +34,7 @@ def reasons_of(row: Change) -> list[Step]:
 
 
 def shortened(steps: list[Step]) -> list[Step]:
-    """Return at most `MAX_STEPS` steps, merging the smallest so that the list still adds up."""
+    """Limit a grade's list of changes to `MAX_STEPS`, by summing the smallest into one step."""
     if len(steps) <= MAX_STEPS:
         return steps
     effects = {number: step.effect or ZERO for number, step in enumerate(steps)}

@@ -43,7 +43,7 @@ def import_page(request: SignedInRequest) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def sync(request: SignedInRequest) -> HttpResponse:
-    """Review the member lists of all sections like an uploaded roster."""
+    """Fetch the sections' members from the learning platform, and preview them as a roster."""
     get_platform(request)
     with suppress(BadSignature):
         return _review(request, ReviewForm(request.POST))

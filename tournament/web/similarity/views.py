@@ -131,7 +131,7 @@ def _check(tournament: Tournament) -> SimilarityCheck | None:
 
 
 def current_findings(tournament: Tournament) -> Findings:
-    """Return the findings, without the reference solutions until a worker has compared them."""
+    """Return the similarities found. Matches with reference solutions appear once computed."""
     entries, references = list(entries_of(tournament)), references_of(tournament.course_id)
     check = background.current_check(tournament, entries, references) if references else None
     if check and (result := background.result_of(check)):

@@ -26,7 +26,7 @@ _LABELS = {
 class ReleaseFields(forms.Form):
     """The `release` and `freeze` fields, which say when results become public.
 
-    They are translated to the stored settings, `results` and its times, which older forms post.
+    They are converted to the `results` setting and its times. Older pages post those directly.
     """
 
     release = forms.ChoiceField(label="Release results", choices=_LABELS, required=False)
@@ -59,7 +59,7 @@ class ReleaseFields(forms.Form):
 
     @property
     def has_freeze(self) -> bool:
-        """True if the freeze box is shown, which is only if it is stored or posted as ticked."""
+        """True if the "Freeze" checkbox is shown. It is hidden unless it is already ticked."""
         return bool(self.initial.get("freeze") or self["freeze"].value())
 
     def check_release(self) -> None:

@@ -20,7 +20,7 @@ def scoring_note(job: Job) -> str:
 
 
 def private_reasons(job: Job) -> Iterator[tuple[Team, str]]:
-    """Yield (team, sentence) for each reason why a pairing does not count for both teams."""
+    """Yield (team, sentence) for each reason why a pairing counts for only one team, or none."""
     if job.one_sided:
         team = job.first.team
         what = f"the late submission of {team}" if job.extra else f"a round that {team} missed"

@@ -12,12 +12,15 @@ _HOMEWARD_STEPS = 3
 
 
 def carrier(loss: Loss) -> int:
-    """Return the agent with the largest load at the end."""
+    """Return the team's agent that carries the most food when the match ends."""
     return max(loss.own, key=lambda agent: loss.at(-1, agent).carrying)
 
 
 def could_deliver(loss: Loss, agent: int, end: int, load: int) -> bool:
-    """Return True if the agent could have brought half of `load` home on its raid before `end`."""
+    """Return True if the agent could have brought at least half of `load` food home.
+
+    Only its last trip into the opponent's half before frame `end` is considered.
+    """
     return any(
         2 * loss.at(turn, agent).carrying >= load and loss.can_get_home(turn, agent)
         for turn in loss.raid(agent, end)
@@ -65,10 +68,10 @@ def _has_eaten(loss: Loss, turns: Iterable[int]) -> bool:
 
 
 def _was_kept_from_home(loss: Loss, last_chance: int) -> bool:
-    """Return True if a ghost, and not the search for more food, kept the carrier away.
+    """Return True if a ghost, rather than more food, kept the carrier from getting home.
 
-    A ghost that could have cut off the way is no excuse for an agent that never took that way.
-    The carrier must have met a ghost on its way home, or have stopped eating with a ghost near.
+    The carrier must have met a ghost on its way home, or have stopped eating with a ghost near. It
+    is not enough that a ghost could have blocked a route that the carrier never took.
     """
     agent, load = carrier(loss), loss.at(-1, carrier(loss)).carrying
     if loss.can_get_home(last_chance, agent):

@@ -57,13 +57,19 @@ def numbers_in(heading: str) -> set[Decimal]:
 
 
 def maximum_subject(label: str) -> str | None:
-    """Return "report" for "Report - Max Points", "" for "Points Possible", and otherwise None."""
+    """Return what a label gives the maximum of, or None if it is not the label of a maximum.
+
+    "Report - Max Points" gives "report", and "Points Possible" gives "".
+    """
     words = normalised_words(re.sub(r"(?i)out[ _]of", "outof", label))
     return _subject(words, _MAXIMUM) if _MAXIMUM.intersection(words) else None
 
 
 def comment_subject(heading: str) -> str | None:
-    """Return "report" for "Report feedback", "" for "Comments", and otherwise None."""
+    """Return what a column of comments is about, or None if `heading` is not for comments.
+
+    "Report feedback" gives "report", and "Comments" gives "".
+    """
     words = normalised_words(heading)
     own = _COMMENTS.union(map(normalise, filter(FEEDBACK.search, re.findall(r"\w+", heading))))
     return _subject(words, own) if own.intersection(words) else None

@@ -1,7 +1,7 @@
 """Matching the rows of Moodle's grading worksheet to submissions that were imported from Moodle.
 
-An anonymous worksheet identifies nobody. Its rows share only a participant number or a group's name
-with the assignment's download.
+An anonymous worksheet identifies nobody. Only a participant number or a group's name links a row to
+a downloaded submission.
 """
 
 from __future__ import annotations
@@ -102,7 +102,7 @@ class ParticipantIndex:
         return found.pop() if len(found) == 1 else None
 
     def _match(self, team_id: int, people: Sequence[str] = ()) -> Match:
-        """Return a team's grade. `people` has the enrolments that the import matched, if any."""
+        """Return a team's grade, preferring the grades of the members with the IDs in `people`."""
         team = self._teams[team_id]
         if grade := self._memberless.get(team_id):
             note = f"“{team}” has no members, so its grade comes from the current results."

@@ -40,7 +40,7 @@ def comparisons(sources: list[Tournament]) -> list[Comparison]:
 
 
 def _fit(tournaments: list[Tournament]) -> list[Comparison]:
-    """Compute `comparisons`. A late submission's pairings affect no other team's comparison."""
+    """Do the work of `comparisons`. Pairings added for a late submission count only for it."""
     parts = [pair_counts.split_pairs(one) for one in tournaments]
     if tournaments[0].system == System.BASELINES:
         every = (pairs for regular, extra in parts for pairs in (regular, *extra.values()))

@@ -102,10 +102,10 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
 
 
 def _merge_copies(found: list[Submission], warn: Callable[[str], None]) -> Iterator[Submission]:
-    """Merge the copies of a group's submission that older versions name `GROUP-MEMBER`.
+    """Merge the copies of a group's submission, which older Moodle versions name `GROUP-MEMBER`.
 
-    Jean-Luc Moreau and Jean-Pierre Dubois fit that pattern too, so identical files are not enough.
-    The prefix must be impossible as a given name, or the whole download must follow the pattern.
+    Names such as Jean-Luc Moreau and Jean-Pierre Dubois look the same. Identical copies are thus
+    merged only if GROUP cannot be a given name, or if the whole download is named this way.
     """
     by_prefix: dict[str, list[Submission]] = defaultdict(list)
     for one in found:

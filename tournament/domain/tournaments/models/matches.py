@@ -83,7 +83,7 @@ class Match(models.Model):
         return reverse("replays:match", args=[self.pk])
 
     def ruling_words(self, ruling: str | None = None) -> str:
-        """Describe `ruling`, by default this match's, as in "The match is awarded to Owls"."""
+        """Return text such as "The match is awarded to Owls" for `ruling` or the stored ruling."""
         label = Ruling(self.ruling if ruling is None else ruling).label
         return label.format(red=self.red.team, blue=self.blue.team)
 

@@ -119,7 +119,7 @@ def describe_level(level: Level | None) -> SubmissionLevel | None:
 
 
 def summarise(agent: Agent, active: Collection[int], failing: Collection[int]) -> SubmissionSummary:
-    """Summarise a submission. `active` and `failing` are the IDs of submissions in those states."""
+    """Summarise a submission. `active` and `failing` hold IDs of active and failing ones."""
     return SubmissionSummary(
         id=agent.pk,
         version=agent.version,
@@ -147,7 +147,7 @@ def summarise_all(agents: Sequence[Agent]) -> list[SubmissionSummary]:
 
 
 def _late_penalty(penalty: late_penalties.LatePenalty, agent: Agent) -> LatePenalty:
-    """Convert a penalty. Old command-line clients print only `message`, so advice goes there."""
+    """Convert a penalty to its schema. Advice goes in `message`, as old clients print only it."""
     url, advice = absolute_url(agent.get_absolute_url()), ""
     if penalty.needs_choice:
         advice = f" To choose it, open {url} or run an up-to-date `pacman-engine submit --late`."

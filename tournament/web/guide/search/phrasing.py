@@ -20,7 +20,7 @@ _RARITY = 1.5
 
 
 def similarities(phrases: Sequence[str]) -> dict[int, float]:
-    """Score the sections that contain any of a question's `phrases`, alone or in pairs."""
+    """Score guide sections by matches with each of `phrases` and with each two adjacent ones."""
     locations, passages = index.locations(), index.passages()
     scores: defaultdict[int, float] = defaultdict(float)
     for phrase in dict.fromkeys([*phrases, *map(" ".join, pairwise(phrases))]):
