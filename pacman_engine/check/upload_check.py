@@ -201,9 +201,9 @@ class _Check:
     def _probe_sight(
         self, layout: Layout, step: str, crashed: MatchRecord, seconds: float
     ) -> bool | None:
-        """Re-run a crashed match with all opponents visible, and return `needs_sight`'s answer.
+        """Return whether a crash disappears when all opponents are visible, or None if unclear.
 
-        The match continues past the recorded moves, in case the crash merely comes later. Its time
+        The match is re-run past the recorded moves, in case the crash merely comes later. Its time
         limit grows with `seconds`, the time until the original crash.
         """
         own = opener(self.backend, self.archive, self.image)
@@ -356,7 +356,7 @@ class _Check:
     def _cutoff(
         self, max_moves: int, max_seconds: float, *teams: RecordingOpener
     ) -> Callable[[int], bool]:
-        """Return a callback that ends a match. The time limit applies after the first round."""
+        """Return a callback that says when to end a match. Slow agents still get one move each."""
 
         def is_over(moves: int) -> bool:
             used = sum(team.account.calls.get("act", 0.0) for team in teams)

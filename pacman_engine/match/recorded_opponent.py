@@ -181,7 +181,7 @@ class _Recording:
 
 @dataclass(frozen=True)
 class _WrappingOpener:
-    """A team factory that calls `create`, and needs the same kind of thread as `inner`."""
+    """Wraps the team factory `inner`: calls `create` instead, but keeps `needs_guest_thread`."""
 
     inner: Opener
     create: Callable[[TeamSetup], Team]
@@ -234,7 +234,7 @@ class _RecordedTeam(IdleTeam):
 
     @property
     def fuel(self) -> int:
-        """Always 0, so that the referee still records the other team's fuel."""
+        """Always 0. With None, the referee would record no fuel for either team."""
         return 0
 
     def load(self, seconds: float) -> float:

@@ -33,7 +33,7 @@ OWN_NAME = "Your team"
 
 @dataclass(frozen=True)
 class Player:
-    """A team in one match. If set, `open` starts the team instead of the backend's opener."""
+    """A team in one match. `open` optionally replaces the backend's way of starting the team."""
 
     name: str
     archive: TeamArchive

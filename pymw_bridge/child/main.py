@@ -100,7 +100,7 @@ def lower_session_priority() -> bool:
     """Give the worker's session the worker's niceness. Return False if the caller should retry.
 
     With "autogroup", Linux shares the CPU between sessions. Each worker has its own session, so its
-    niceness alone would have no effect. Ordinary users may change one session per 0.1 s.
+    niceness alone would have no effect. Linux lets non-root users do this only once per 0.1 s.
     """
     try:
         with open("/proc/self/autogroup", "wb", buffering=0) as file:

@@ -109,7 +109,7 @@ class SharedBuild:
             self._write(BuildStatus(Phase.MISSING))
 
     def status(self) -> BuildStatus:
-        """Return the status, whose phase is `Phase.MISSING` if the builder was killed."""
+        """Return the build's status. A build whose process was killed is `Phase.MISSING`."""
         recorded = self._read()
         if self._is_locked():
             return BuildStatus(

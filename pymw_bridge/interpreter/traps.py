@@ -60,8 +60,8 @@ def _is_out_of_memory(trap: TrapInfo) -> bool:
     """Return True if the trap's message and backtrace show that a memory allocation failed.
 
     The componentize-py runtime crashes if it cannot allocate a request or a reply. A crash in
-    `_Py_Dealloc` can have other causes, so it counts only with `lacks_append_fix`. In old images
-    without that fix, the referee counts such a crash too, and the server must agree with
+    `_Py_Dealloc` can have other causes, so it means out of memory only in old images
+    (`trap.lacks_append_fix`). Their referee treats it that way, and the server must agree with
     volunteers' computers.
     """
     functions = [line for line in trap.error.splitlines() if "!" in line]

@@ -66,7 +66,7 @@ class _FunctionCopier:
                 names[name] = self.of(value)
 
     def of(self, function: types.FunctionType) -> types.FunctionType:
-        """Return a copy of the function that uses the replacement globals.
+        """Return a copy of the function that uses this copier's globals dict.
 
         Functions from the same module that are in its closure are copied too.
         """

@@ -14,7 +14,7 @@ T = TypeVar("T")
 
 
 def call_in_one_block(function: Callable[..., T], /, *arguments: Any) -> T:
-    """Call `function` so that its frames, and those of everything it calls, share one block."""
+    """Call `function` with one large block of stack memory for all of its nested calls."""
     return function(*arguments)
 
 

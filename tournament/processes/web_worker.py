@@ -32,10 +32,10 @@ _MAX_STATIC_REQUEST = 8192
 
 
 class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
-    """A threaded worker in which neither the main loop nor a request's thread waits for a reader.
+    """A threaded worker in which slow clients block neither the main loop nor request threads.
 
-    Gunicorn's own worker waits for a new connection's first bytes and for the whole response in
-    the request's thread, and for the client to close the connection in the main loop.
+    Gunicorn's own worker blocks a request's thread until the first bytes arrive and while it sends
+    the response. It also blocks the main loop until the client closes the connection.
 
     The overridden methods are not gunicorn's public API. `test_library_internals.py` fails when
     they change.

@@ -93,7 +93,7 @@ class GamesSeries:
             )
 
     def requests(self) -> Iterator[MatchRequest]:
-        """Yield the matches lazily, so that each gets the files kept from earlier matches."""
+        """Yield the matches lazily, so that each gets the files that teams wrote earlier."""
         for number in range(self._options.games):
             setup, layout = self.plan[number], self._layout(number)
             match = {"board": layout.name, "layout": layout.text, "side": setup.side}
@@ -142,7 +142,7 @@ class GamesSeries:
         return dict(self.written.get(team.folder.resolve(), {}))
 
     def _seed(self, number: int) -> str:
-        """Return a distinct seed per match, so that a team playing itself does not repeat one."""
+        """Return a distinct seed per match, so that matches differ even if a team plays itself."""
         return f"{self.plan.seed}-{number + 1}"
 
     def _layout(self, number: int) -> Layout:

@@ -33,7 +33,7 @@ def use_course() -> CourseSettings | None:
 def prepare_imports() -> None:
     """Apply the course's rules before a team imports constants such as `SIGHT_RANGE`.
 
-    Errors are ignored, because a script may need only the API. `first_turn` raises them later.
+    Errors are ignored, because a script may not need the course. `first_turn` raises them later.
     """
     with suppress(ClientError, UsageError):
         if course := use_course():
@@ -41,7 +41,7 @@ def prepare_imports() -> None:
 
 
 def import_from_library(name: str) -> None:
-    """Replace the editor file that is being imported as `name` with the library's module."""
+    """Import `name` from the course's library, in place of the stub in the team's folder."""
     course = use_course()
     folder = library_folder(course) if course else ""
     spec = PathFinder.find_spec(name, [folder]) if folder else None

@@ -23,9 +23,9 @@ def check_options(options: argparse.Namespace) -> None:
 
 
 def choose(submitter: Submitter, options: argparse.Namespace) -> None:
-    """Show the late penalty and, if the user agrees, enter the submission in the tournament.
+    """Show the late penalty and, if the user agrees, enter the submission in a tournament late.
 
-    Call this without waiting for the check, because the late window may close meanwhile.
+    Call this before the submission's check ends, because the late window may close meanwhile.
     """
     submission = submitter.submission or {}
     named = [

@@ -32,7 +32,7 @@ _EMPTY_LIST_ERROR = r"list index out of range|not enough values.*got 0|^ValueErr
 
 
 def sight_hint(fault: TeamFault) -> Hint | None:
-    """Adapt a hint that blames a None on a hidden opponent to the match's rule on sight."""
+    """Return a hint for an error caused by a None, based on whether the game hides opponents."""
     hint = error_hint(fault)
     if hint is None or hint.code not in (HintCode.ENEMY_OUT_OF_SIGHT, HintCode.NONE_VALUE):
         return None

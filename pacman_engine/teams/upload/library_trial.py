@@ -1,4 +1,4 @@
-"""Trying a library in the sandbox, so that its faults reach the instructor and not every team."""
+"""Test imports of a course's library in the sandbox, to find errors before the teams do."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ class _Trial:
     _restarts: int = 0
 
     def run(self, waiting: list[str]) -> dict[str, str]:
-        """Import the modules and return errors by module. Each failure restarts the sandbox."""
+        """Import the modules and return errors by module. After an error, use a new sandbox."""
         failures: dict[str, str] = {}
         while waiting and self._restarts < _MAX_RESTARTS:
             at, fault = self._first_fault(waiting)
@@ -112,7 +112,7 @@ def _is_module(library: Library, name: str) -> bool:
 
 
 def _modules_in(library: Library, folder: str) -> list[str]:
-    """Return the dotted names of the outermost modules and packages in a plain folder."""
+    """Return the dotted names of the outermost modules and packages in a non-package folder."""
     found = set()
     for path in library.files:
         parts = path.removesuffix(".py").split("/")
@@ -139,7 +139,7 @@ def compiles_in_sandbox(source: bytes) -> bool | None:
 
 
 class _Loaded(NamedTuple):
-    """The outcome of loading code in the sandbox. `tolerated` has missing but unused imports."""
+    """The result of loading code. `tolerated` lists its imports of unused, missing modules."""
 
     fault: TeamFault | None = None
     printed: str = ""

@@ -61,7 +61,7 @@ def _names_in_settings(files: Sequence[Member]) -> set[str]:
 
 
 class _Names:
-    """The file and folder names that some strings could stand for, ignoring case."""
+    """Tests whether the strings in an agent's code may name a file or folder, ignoring case."""
 
     def __init__(self, strings: Iterable[str]) -> None:
         self._exact: set[str] = set()
@@ -83,7 +83,7 @@ class _Names:
         return name in self._exact
 
     def has_file(self, name: str) -> bool:
-        """Return True if the strings give `name` whole, as a template, or as stem and suffix."""
+        """Return True if the code has `name` as a string, a template, or a stem and a suffix."""
         name = name.lower()
         if name in self._exact or any(fnmatchcase(name, glob) for glob in self._globs):
             return True

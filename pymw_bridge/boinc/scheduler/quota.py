@@ -118,7 +118,7 @@ class Allowance:
         return None if self._fits_horizon(seconds) else Refusal.FULL
 
     def _fits_horizon(self, seconds: float) -> bool:
-        """Return True if another such job would use an idle core or fit into the work buffer."""
+        """Return True if the host has an idle core, or room to queue a job of `seconds`."""
         if self._running < self._cores:
             return True
         one_ahead = self._running == self._cores and seconds <= self._horizon

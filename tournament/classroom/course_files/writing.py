@@ -32,7 +32,7 @@ _SITE_ONLY = ("backend",)
 
 
 def write_course_file(course: Course, grading: Grading | None = None) -> str:
-    """Raises Refusal if a file cannot describe the marks, or would be too large to read."""
+    """Return the course file as TOML. Raises Refusal if it is too big or cannot hold the marks."""
     game, tournament = game_of(course), _tournament_of(grading) if grading else None
     fields = GameFields.of(game).replaced(vars(tournament) if tournament else {})
     names = file_names(course)

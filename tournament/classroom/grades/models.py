@@ -129,12 +129,12 @@ class Grading(models.Model):
 
     @property
     def all_terms(self) -> list[Terms]:
-        """Each distinct scheme and late penalty that a run is graded by, the current one last."""
+        """Return the distinct `Terms` of this grading's runs, with the current terms last."""
         current, earlier = self._terms()
         return list({id(one): one for one in (*earlier.values(), current)}.values())
 
     def _terms(self) -> tuple[Terms, dict[int | None, Terms]]:
-        """The current terms, and earlier ones by run ID. Cached until a field changes."""
+        """Return (current terms, earlier terms by run ID), cached until a field changes."""
         values = {name: getattr(self, name) for name in (*FIELDS, "earlier_terms")}
         if self._read is None or self._read[0] != values:
             earlier: dict[int | None, Terms] = {}
@@ -145,7 +145,7 @@ class Grading(models.Model):
 
     @staticmethod
     def fields_for(parts: Iterable[Part]) -> dict[str, Any]:
-        """Return the values of the fields that store exactly these parts."""
+        """Return the `Grading` field values for a marking scheme that consists of `parts`."""
         return {**stored_parts.NO_MARKS, "baselines": [], "parts": write_parts(parts, int)}
 
     @property

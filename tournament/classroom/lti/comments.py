@@ -1,6 +1,6 @@
 """The comment that is sent to a learning platform with a grade.
 
-Sending it overwrites any comment by a teacher, so the teacher's text is repeated in it.
+The platform overwrites any teacher's comment with ours, so ours includes the teacher's text.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ _BLOCKS = {"p", "div", "br", "li", "tr", "blockquote", "pre", *(f"h{n}" for n in
 def read_comment(comment: str, explanation: str) -> tuple[ExistingFeedback, bool]:
     """Return the teacher's part of a comment as plain text, and whether it was formatted.
 
-    Moodle returns a teacher's HTML, but would show it as text if it were sent back.
+    HTML is converted because Moodle would display the raw tags if we sent them back.
     """
     found = read_feedback(comment, explanation, EarlierExplanations())
     if not _HTML.search(found.comment):

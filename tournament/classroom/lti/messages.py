@@ -59,7 +59,7 @@ class Member:
 
 @dataclass(frozen=True)
 class Launch:
-    """A verified click in a platform's course. `details` has the fields of a `Connection`."""
+    """A user's verified visit from a learning platform. `details` has `Connection` fields."""
 
     platform_id: int
     deployment_id: str
@@ -168,7 +168,7 @@ def identifier(value: object) -> str:
 
 
 def _role(roles: list[str]) -> Role:
-    """Return the user's role in this course. A student can be an instructor elsewhere."""
+    """Return the user's role in this course, even if they are an instructor elsewhere."""
     if _is_test_student(roles):
         return Role.GUEST
     found = filter(None, map(_COURSE_ROLE.fullmatch, roles))

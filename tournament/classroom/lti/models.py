@@ -74,11 +74,11 @@ class OneTimeToken(models.Model):
 
 
 class Connection(models.Model):
-    """A section: one of the platform's courses, or contexts, that belongs to a course on this site.
+    """A section: a learning platform's course (LTI context), linked to a course on this site.
 
-    A course's sections have one issuer, apart from removed ones, so `Enrolment.lti_id` is valid in
-    each. A disconnected section keeps its members, and even a removed one keeps its transfers. A
-    context that is reused has a row for each course, of which at most one is connected.
+    All of a course's sections that are not removed have the same issuer, so `Enrolment.lti_id` is
+    valid in each. Disconnecting keeps a section's members, and even removal keeps its transfers. If
+    several courses use one context, each has a row, and at most one is connected.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="+")
@@ -111,7 +111,7 @@ class Connection(models.Model):
 
     @cached_property
     def name(self) -> str:
-        """The title and short name. `connections.of_course` numbers any duplicates."""
+        """The section's "Title (short name)". `connections.of_course` numbers any duplicates."""
         is_new = self.short_name not in ("", self.title)
         return f"{self.title} ({self.short_name})" if is_new else self.title
 
@@ -164,7 +164,7 @@ class Transfer(Work):
 
 class SentGradeQuerySet(models.QuerySet["SentGrade"]):
     def withdraw(self, reason: str) -> None:
-        """Stop counting the confirmed grades as being in the platform. Lock the course first."""
+        """Mark the confirmed grades as no longer in the platform. The caller locks the course."""
         keys = list(self.filter(state=SentGrade.State.CONFIRMED).values_list("pk", flat=True))
         for start in range(0, len(keys), 500):  # by key, so that no joined table is locked
             rows = SentGrade.objects.filter(pk__in=keys[start : start + 500])

@@ -72,7 +72,7 @@ def run(transfer: Transfer) -> None:
 
 
 def _is_temporary(error: Refusal) -> bool:
-    """Return True if a retry may help. An unreadable reply may be a maintenance page."""
+    """Return True if a retry may help, as after an outage or a possible maintenance page."""
     if not isinstance(error, PlatformError):
         return False
     return isinstance(error, PlatformUnavailable) or not 400 <= error.status < 500
@@ -104,8 +104,7 @@ def _withdraw_overwritten(
 ) -> None:
     """Record that this transfer has overwritten other transfers' grades in its column.
 
-    A platform that lets no tool create columns has a single column for all grades, even in the next
-    term.
+    If a platform lets no tool create columns, all transfers share one column, even across terms.
     """
     same = Transfer.objects.filter(connection__in=sections, column_url=transfer.column_url)
     others = same.exclude(pk=transfer.pk)
@@ -140,7 +139,7 @@ def _send_batch(transfer: Transfer, grades: list[SentGrade]) -> None:
 
 
 def _prepare_column(client: Client, transfer: Transfer, tag: str) -> bool:
-    """Create the column if necessary, and return whether the platform reveals its maximum."""
+    """Create the grade column if needed. Return True if the platform reports its maximum grade."""
     try:
         if not transfer.column_url:
             url = client.create_column(transfer.column_label, transfer.maximum, tag)
@@ -157,7 +156,7 @@ def _prepare_column(client: Client, transfer: Transfer, tag: str) -> bool:
 
 
 def _needs_sending(grade: SentGrade, row: Row | None, platform: str) -> bool:
-    """Return True if the grade must still be sent. Otherwise mark it confirmed or left out."""
+    """Return True if `grade` must still be sent. Otherwise set it to CONFIRMED or LEFT_OUT."""
     grade.seen = row.old if row else None
     if row is None or row.obstacle or row.value != grade.value:
         _leave_out(grade, "The grade or the section changed after the preview. Send it again.")

@@ -59,7 +59,7 @@ def future_runs(course: Course) -> list[FutureRun]:
 
 
 class PlannedDeadline(NamedTuple):
-    """A team's deadline for a future run: `own` omits the late window, `with_window` adds it."""
+    """A team's deadline for a future run, without (`own`) and with the late window."""
 
     run: FutureRun
     own: Deadline

@@ -76,7 +76,7 @@ def select_agents(sources: Mapping[str, bytes]) -> tuple[dict[str, str], dict[st
     """Select the code of every agent in a reference solution, since any of them may be copied.
 
     Return the texts by path, and the reason for each file that is not compared in full. Each agent
-    has the allowance of a submission, as far as `MAX_SOLUTION_CHARACTERS` allows.
+    has a submission's size limit, and the total is limited to `MAX_SOLUTION_CHARACTERS`.
     """
     agents, surplus = _agents(sources)
     if not agents:

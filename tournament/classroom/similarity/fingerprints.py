@@ -119,11 +119,11 @@ class Overlap(NamedTuple):
     """The code that a tournament's teams have in common with each other and with references.
 
     - `pairs` and `matches` begin with the most similar.
-    - `widespread` has the teams of each fingerprint that occurs in more than five teams and more
-      than a tenth of all teams, in as many of the references, or in most of a small class. It
-      counts for no pair or match, because it may be starter code and pairs grow quadratically.
-    - `references` has the reference solutions of each widespread fingerprint.
-    - `ignored` has the teams' fingerprints that are given or widespread.
+    - `widespread` maps common fingerprints to their teams. Common means in more than five and
+      more than a tenth of the teams (or of the references), or in most of a small class. Pairs
+      and matches ignore these, because they may be starter code and pairs grow quadratically.
+    - `references` maps each widespread fingerprint to the reference solutions that have it.
+    - `ignored` has the teams' fingerprints that are widespread or were given to everyone.
     """
 
     pairs: list[Pair]
@@ -141,8 +141,8 @@ def compare(
 ) -> Overlap:
     """Compare the teams' fingerprints, ignoring `given`, the code provided to everyone.
 
-    `references` is read once, and only the fingerprints that a team has are kept. `doubtful` code
-    counts as widespread, even if few teams have it.
+    `references` is read once, and only the fingerprints that a team has are kept. `doubtful` has
+    possible starter code, which always goes into `Overlap.widespread`.
     """
     holders: defaultdict[int, list[int]] = defaultdict(list)
     for team in sorted(teams):
@@ -220,7 +220,7 @@ def _matches(team: int, code: set[int], outside: Mapping[int, list[str]]) -> lis
 def shared_passages(
     first: Fingerprints, second: Fingerprints, hashes: Collection[int]
 ) -> list[tuple[Passage, Passage]]:
-    """Return the merged pairs of passages that have the given hashes, longest first."""
+    """Return the passage pairs that share `hashes`, longest first. Adjacent pairs are joined."""
     found: list[tuple[Passage, Passage]] = []
     for fingerprint in first:
         if fingerprint not in hashes or fingerprint not in second:

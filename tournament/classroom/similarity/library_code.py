@@ -41,7 +41,7 @@ def without_library_files(archive: TeamArchive, libraries: tuple[str, ...]) -> T
 
 
 def library_fingerprints(libraries: tuple[str, ...], submitted: Iterable[str]) -> Iterator[int]:
-    """Yield the libraries' fingerprints, so that edited or partial copies are ignored too.
+    """Yield the libraries' fingerprints, so that the comparison can ignore even edited copies.
 
     A large library is read only in part, starting with files named like those in `submitted`.
     """

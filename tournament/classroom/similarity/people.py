@@ -33,7 +33,7 @@ class TeamPeople:
 
 
 def _memberships(teams: Collection[int], until: datetime) -> Iterator[tuple[int, int]]:
-    """Yield (team, user) IDs. Past members are inferred from entries, uploads and imports."""
+    """Yield (team ID, user ID) for current members, and for past ones found in other records."""
     members = Membership.objects.filter(team__in=teams, joined_at__lte=until)
     players = Participant.objects.filter(entry__team__in=teams, joined_at__lte=until)
     uploads = Agent.objects.filter(team__in=teams, uploaded_by__isnull=False)

@@ -13,7 +13,7 @@ from .fingerprints import Files
 
 
 class Solutions(Protocol):
-    """The solutions of one source, such as a zip file, by their numbers."""
+    """The reference solutions from one source, such as a zip file. Each has a number."""
 
     @property
     def version(self) -> object:
@@ -25,7 +25,7 @@ class Solutions(Protocol):
         """Return where each solution is in the file or folder that it came from, if known."""
 
     def left_out(self) -> list[tuple[str, str]]:
-        """Return the path of everything that is not compared in full, with the reason."""
+        """Return (path, reason) for each file or folder that was skipped or truncated."""
 
     def code(self, numbers: Collection[int] | None = None) -> Iterator[tuple[int, Files]]:
         """Yield the solutions one at a time, so that they need not fit into memory together."""
@@ -33,7 +33,7 @@ class Solutions(Protocol):
 
 @dataclass(frozen=True)
 class References:
-    """All reference solutions, keyed "SOURCE-NUMBER". `sources` has (title, solutions) pairs."""
+    """All reference solutions. The key "2-7" means solution 7 of `sources[2]`."""
 
     sources: Mapping[int, tuple[str, Solutions]]
 

@@ -136,7 +136,7 @@ class Discovery:
 
 
 def _is_one_team(folder: Entry, agents: list[Entry], shapes: Shapes) -> bool:
-    """Return True if a folder that could hold a class is a single team instead."""
+    """Return True if the folder holds one team's submission rather than a whole class's."""
     if has_framework(folder):
         return True
     if any(shapes.of(agent) is Shape.DOWNLOAD for agent in agents):
@@ -181,10 +181,10 @@ def _wrapper(folder: Entry, agents: list[Entry], shapes: Shapes) -> Entry | None
 
 
 def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
-    """Return the entries that hold several teams, such as class sections or nested downloads.
+    """Return the folders and archives that hold several teams, such as class sections.
 
-    `Friday/bats/` could be a section with one team, or a team with a subfolder. The folder depth at
-    which most teams are found decides.
+    `Friday/bats/` could be a section with one team, or a team with a subfolder. It is treated as a
+    section if most other teams are at the depth of `bats`.
     """
     names = {one: shapes.names_in(one) for one in entries if shapes.of(one) is not Shape.NO_AGENT}
     certain = {one for one in names if shapes.of(one) is Shape.DOWNLOAD}
@@ -202,9 +202,9 @@ def _sections(entries: list[Entry], shapes: Shapes) -> set[Entry]:
 
 
 def _named_sections(names: dict[Entry, list[str]], shapes: Shapes) -> set[Entry]:
-    """Return the entries whose name and contents both suggest a class section.
+    """Return the folders and archives whose name and contents both suggest a class section.
 
-    `names` maps each entry with an agent to the teams that it would hold if it were a section.
+    `names` maps each candidate to the names of the possible teams inside it.
     """
     named = {one for one in names if may_be_section_name(one)}
     others = [one for one in names if one not in named and not teams.is_baseline(one)]
@@ -226,7 +226,7 @@ def _named_sections(names: dict[Entry, list[str]], shapes: Shapes) -> set[Entry]
 
 
 def _naming_entry(entry: Entry) -> Entry:
-    """Return the nearest entry, going outwards, whose name can identify a team."""
+    """Return the nearest of `entry` and its ancestors that may be named after a team."""
     current: Entry | None = entry
     while current and is_generic_name(current):
         current = current.parent

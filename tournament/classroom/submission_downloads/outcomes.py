@@ -1,4 +1,4 @@
-"""Combination of the submissions that were read into a `Download` with distinct teams."""
+"""Builds a `Download` with distinct teams from the results of reading each submission."""
 
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ def _full_reason(outcome: Outcome) -> str:
 
 
 def _unsearched_note(outcome: Outcome) -> str:
-    """Warn if an archive that could not be searched for teams turns out to hold several agents."""
+    """Return a warning if an archive was assumed to be one team but has several agents, or ""."""
     found = outcome.submission
     if not (found.unsearched and outcome.other_agents):
         return ""
@@ -131,7 +131,7 @@ def _key(submission: Submission) -> str:
 
 
 def _without_duplicates(outcomes: Sequence[Outcome]) -> tuple[list[Outcome], list[Skipped]]:
-    """Skip a submitter's duplicate and older submissions. One without a time is never older."""
+    """Skip a submitter's duplicate and older submissions. An undated one never counts as older."""
     by_submitter: dict[tuple[str, str], list[Outcome]] = defaultdict(list)
     for one in outcomes:
         by_submitter[_key(one.submission), one.submission.name].append(one)

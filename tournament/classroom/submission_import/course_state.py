@@ -78,7 +78,7 @@ def _moodle_key(name: str) -> str:
 
 
 def name_digest(found: FoundTeam) -> str:
-    """Return a digest of the submitters' names, to detect a key reused for someone else."""
+    """Return a digest of the submitters' names, to detect a submitter ID that changed owner."""
     names = sorted(normalise(person.name) for person in found.people)
     return ImportedSubmitter.digest(names)
 

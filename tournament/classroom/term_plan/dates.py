@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 
 
 class ShiftedDate(NamedTuple):
-    """One row of the preview. Times are local. `new` is None if the date is not copied."""
+    """A date before and after a plan is copied, in local time. `new` is None if it is dropped."""
 
     label: str
     old: date | list[date]

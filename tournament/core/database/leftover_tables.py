@@ -21,7 +21,7 @@ _SITE_APP = "accounts"
 
 
 def find(connection: Any) -> list[str]:
-    """Return the existing tables whose migration is pending, or [] if the site never migrated."""
+    """Return tables that exist before their migration has run. Return [] for a new site."""
     loader = MigrationLoader(connection)
     if not any(app == _SITE_APP for app, _ in loader.applied_migrations):
         return []
@@ -32,7 +32,7 @@ def find(connection: Any) -> list[str]:
 
 
 def remove(connection: Any, table: str) -> str | None:
-    """Drop a table. Return the name of the copy that has its rows, or None if it had none."""
+    """Drop a table after copying any rows to a new one. Return the new table's name, or None."""
     quote, copy = connection.ops.quote_name, None
     with connection.constraint_checks_disabled(), connection.cursor() as cursor:
         if cursor.execute(f"SELECT 1 FROM {quote(table)} LIMIT 1"):  # noqa: S608

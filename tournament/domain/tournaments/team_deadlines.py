@@ -33,8 +33,8 @@ class TeamDeadline:
     While the team's submission can still change, `entrant` describes the submission that would
     play. Once the submission is fixed, `played` holds its version number.
 
-    `extension` includes an open late window, even if the team has not used it. `offer` is set
-    while the team can change its entry after the common deadline.
+    `extension` is the team's extended deadline. An open late window counts, even if unused. `offer`
+    is set while the team can still choose another submission after the common deadline.
     """
 
     tournament: Tournament
@@ -60,7 +60,7 @@ class TeamDeadline:
 
     @property
     def penalty_after(self) -> datetime | None:
-        """The deadline after which the team's extra time has a late penalty, if it has one."""
+        """The time at which the late penalty starts during the team's extension, or None."""
         return self.extension.free_until if self.extension else None
 
     @cached_property

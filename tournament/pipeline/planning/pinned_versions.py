@@ -1,4 +1,4 @@
-"""The runtime image and versions that a tournament pins at its start, unaffected by upgrades."""
+"""The runtime image and versions that a tournament keeps, even if the site is upgraded."""
 
 from __future__ import annotations
 

@@ -232,7 +232,7 @@ def has_pending_start() -> bool:
 
 
 def _library(tournament: Tournament) -> str:
-    """Return the library's digest: the course's current one, unless the start has pinned one."""
+    """Return the hash of the tournament's library if it is starting, or else of the course's."""
     is_fixed = tournament.state == TournamentState.STARTING
     return tournament.library if is_fixed else game_of(tournament.course_id).library
 
@@ -300,7 +300,7 @@ def _commit_start(
 def _close_superseded_extensions(tournament: Tournament) -> None:
     """Close the extensions that end before the tournament's common deadline.
 
-    Processing one would enter the team's submission as of its end, replacing a newer, on-time one.
+    If left open, they could replace a team's on-time submission with an older one.
     """
     earlier = tournament.extensions.filter(until__lt=deadlines.common_deadline(tournament))
     earlier.update(outcome=SUPERSEDED)
@@ -341,8 +341,8 @@ def record_participants(entries: Iterable[Entry], joined_after: datetime | None 
     """Record the teams' current members as participants, unaffected by later membership changes.
 
     A user who is already a participant is skipped, so nobody can take part twice by moving to a
-    team that enters late. `joined_after` leaves out earlier members, whom staff may have removed
-    from the participants.
+    team that enters late. Members who joined before `joined_after` are skipped too, because staff
+    may have removed them from the participants.
     """
     by_team = {entry.team_id: entry for entry in entries}
     tournaments = {entry.tournament_id for entry in by_team.values()}

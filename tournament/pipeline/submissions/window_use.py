@@ -1,7 +1,8 @@
 """Storing the use of a late window as ordinary `Extension` rows.
 
-A row includes the window exactly if its team has a `LateChoice` in force, or has submitted between
-an early start and the deadline. The other teams cost no rows, messages or polling.
+A team's `Extension` covers the window only if the team has a `LateChoice` in force, or if the
+tournament started early and the team submitted between that start and the deadline. Other teams
+need no rows, messages or polling.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from tournament.domain.tournaments.states import TournamentState
 
 
 def reschedule(draft: Tournament) -> None:
-    """Recalculate the late window's end from the draft's deadline. Hold the draft's lock."""
+    """Recalculate the late window's end from the draft's deadline. The caller locks the draft."""
     if not (draft.late_hours or draft.late_until):
         return
     end = late_window.end_after(draft.submissions_close_at, draft.late_hours, draft.course.zone)
@@ -67,9 +68,9 @@ def _update_rows(tournament: Tournament, of_team: dict[str, Sequence[int]]) -> N
 
 
 def _has_choice(tournament: Tournament, row: Extension, submitted: datetime | None) -> bool:
-    """Return True if the team has a choice for the late window.
+    """Return True if the team has a `LateChoice`, its decision to use the late window.
 
-    One is created if a team without an entry has submitted in the window.
+    Create the `LateChoice` if the team submitted in the window and has no other entry.
     """
     choice = late_window.choice_of(tournament, row.team_id, row)
     if (choice and choice.agent) or not submitted:

@@ -46,7 +46,7 @@ def back_up() -> tuple[Path, Report]:
 
 
 def usable_folder() -> Path:
-    """Return `BACKUP_DIR`, or raise BackupError. A missing folder may be an unmounted disk."""
+    """Return `BACKUP_DIR`, or raise BackupError. Never create it: its disk may be unmounted."""
     folder = Path(os.path.realpath(settings.BACKUP_DIR or ""))
     if not os.path.isdir(folder):
         raise BackupError(
@@ -72,7 +72,7 @@ def _recorded(started_at: float) -> Iterator[None]:
 
 
 def _prepare(path: Path) -> list[Path]:
-    """Raise BackupError unless `path` may be written. Return this site's deletable old backups."""
+    """Return this site's earlier backups. Raise BackupError if none may be written to `path`."""
     folder = path.parent
     destination.delete_leftovers(folder)
     creation.check_migrations()

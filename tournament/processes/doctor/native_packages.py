@@ -45,7 +45,7 @@ def trial() -> Trial:
 
 
 def _packages(folder: Path) -> list[str]:
-    """Return the packages in `folder` that are well-known or were installed explicitly with pip."""
+    """Return the packages in `folder` that are in `COMMON_PACKAGES` or were installed by name."""
     found = {name for name in COMMON_PACKAGES if is_installed(name, folder)}
     for distribution in metadata.distributions(path=[str(folder)]):
         if distribution.read_text("REQUESTED") is not None:

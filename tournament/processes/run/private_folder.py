@@ -54,7 +54,7 @@ class PrivateFolder:
         return self.path / "run.lock"
 
     def keep_library(self, library: Library) -> None:
-        """Save the course's library, beside earlier ones, where `verify --archives` finds it."""
+        """Save the course's library for `verify --archives`, keeping its earlier versions."""
         (self.path / "libraries").mkdir(exist_ok=True)
         write_atomically(self.path / "libraries" / f"{library.sha256}.zip", library.to_zip())
 

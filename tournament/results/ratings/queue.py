@@ -26,7 +26,7 @@ def enqueue_for_version(agent: Agent) -> None:
 
 
 def enqueue_for_trends(course: int) -> None:
-    """Queue a rating update that computes the next missing rank in the teams' rank histories."""
+    """Queue a rating update that fills the next gap in the history of the teams' ranks."""
     _enqueue(course_id=course)
 
 

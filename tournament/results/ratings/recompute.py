@@ -37,8 +37,8 @@ def refresh(row: Refresh) -> None:
     This also fulfils all earlier requests for that course. The request is postponed if an earlier
     one is still running.
 
-    A request fits the course's results at most once, so that new ratings never wait for the trends.
-    If the trends need more fits, a further request is queued.
+    A request fits the rating model at most once, so that new ratings never wait for the teams' rank
+    histories. If those need more fits, a further request is queued.
     """
     course = row.course_id
     others = list(Refresh.objects.filter(course=course).exclude(pk=row.pk))
@@ -169,8 +169,8 @@ def _anchors_after_deletion(
 ) -> list[VersionRating]:
     """Return the baselines' ratings, refitting those that depended on a deleted tournament.
 
-    A baseline's first estimate (`kept`) anchors the scale. It is fitted again if the baseline's
-    first tournament, or an earlier one, has been deleted.
+    A baseline's first rating (`VersionRating.kept`) is the reference for later ratings. It is
+    fitted again if the baseline's first tournament, or an earlier one, has been deleted.
     """
     earlier = rated.tournaments[:-1]  # the caller fits the last tournament
     began = [one.started_at or one.created_at for one in earlier]

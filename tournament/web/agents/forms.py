@@ -190,7 +190,7 @@ class UploadForm(forms.Form):
 
     @property
     def known_version(self) -> int | None:
-        """The higher of the version numbers in `based_on` and `replace`, or None without either."""
+        """The number of the team's newest submission that the uploader knows about, or None."""
         versions = (self.cleaned_data[name] for name in ("based_on", "replace"))
         return max((version for version in versions if version is not None), default=None)
 

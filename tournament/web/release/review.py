@@ -52,7 +52,7 @@ def review_context(
     *,
     is_column: bool,
 ) -> dict[str, Any]:
-    """Return the *Release* page's context. `posted` has the ticked boxes to show again.
+    """Return the *Release* page's context. `posted` is used to restore the user's checkboxes.
 
     `is_column` is true if the user opened the page from the grading rather than the tournament.
     """
@@ -87,7 +87,7 @@ def review_context(
 
 
 def _choices(runs: list[Tournament], grading: Grading | None, *, is_column: bool) -> list[Choice]:
-    """Return which of results, grades or both may be released, with the default choice first.
+    """Return the release options (results, grades or both), with the default first.
 
     Grades alone are offered only if they would reveal no hidden results.
     """
@@ -103,7 +103,7 @@ def _choices(runs: list[Tournament], grading: Grading | None, *, is_column: bool
 def _late_window_note(
     late: dict[Tournament, LateCode], runs: list[Tournament], graded: list[Tournament]
 ) -> str:
-    """Return a warning if a late window is still open, or "". It concerns every team."""
+    """Return a warning that teams can still submit in an open late window, or ""."""
     ends = {run: one.window_until for run, one in late.items() if one.window_until}
     if not ends:
         return ""

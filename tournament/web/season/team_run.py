@@ -104,7 +104,7 @@ class TeamRun:
 
     @property
     def shows_others(self) -> bool:
-        """True if the page lists the pairings that are not part of the team's results."""
+        """True if the visitor asked for the team's pairings that do not count in its results."""
         return self.query.get("show") == OTHERS
 
     @cached_property
@@ -127,7 +127,7 @@ class TeamRun:
 
     @cached_property
     def page(self) -> Page[Job] | None:
-        """The pairings by opponent, or None if the team has not entered."""
+        """One page of the team's pairings, sorted by opponent, or None if it has not entered."""
         if self.run.started is None or self._result is None:
             return None
         jobs, rounds = self._jobs(others=self.shows_others), self.run.started.rounds
@@ -164,7 +164,10 @@ class TeamRun:
         return Entry.objects.get(tournament=self.run.started, team=self.team)
 
     def _note(self, pairing: PairingResult) -> str:
-        """Return a pairing's note. Only staff and the team learn why it counts for one side."""
+        """Return the note shown beside a pairing, such as why it does not count.
+
+        If it counts only for the opponent, only staff and the team are told the reason.
+        """
         job, own = pairing.job, self._entry
         if pairing.note or pairing.counts:
             return pairing.note
@@ -201,7 +204,7 @@ class TeamRun:
 
     @property
     def extra_time(self) -> list[ExtraTimeRow]:
-        """The team's extra time for this run, and its own and its members' for every deadline."""
+        """The extra time for this run, then the team's and members' extra time for all runs."""
         rows = standing_rows(self.team)
         if granted := self.granted:
             rows.insert(0, replace(granted_row(granted), is_for_this_tournament=True))

@@ -59,7 +59,8 @@ def course_stalls(
 ) -> list[Stall]:
     """Return a course's stuck work, including stalls in the shared background queues.
 
-    `queues` is the result of `backlog.unfinished`. `known` includes all unfinished tournaments.
+    `queues` is the result of `backlog.unfinished`. If the caller has loaded all of the course's
+    unfinished tournaments, it can pass them as `known`.
     """
     master = master_lease.status()
     return [*_site_wide(master, queues), *master_stalls(course, master, queues, known)]
@@ -136,7 +137,7 @@ def _overdue(name: str, since: datetime | None) -> list[str]:
 def _shortage_and_progress_stalls(
     tournament: Tournament, since: datetime | None, no_host: Stall | None
 ) -> list[Stall]:
-    """Return `no_host`, a `Stall` about a host shortage, and a `Stall` if the wait is too long.
+    """Return the host shortage `no_host`, if any, plus a `Stall` if the wait is too long.
 
     `since` is when the tournament began to wait for the master, or None. The wait is not reported
     if `no_host.is_error`, because the shortage explains it.

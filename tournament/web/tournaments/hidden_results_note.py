@@ -13,7 +13,10 @@ from tournament.domain.tournaments.models import Tournament
 
 @dataclass(frozen=True)
 class HiddenResultsNote:
-    """A note such as "Results are hidden" (`headline`) "until" (`rule`) a date (`release_at`)."""
+    """A note on hidden results, such as "Results are hidden until 5 May".
+
+    In that example, `rule` is "until", `headline` comes before it and `release_at` after it.
+    """
 
     headline: str
     rule: str

@@ -40,7 +40,7 @@ class JobStatus:
 
     @property
     def shows_hosts(self) -> bool:
-        """True if the status lists the volunteers' hosts. Later they appear beside the matches."""
+        """True if the status lists the volunteers' hosts, which it does until matches exist."""
         return self.attempts is not None and not self.has_matches
 
     @property

@@ -37,7 +37,7 @@ class _SeedsField(forms.CharField):
 
 
 class _RulesField(forms.ChoiceField):
-    """A select that also accepts every other valid name, such as one that it no longer offers."""
+    """A select for the game's rules that accepts any valid rules name, even if not listed."""
 
     def clean(self, value: Any) -> str:
         return clean_rules(self.to_python(value))
@@ -51,7 +51,7 @@ class _LayoutsField(forms.MultipleChoiceField):
 
 
 def read_settings(texts: Mapping[str, Any]) -> dict[str, Any]:
-    """Read the options of `run` or of a course file, so that `2,5` means the same as in the form.
+    """Parse settings from the `run` command or a course file just as the web form parses them.
 
     `layouts` is a list of names, which may include mazes. Raises ValidationError, keyed by setting.
     """

@@ -37,7 +37,7 @@ def _defenders(loss: Loss, frame: int) -> list[int]:
 
 
 def _defended_meals(loss: Loss) -> list[Food]:
-    """Return the food lost while the team had a defender, or [] if that was at most half."""
+    """Return the food lost while the team had a defender, or [] unless most was lost that way."""
     meals = _meals(loss)
     defended = [one for one in meals if _defenders(loss, one.move)]
     return defended if 2 * len(defended) > len(meals) else []
@@ -68,7 +68,7 @@ def ignored_visible_invaders(loss: Loss) -> bool:
 
 
 def left_the_border_open(loss: Loss) -> bool:
-    """Return True if the raids that took most food began far from an available defender."""
+    """Return True if most food was lost to invaders who crossed the border far from a defender."""
 
     def began_unopposed(meal: Food) -> bool:
         entered = loss.raid(meal.agent, meal.move)[0] + 1
@@ -91,9 +91,9 @@ def _left_while_scared(loss: Loss, frame: int) -> bool:
 
 
 def _could_have_defended(loss: Loss) -> bool:
-    """Return True if both agents attacked while food was lost, mostly without being scared off.
+    """Return True if both agents attacked while food was lost, mostly without an excuse.
 
-    A scared ghost is right to attack, but that does not excuse an agent that had already left.
+    The only excuse is that the team is scared and had a ghost at home when the capsule was eaten.
     """
     away = [one for one in _meals(loss) if all(loss.at(one.move, a).is_pacman for a in loss.own)]
     return mostly(not _left_while_scared(loss, one.move) for one in away)
@@ -135,7 +135,7 @@ def chased_to_a_capsule(loss: Loss) -> bool:
 
 
 def stayed_behind(loss: Loss) -> bool:
-    """Return True if the ghost mostly walked on cells that the invader had just left."""
+    """Return True if, in a failed chase, the team's ghost mostly followed the invader's trail."""
     chase = _chase(loss)
 
     def is_on_its_trail(turn: int) -> bool:

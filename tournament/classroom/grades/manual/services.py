@@ -40,7 +40,7 @@ class Unresolved(Refusal):
 
 
 def version_of(grading: Grading) -> str:
-    """Return a value that a form sends back to show which name and maximum its user saw."""
+    """Return a digest of the grading's name and maximum, by which forms detect edit conflicts."""
     return repr_digest((grading.name, format_number(grading.most)))
 
 

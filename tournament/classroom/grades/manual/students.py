@@ -38,7 +38,7 @@ class StudentFinder:
         return [one for one in self._index.people if not one.has_left]
 
     def find(self, person: Person) -> list[tuple[str, Enrolment | None, bool]]:
-        """Look up the students that one person's cells name. A name cell may list a whole team.
+        """Look up the students in `person`, a group of table cells. A name cell may list a team.
 
         Returns a (text in the table, student or None, matched by name alone) tuple for each.
         """

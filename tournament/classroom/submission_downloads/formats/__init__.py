@@ -1,7 +1,7 @@
-"""The layouts of downloads, with one module per format.
+"""The folder structures of downloaded submissions, with one module per format.
 
-A learning platform's module provides what `Platform` lists. `teams.py` names the teams in folders
-that no platform created.
+Each learning platform's module implements `Platform`. `teams.py` names the teams in folders that no
+platform created.
 """
 
 from __future__ import annotations

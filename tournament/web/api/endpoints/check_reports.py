@@ -143,7 +143,7 @@ class CheckReport(Schema):
 
 
 def describe_check(agent: Agent) -> CheckReport:
-    """Describe a submission's check. While it runs, a preloaded check needs no further query."""
+    """Describe a submission's check. A running check that is preloaded costs no query."""
     check = agent.check_row
     report, fault = check.report, fault_of(check)
     position, trial = queue_position(check), trial_progress(agent)
