@@ -79,10 +79,11 @@ class MazeDistances(dict[Cell, Row]):
         return self.lengths[cell]
 
     def _search(self, starts: list[Cell]) -> tuple[list[int], int]:
-        """Search from up to eight cells at once, and return `(digits, unreached cells)`.
+        """Search from up to eight cells at once, and return `(digits, mask of unreached cells)`.
 
-        `digits[n]` holds bit n of every distance. Each step increments the distances of all cells
-        not yet reached. They are counted in Gray code, so that a step changes only one digit.
+        `digits[n]` is a bit mask with binary digit n of every distance. Each step increments the
+        distances of all unreached cells. During the search, distances are kept in Gray code, so
+        that a step changes only one mask.
         """
         frontier = sum(1 << _BITS * self.numbers[cell] + bit for bit, cell in enumerate(starts))
         unseen, side = self._ones * ((1 << len(starts)) - 1) ^ frontier, _BITS * self._stride

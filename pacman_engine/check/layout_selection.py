@@ -78,7 +78,7 @@ def some_layouts_failed_warning(boards: Sequence[str], fault: Mapping[str, Any])
 
 
 def all_layouts_failed_warning(layouts: Sequence[str]) -> str:
-    """Return the warning for a team that failed on `layouts` and passed without inner walls."""
+    """Return the warning for a team that failed on `layouts` but passed on an open field."""
     return (
         f"Your team failed on every real layout that was tried: {_join_names(layouts)}. It passed "
         "only on an open field without inner walls, which no tournament uses. Unless your code "

@@ -217,9 +217,10 @@ class _OverriddenTeam(_TrackedTeam):
 
 
 class _RecordedTeam(IdleTeam):
-    """A `Team` that repeats one side's recorded moves and forfeit, and then uses a substitute.
+    """A `Team` that repeats one side's recorded moves, and its forfeit if it had one.
 
-    The substitute starts only when it is needed, so an exact repetition needs only one sandbox.
+    Once the match leaves the recording, a substitute team plays this side. It starts only then, so
+    an exact repetition needs only one sandbox.
     """
 
     def __init__(

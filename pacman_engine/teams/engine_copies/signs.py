@@ -101,7 +101,10 @@ def _read(file: Member | None) -> bytes:
 
 
 def recognise(capture: bytes, capture_agents: bytes = b"") -> EngineCopy | None:
-    """Return the rules that these two files implement, or None if `capture` is not an engine."""
+    """Infer the rules from the source of a `capture.py` and a `captureAgents.py`.
+
+    Return None if the first is not a copy of the contest's engine.
+    """
     engine, agents = outline_of(capture), outline_of(capture_agents)
     has_constants = len(_PLAIN & engine.constants.keys()) > 1
     if not ("capturerules" in engine.classes or ("gamestate" in engine.classes and has_constants)):

@@ -13,7 +13,7 @@ from django.db.models import Expression, Field, Func
 
 
 def hundredths(name: str | Expression) -> Func:
-    """Return an expression for a decimal field in hundredths. It keeps NULL."""
+    """Return an SQL expression for a decimal field times 100, as an integer or NULL."""
     # A plain `Field` has no converter that would run for each row.
     template = "CAST(ROUND(%(expressions)s * 100) AS SIGNED INTEGER)"  # SQLite and MySQL
     return Func(name, template=template, output_field=Field())

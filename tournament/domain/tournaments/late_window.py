@@ -244,7 +244,7 @@ def options_of(tournament: Tournament, team: int, own: Extension | None) -> Opti
 
 
 def entrant_of(tournament: Tournament, team: int, own: Extension | None) -> Entrant:
-    """Return the submission that plays for the team after the late window or extension `own`."""
+    """Return the submission that plays once the team's time ends. `own` is its extension."""
     return options_of(tournament, team, own).playing
 
 

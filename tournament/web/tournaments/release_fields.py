@@ -72,7 +72,7 @@ class ReleaseFields(forms.Form):
 
 
 class VisibilityForm(ReleaseFields):
-    """The form that changes when a started tournament's results become public."""
+    """The form for changing the release time of a started tournament's results."""
 
     results = form_field(SETTINGS["results"])
     frozen_at = form_field(SETTINGS["frozen_at"])
