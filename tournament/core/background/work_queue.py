@@ -25,7 +25,7 @@ from tournament.core.background.work import LeaseLost, W, Work, WorkState
 from tournament.core.failures import outages
 from tournament.core.failures.causes import cause_of
 
-log = logging.getLogger(__name__)
+log = logging.getLogger(work.__name__)  # operators filter their logs by this name
 RELEASE_INTERVAL = 5.0
 """Seconds between attempts to give a row back while the database is away."""
 WAKEUPS_PER_SWEEP = 20
