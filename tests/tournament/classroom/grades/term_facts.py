@@ -32,7 +32,7 @@ from tournament.classroom.teams import assignment
 from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Check, Team
 from tournament.domain.courses.enrolment import appoint
-from tournament.pipeline import controls, entry_controls
+from tournament.pipeline import entry_controls
 from tournament.pipeline.games import change_game
 from tournament.pipeline.planning import accommodations, extensions, late_entry
 from tournament.pipeline.submissions import late_choices
@@ -235,7 +235,7 @@ class Facts:
         is_out = team in run.disqualified
         in_all_runs = team in banned if is_out else not banned and self.random.random() < 0.5
         if is_out:
-            (removals if in_all_runs else controls).reinstate(entry=entry, actor=self.ada)
+            (removals if in_all_runs else entry_controls).reinstate(entry=entry, actor=self.ada)
             play_to_completion(play_quickly)
         else:
             remove = removals.remove if in_all_runs else entry_controls.remove_entry
