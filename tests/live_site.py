@@ -17,7 +17,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from tests.migrated_db import copy_migrated_db
+from tests.migrated_db import copy_migrated_db, open_first_course
 from tests.subprocesses import WAIT_TIMEOUT, Service, await_true, command_of
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -53,7 +53,10 @@ def is_listening(port: int) -> bool:
 
 
 class Site(Service):
-    """A site that runs under `manage.py up` and stores its data in `folder`."""
+    """A site that runs under `manage.py up` and stores its data in `folder`.
+
+    On SQLite, its course is open.
+    """
 
     end_signal = signal.SIGINT
 
@@ -69,6 +72,7 @@ class Site(Service):
         }
         if not environment.get("DATABASE_URL"):
             copy_migrated_db(self.var)
+            open_first_course(self.var)
 
     def run(self, *arguments: str) -> str:
         """Run Python with `arguments` in this site's environment, and return its

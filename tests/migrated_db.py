@@ -5,9 +5,11 @@ from __future__ import annotations
 import fcntl
 import hashlib
 import os
+import sqlite3
 import subprocess
 import sys
 import tempfile
+from contextlib import closing
 from functools import cache, partial
 from pathlib import Path
 
@@ -16,6 +18,7 @@ from tests.saved_databases import SAVED_DATABASES
 
 ROOT = Path(__file__).resolve().parents[1]
 CACHE_DIR = ROOT / SAVED_DATABASES / "empty-sqlite"
+OPEN_COURSES = "UPDATE courses_course SET anyone_joins = 1, is_private = 0"
 _INHERITED_VARIABLES = ("PATH", "HOME", "LANG", "LD_LIBRARY_PATH")
 _SOURCES = (
     "requirements.txt",
@@ -30,6 +33,12 @@ def copy_migrated_db(var: Path) -> None:
     """Copy the migrated database into `var`, the `VAR_DIR` of a test site."""
     var.mkdir(mode=0o700, parents=True, exist_ok=True)
     (var / "site.sqlite3").write_bytes(_content())
+
+
+def open_first_course(var: Path) -> None:
+    """Make the site's course open, for tests whose people simply sign up or look at its pages."""
+    with closing(sqlite3.connect(var / "site.sqlite3")) as database, database:
+        database.execute(OPEN_COURSES)
 
 
 @cache

@@ -2,6 +2,9 @@
 
 The user `ada` is the instructor. `bob` and `eve` are students with a team each, and `vic` is a
 student without a team. `anonymous` is a test client that is not signed in.
+
+The site's course is open, so that every new user is in it. The fixture `new_site` gives it the
+settings that a real site begins with.
 """
 
 from __future__ import annotations
@@ -13,6 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.apps import apps
 from django.conf import settings as django_settings
 from django.contrib import auth
 from django.contrib.contenttypes.management import create_contenttypes
@@ -22,7 +26,7 @@ from django.db import connection
 from django.db.models.signals import post_migrate
 from django.test import Client, override_settings
 
-from tests.migrated_db import copy_migrated_db
+from tests.migrated_db import OPEN_COURSES, copy_migrated_db
 from tests.saved_databases import dump_tables, migrate_once, run_script, server_name
 from tournament import celery_app
 from tournament.core import cache
@@ -54,10 +58,13 @@ def django_db_setup(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[None]:
     """Load the migrated tables, on SQLite into memory. Even an idle `migrate` takes seconds."""
+    courses = apps.get_app_config("courses")
+    post_migrate.connect(_open_course, sender=courses)  # A transactional test's flush recreates it.
     if connection.vendor != "sqlite":
         request.getfixturevalue("django_db_modify_db_settings")  # names one for each xdist worker
         with request.getfixturevalue("django_db_blocker").unblock():
             _create_tables_on_server()
+            _open_course()
         yield
         return
     copy_migrated_db(var := tmp_path_factory.mktemp("tables"))
@@ -71,8 +78,23 @@ def django_db_setup(
         with closing(sqlite3.connect(var / "site.sqlite3")) as file:
             file.backup(memory)
         with request.getfixturevalue("django_db_blocker").unblock():
-            connection.ensure_connection()
+            _open_course()
         yield
+
+
+def _open_course(plan: Any = None, **_: Any) -> None:
+    if plan is None:  # Only `migrate` passes a plan, and its tables may be of another version.
+        with connection.cursor() as cursor:
+            cursor.execute(OPEN_COURSES)
+
+
+@pytest.fixture
+def new_site(db: None) -> None:
+    """Give the course the default access. Request this before any fixture that creates a user."""
+    from tournament.domain.courses.models import Course
+
+    fresh = Course()
+    Course.objects.update(anyone_joins=fresh.anyone_joins, is_private=fresh.is_private)
 
 
 def _create_tables_on_server() -> None:

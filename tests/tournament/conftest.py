@@ -92,8 +92,8 @@ def ida(make_user: Any) -> User:
 
 @pytest.fixture
 def robotics(ida: User) -> Course:
-    """Create a second course. Users created afterwards are enrolled in neither course."""
-    return create_course(name="Robotics", owner=ida)
+    """Create a second open course. Users created afterwards are enrolled in neither course."""
+    return create_course(name="Robotics", owner=ida, anyone_joins=True, is_private=False)
 
 
 @pytest.fixture

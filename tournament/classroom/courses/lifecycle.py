@@ -21,7 +21,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import unique_slug
 from tournament.domain.agents.models import CourseEvent
 from tournament.domain.courses.enrolment import appoint, lock
-from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole, DeletedCourse
+from tournament.domain.courses.models import Course, CourseRole, DeletedCourse
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
@@ -31,7 +31,7 @@ from tournament.results.notices.moved_deadlines import announce
 
 NAME_TAKEN = "A course with this name already exists. Add the term or year."
 _INHERITED = (
-    *ACCESS_RULES,
+    "students_choose_teams",
     "hides_names",
     "max_team_size",
     "rules",
@@ -63,14 +63,12 @@ def create_course(
     """Create a course without students. Raises Refusal if the name is taken.
 
     The settings, game, layouts and baselines are copied from the earlier course `follows`. The
-    published submissions of its top `best` teams become additional baselines. Unless `is_private`
-    is given, the course is private if it is roster-only or follows a private course.
+    published submissions of its top `best` teams become additional baselines. Its access is not
+    copied: the new course is private unless `rules` say otherwise.
     """
     if follows is not None:
         rules["time_zone"] = rules.get("time_zone") or follows.time_zone
         rules = {name: getattr(follows, name) for name in _INHERITED} | rules
-    is_roster_only = not rules.get("anyone_joins", True)
-    rules.setdefault("is_private", is_roster_only or bool(follows and follows.is_private))
     with _atomic_with_unique_name():
         taken = {*Course.objects.values_list("slug", flat=True)}
         taken.update(DeletedCourse.objects.values_list("slug", flat=True))

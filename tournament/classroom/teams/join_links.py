@@ -13,6 +13,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.selectors import lock_team
+from tournament.domain.courses.models import new_join_token
 
 from . import membership
 
@@ -23,7 +24,7 @@ NO_LONGER_VALID = "This join link is no longer valid. Ask a team member for the 
 def reset(*, team: Team) -> None:
     """Give the team a new join link. Raises Refusal if students cannot change teams."""
     membership.lock_for_students(team.course_id)
-    _store_token(team, membership.new_join_token())
+    _store_token(team, new_join_token())
 
 
 @transaction.atomic

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Collection, Iterable, Sequence
 from datetime import timedelta
 
@@ -18,7 +17,7 @@ from tournament.domain.agents.models import MAX_TEAM_NAME, Invitation, Membershi
 from tournament.domain.agents.selectors import lock_team
 from tournament.domain.agents.states import InvitationState
 from tournament.domain.courses import enrolment
-from tournament.domain.courses.models import AnyCourse, Course
+from tournament.domain.courses.models import AnyCourse, Course, new_join_token
 from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.volunteers.services.abandoned_results import lock_hosts
@@ -201,10 +200,6 @@ def assign_missing_leads(teams: Collection[int]) -> None:
     members = Membership.objects.filter(team__in=teams, user__is_placeholder=False)
     first = dict(members.order_by("is_lead", "-joined_at", "-pk").values_list("team", "pk"))
     Membership.objects.filter(pk__in=first.values(), is_lead=False).update(is_lead=True)
-
-
-def new_join_token() -> str:
-    return secrets.token_hex(16)
 
 
 def renew_join_links(teams: Collection[int]) -> None:

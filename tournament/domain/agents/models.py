@@ -32,6 +32,16 @@ INVITATION_LIFE = timedelta(days=14)
 LINK_SALT = "tournament.agents.invitation"
 
 
+class Ranking(models.TextChoices):
+    """The staff's choice of whether a team is ranked. `ranking.py` applies it."""
+
+    BY_MEMBERS = ""
+    RANKED = "ranked"
+    UNRANKED = "unranked"
+    # Ranked, because it was before an upgrade. Staff have not confirmed that yet.
+    UNCONFIRMED = "unconfirmed"
+
+
 class Team(models.Model):
     """A group of students who submit code together. A team is deleted only with its course."""
 
@@ -52,6 +62,9 @@ class Team(models.Model):
     plays_without_members = models.BooleanField(default=False, db_default=False)
     # Only baselines and teams that play without members can be retired.
     retired = models.BooleanField(default=False)
+    ranking = models.CharField(
+        max_length=12, choices=Ranking, default="", db_default="", editable=False
+    )
     allows_practice = models.BooleanField(default=False, db_default=False)
     # The secret in the team's join link. It is empty while the link is turned off.
     join_token = ExactField(max_length=32, blank=True, default="", db_default="", editable=False)

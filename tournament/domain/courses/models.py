@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from typing import Any
 from zoneinfo import ZoneInfo
 
@@ -24,8 +25,6 @@ MAX_TEXT = 150
 TEAM_SIZE = 5
 """The default for the maximum number of members in a team."""
 LARGEST_TEAM_SIZE = 50
-ACCESS_RULES = ("anyone_joins", "students_choose_teams")
-"""Access settings that a new course inherits, so that it is no more open than the previous one."""
 
 
 class CourseRole(models.TextChoices):
@@ -54,13 +53,20 @@ def role_with_article(role: str) -> str:
     return f"{'an' if label[0] in 'aeiou' else 'a'} {label}"
 
 
+def new_join_token() -> str:
+    """Return a secret for the link with which people join a course or a team."""
+    return secrets.token_hex(16)
+
+
 class Course(models.Model):
     """One class in one term. A course's URL never changes."""
 
     name = models.CharField(max_length=MAX_NAME)
     name_key = ExactField(max_length=240, unique=True, editable=False)
     slug = models.SlugField(max_length=60, unique=True)
-    anyone_joins = models.BooleanField(default=True)
+    anyone_joins = models.BooleanField(default=False)
+    # The secret in `join_link`.
+    join_token = ExactField(max_length=32, default=new_join_token, db_default="", editable=False)
     students_choose_teams = models.BooleanField(default=True)
     time_zone = models.CharField(max_length=60, blank=True, default="", db_default="")
     # Practice limits: matches and comparisons per team in 24 hours, and matches per comparison.
@@ -68,7 +74,7 @@ class Course(models.Model):
     comparisons = models.PositiveIntegerField(default=0, db_default=0)
     comparison_matches = models.PositiveIntegerField(default=300, db_default=300)
     # A private course is visible only to the people who are enrolled in it.
-    is_private = models.BooleanField(default=False, db_default=False)
+    is_private = models.BooleanField(default=True, db_default=True)
     # If set, only a team's own members and the staff see who is in the team.
     hides_names = models.BooleanField(default=False, db_default=False)
     max_team_size = models.PositiveSmallIntegerField(default=TEAM_SIZE, db_default=TEAM_SIZE)
@@ -105,6 +111,13 @@ class Course(models.Model):
         return settings.SITE_URL + self.get_absolute_url()
 
     @property
+    def join_link(self) -> str:
+        """The URL that staff give to the class. It is secret unless anyone may join anyway."""
+        if self.anyone_joins:
+            return self.link
+        return settings.SITE_URL + reverse("courses:join_course", args=[self.join_token])
+
+    @property
     def teams_are_locked(self) -> bool:
         return self.teams_lock_at is not None and self.teams_lock_at <= timezone.now()
 
@@ -135,6 +148,8 @@ class Enrolment(models.Model):
     role = models.CharField(max_length=10, choices=CourseRole, default=CourseRole.STUDENT)
     has_left = models.BooleanField(default=False)
     on_roster = models.BooleanField(default=False)
+    # Staff count this person as one of the class, whether or not a roster lists them.
+    is_admitted = models.BooleanField(default=False, db_default=False, editable=False)
     first_name = models.CharField(max_length=MAX_TEXT, blank=True)
     last_name = models.CharField(max_length=MAX_TEXT, blank=True)
     email = ExactField(max_length=254, blank=True, db_index=True)
