@@ -57,6 +57,11 @@ def private_reason(text: str, *subjects: models.Model) -> Sentence:
     return Sentence.of([Part(text, tuple(map(subject_key, subjects)), is_reason=True)])
 
 
+def without_reasons(text: str) -> Sentence:
+    """Return the sentence without its `private_reason` parts, for readers who are not staff."""
+    return Sentence.of(part for part in _parts_of(text) if not part.is_reason)
+
+
 def _parts_of(text: str) -> tuple[Part, ...]:
     return text.parts if isinstance(text, Sentence) else (Part(text),)
 

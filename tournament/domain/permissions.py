@@ -18,6 +18,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import OuterRef, Subquery
 
 from tournament.domain.agents.models import Membership, Team
+from tournament.domain.agents.ranking import class_members
 from tournament.domain.courses.enrolment import ARCHIVED
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
@@ -91,6 +92,8 @@ PERMISSIONS: dict[Resource, frozenset[Audience]] = {
 }
 WRITE_RESOURCES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.OVERRIDES, Resource.MANAGE})
 """Resources that modify a course. They are denied to everyone once the course is archived."""
+PRIVATE_REASON = "(private)"
+"""The text that exports and the API give instead of a reason that the user may not read."""
 
 
 class SignInNeeded(Exception):
@@ -142,8 +145,32 @@ def may_see_members(user: Person, team: Team) -> bool:
     access = _access_to(user, team)
     if not access.is_visible:
         return False
-    is_insider = is_member(user, team) or allowed(user, Resource.STAFF, team)
-    return is_insider or not access.course.hides_names
+    return allowed(user, Resource.LOGS, team) or may_see_classmates(user, access.course)
+
+
+def may_see_classmates(user: Person, course: Course) -> bool:
+    """Return True if `user` may see the names of other teams' members.
+
+    Enrolment is not enough in a course that anyone can join, if its roster says who the class is.
+    """
+    access = _access_to(user, course)
+    if access.role in STAFF:
+        return True
+    if not access.role or course.hides_names:
+        return False
+    return access.is_student_view or not course.anyone_joins or _is_classmate(user, course)
+
+
+def _is_classmate(user: Person, course: Course) -> bool:
+    known: dict[int, bool] = vars(user).setdefault("_is_classmate", {})
+    if course.pk not in known:
+        known[course.pk] = class_members(course).filter(user=user.pk).exists()
+    return known[course.pk]
+
+
+def may_read_reason(user: Person, *teams: Team) -> bool:
+    """Return True if `user` may read why staff removed these teams or corrected their result."""
+    return any(allowed(user, Resource.LOGS, team) for team in teams)
 
 
 def hidden_courses(user: Person) -> list[int]:

@@ -29,6 +29,7 @@ from tournament.domain.tournaments.models import (
     Tournament,
 )
 from tournament.domain.tournaments.states import (
+    ENTERED,
     OPEN_JOB_STATES,
     STARTED_STATES,
     JobState,
@@ -117,7 +118,7 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
             raise IllegalTransition(what=str(row), old=row.state, new="published")
         if published:
             reject_during_extension(Tournament.objects.filter(pk=row.pk))
-        entries = row.entries.filter(team__is_baseline=False)
+        entries = row.entries.filter(ENTERED, team__is_baseline=False)
         played = entries.values_list("agent", "replaced__agent")
         agents = sorted({key for pair in played for key in pair if key})
         publishing.publish(agents=agents, published=published)

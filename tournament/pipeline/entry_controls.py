@@ -25,7 +25,7 @@ from tournament.domain.tournaments.states import (
     EntryState,
     JobState,
 )
-from tournament.domain.tournaments.transitions import move, move_all
+from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
 from tournament.pipeline.controls import (
     Actor,
     cancel_jobs,
@@ -54,6 +54,8 @@ def reinstate(*, entry: Entry, actor: Actor) -> None:
     with locked_tournament(entry.tournament) as row:
         reject_if_cancelled(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
+        if locked.state == EntryState.UNRANKED:  # It has no jobs. `late_entry.admit` adds them.
+            raise IllegalTransition(what=str(locked), old=locked.state, new=EntryState.ACTIVE)
         queued = _requeue_cancelled(locked)
         move(locked, EntryState.ACTIVE, reason="", is_out_of_series=False)
         missed_rounds = row.system == System.SWISS

@@ -7,7 +7,7 @@ from django.db import models
 from tournament.domain.courses.models import Course
 
 _NAMES = {
-    "open": ("Open", "anyone can join and see results"),
+    "open": ("Open", "a public contest, which anyone can join and watch"),
     "members": ("Members only", "anyone can join; members see results"),
     "roster_public": ("Roster, public", "by invitation; anyone sees results"),
     "roster": ("Private", "only people you invite can join and see results"),
@@ -19,10 +19,10 @@ def _choice(value: str) -> tuple[str, str]:
 
 
 class Access(models.TextChoices):
-    OPEN = _choice("open")
-    MEMBERS = _choice("members")
-    ROSTER_PUBLIC = _choice("roster_public")
     ROSTER = _choice("roster")
+    ROSTER_PUBLIC = _choice("roster_public")
+    MEMBERS = _choice("members")
+    OPEN = _choice("open")
 
     @classmethod
     def of(cls, course: Course) -> Access:
@@ -36,8 +36,8 @@ class Access(models.TextChoices):
 
     @classmethod
     def offered(cls, *kept: object) -> list[tuple[str, str]]:
-        """Return a form's choices: `OPEN`, `ROSTER` and any members passed as `kept`."""
-        return [(one.value, one.label) for one in cls if one in (cls.OPEN, cls.ROSTER, *kept)]
+        """Return a form's choices: `ROSTER`, `OPEN` and any members passed as `kept`."""
+        return [(one.value, one.label) for one in cls if one in (cls.ROSTER, cls.OPEN, *kept)]
 
     @property
     def short_label(self) -> str:

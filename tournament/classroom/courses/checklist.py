@@ -38,7 +38,7 @@ def is_being_set_up(course: Course) -> bool:
 
 def checklist(course: Course) -> Checklist:
     access = Access.of(course)
-    is_untouched = (course.pk, course.name, access) == (FIRST, INITIAL_NAME, Access.OPEN)
+    is_untouched = (course.pk, course.name) == (FIRST, INITIAL_NAME)
     baselines = course.teams.filter(is_baseline=True, retired=False).order_by(*BY_STRENGTH)
     return Checklist(
         access=access,

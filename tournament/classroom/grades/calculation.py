@@ -137,7 +137,7 @@ def calculate_grades(grading: Grading) -> list[Grade]:
     grades = [
         grade(user, one.explanation, entry=one.entry, value=one.value, sanctions=one.sanctions)
         for user, one in found.items()
-        if user in students and (absent or not one.is_withdrawn)
+        if user in students and (absent or not one.is_absent)
     ]
     return grades + [
         grade(user, Explanation.line(absent), value=Decimal("0.00"))
@@ -169,7 +169,7 @@ def _played(
         for entry, user in entered.values_list("entry", "user"):
             members[entry].append(user)
         for team in team_marks(grading, sources, late):
-            for user in () if grading.series_id and team.is_withdrawn else members[team.entry.pk]:
+            for user in () if grading.series_id and team.is_absent else members[team.entry.pk]:
                 found[user].setdefault(run, team)
     return found
 

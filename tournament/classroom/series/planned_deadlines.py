@@ -74,7 +74,7 @@ class PlannedDeadline(NamedTuple):
     ) -> PlannedDeadline:
         grant = Grant()
         if extension:
-            grant = Grant(extension.until, extension.is_penalised, extension.reason)
+            grant = Grant(extension.until, extension.is_penalised)
         common, end = CommonDeadline(run.deadline), run.late_until
         accommodation = accommodated(run.deadline, accommodations, run.series.course.zone)
         own = team_deadline(common, grant, accommodation, None)

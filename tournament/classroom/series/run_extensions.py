@@ -10,6 +10,7 @@ from django.db import transaction
 from django.db.models import F
 
 from tournament.core.errors import Refusal
+from tournament.core.sentences import without_reasons
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.deadline_rule import hours_after
@@ -105,5 +106,5 @@ def _announce(run: FutureRun, team: Team, message: str) -> None:
     series = Series.objects.filter(pk=run.series.pk)
     series.update(revision=F("revision") + 1)
     key = f"series-{run.series.pk}-extension-{series.get().revision}"
-    notification = Notification(key, str(run), message, "my-team/", "My team")
+    notification = Notification(key, str(run), without_reasons(message), "my-team/", "My team")
     notify_teams(team.course_id, {team.pk: notification})

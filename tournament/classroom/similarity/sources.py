@@ -18,6 +18,7 @@ from tournament.core.files import store
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.public_sources import baselines
 from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import ENTERED
 
 from .code_selection import Selection, select
 from .fingerprints import Files, fingerprints_of
@@ -33,7 +34,8 @@ _PYTHON_BLOCK = re.compile(r"```python\n(.*?)```", re.DOTALL)
 
 
 def entries_of(tournament: Tournament) -> QuerySet[Entry]:
-    return tournament.entries.filter(team__is_baseline=False).select_related("team", "agent")
+    entries = tournament.entries.filter(ENTERED, team__is_baseline=False)
+    return entries.select_related("team", "agent")
 
 
 def write_sources(file: BinaryIO, tournament: Tournament) -> None:

@@ -44,8 +44,11 @@ def enrol_in_only_course(*, instance: User, created: bool, raw: bool, **_: Any) 
         Enrolment.objects.create(course=courses[0], user=instance, role=instance.role)
 
 
-def exclusion_reason(course: Course, user: User) -> str:
-    """Return the reason why `user` cannot take part in `course`, or "" if they can."""
+def exclusion_reason(course: Course, user: User, *, has_link: bool = False) -> str:
+    """Return the reason why `user` cannot take part in `course`, or "" if they can.
+
+    `has_link` means that the user has opened the course's secret link.
+    """
     known = course.enrolments.filter(user=user).first()
     if known and known.has_left:
         if merge := user.merges.filter(person__course=course).last():
@@ -54,10 +57,10 @@ def exclusion_reason(course: Course, user: User) -> str:
                 " Sign in with that account instead."
             )
         return NO_LONGER_IN.format(course)
-    if not known and not course.anyone_joins:
+    if not (known or course.anyone_joins or has_link):
         return (
-            f"Only people on the roster can join {course}. Use the link in your invitation email,"
-            " or ask your instructor for an invitation."
+            f"Only invited people can join {course}. Open the course link or the personal"
+            " invitation that your instructor gave you."
         )
     return ""
 
@@ -82,8 +85,8 @@ def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None)
     if role == CourseRole.OWNER and not user.is_active:
         raise Refusal(f"{person} has no active account and cannot be made an owner.")
     check_role_change(person, role, by)
-    person.role, person.has_left = role, False
-    person.save(update_fields=["role", "has_left"])
+    person.role, person.has_left, person.is_admitted = role, False, True
+    person.save(update_fields=["role", "has_left", "is_admitted"])
     sync_user_role(user)
 
 

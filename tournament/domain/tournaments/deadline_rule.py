@@ -41,7 +41,6 @@ class Grant(NamedTuple):
 
     until: datetime | None = None
     is_penalised: bool = False
-    reason: str = ""
     excused_until: datetime | None = None
 
 
@@ -59,7 +58,6 @@ class Deadline(NamedTuple):
     has_penalty: bool  # true even if free extra time leaves no time to be late in
     own_until: datetime | None  # the end of the team's own extra time, without the late window
     is_late_window: bool
-    reason: str
 
     @property
     def extra_until(self) -> datetime:
@@ -96,7 +94,6 @@ def team_deadline(
         has_penalty=has_penalty,
         own_until=own_until,
         is_late_window=window is not None,
-        reason=grant.reason,
     )
 
 

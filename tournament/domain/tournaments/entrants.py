@@ -14,13 +14,14 @@ from datetime import datetime
 from enum import StrEnum
 from typing import TYPE_CHECKING, NamedTuple
 
-from django.db.models import F, OuterRef, Q, QuerySet, Subquery
+from django.db.models import Case, F, OuterRef, Q, QuerySet, Subquery, When
 from django.db.models.functions import Coalesce
 
 from tournament.core.background.work import WorkState
 from tournament.core.database.folding import fold
 from tournament.domain.agents import active_version
 from tournament.domain.agents.models import COMPETES, PLAYS, Agent, Team
+from tournament.domain.agents.ranking import ranked
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.deadlines import cutoff
 from tournament.domain.tournaments.extra_time import is_in_force
@@ -46,6 +47,7 @@ class NotPlayingReason(StrEnum):
     NOTHING = "no code has been submitted"
     NOT_QUALIFIED = "not among the highest seeds"
     UNRANKED = "has no rank, so it cannot qualify"
+    NOT_RANKED = "the course staff have not ranked this team"
     REMOVED = "was removed from a tournament that gives the seeds"
 
 
@@ -76,7 +78,8 @@ class Entrant:
     `other` is a submission that does not play although the team may expect it to, and `reason` says
     why. `has_entered` is set if `agent` is the team's entry in a started tournament. `must_qualify`
     is set until a knockout that takes only the best teams has started. `takes_uploads` is set while
-    a new upload would replace the entry automatically.
+    a new upload would replace the entry automatically. `unranked` is the submission that would play
+    if the team were ranked.
     """
 
     team: Team
@@ -86,6 +89,7 @@ class Entrant:
     has_entered: bool = False
     must_qualify: bool = False
     takes_uploads: bool = False
+    unranked: AgentVersion | None = None
 
     @property
     def expected(self) -> Agent | AgentVersion | None:
@@ -129,7 +133,7 @@ class Entrant:
 
 def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entrant]:
     """Return the eligible teams, sorted by name, each with the submission that will play."""
-    teams, extensions = candidates(tournament), tournament.extensions.all()
+    teams, extensions = _invited(tournament), tournament.extensions.all()
     if team is not None:
         teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
     parts = _by_deadline(tournament, teams, extensions)
@@ -141,7 +145,15 @@ def entrants_of(tournament: Tournament, team: Team | None = None) -> list[Entran
         if choice.agent and is_in_force(choice, own[choice.team_id], active.version):
             punctual = punctual_entrant(tournament, choice.team_id)
             entrants[choice.team_id] = entrant_with(tournament, choice.agent, punctual)
-    return sorted(entrants.values(), key=lambda one: (fold(one.team.name), one.team.pk))
+    found = map(_without_unranked, entrants.values())
+    return sorted(found, key=lambda one: (fold(one.team.name), one.team.pk))
+
+
+def _without_unranked(entrant: Entrant) -> Entrant:
+    """Keep a team that is not ranked from playing. `entrant` must come from `_entrants`."""
+    if vars(entrant.team)["is_ranked"]:
+        return entrant
+    return Entrant(entrant.team, None, reason=NotPlayingReason.NOT_RANKED, unranked=entrant.agent)
 
 
 def punctual_entrant(tournament: Tournament, team: int) -> Entrant:
@@ -165,7 +177,7 @@ def entrant_before_deadline(team: int, backend: str) -> Entrant:
 
     The result applies to every tournament with this backend whose deadline the team can still meet.
     """
-    return punctual_entrant(Tournament(backend=backend), team)
+    return _without_unranked(punctual_entrant(Tournament(backend=backend), team))
 
 
 def must_qualify(tournament: Tournament) -> bool:
@@ -221,7 +233,8 @@ def _entrants(tournament: Tournament, teams: QuerySet[Team]) -> list[Entrant]:
     for agent in _other_versions(tournament, teams, playing):
         others.setdefault(agent.team_id, []).append(agent)
     return [
-        _entrant(tournament, team, playing.get(team.pk), others.get(team.pk, [])) for team in teams
+        _entrant(tournament, team, playing.get(team.pk), others.get(team.pk, []))
+        for team in teams.annotate(is_ranked=Case(When(ranked(), then=1), default=0))
     ]
 
 
@@ -308,6 +321,11 @@ def candidates(tournament: Tournament, selected: Collection[int] = ()) -> QueryS
 
     `selected` replaces the `teams` of a tournament that has not been saved.
     """
+    return _invited(tournament, selected).filter(ranked())
+
+
+def _invited(tournament: Tournament, selected: Collection[int] = ()) -> QuerySet[Team]:
+    """Return the `candidates`, and the teams that would be candidates if they were ranked."""
     if selected:
         teams = Team.objects.filter(pk__in=selected, course=tournament.course_id)
     elif tournament.all_ready:

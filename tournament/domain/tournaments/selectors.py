@@ -26,6 +26,7 @@ from tournament.domain.tournaments.models import (
 )
 from tournament.domain.tournaments.progress import Progress
 from tournament.domain.tournaments.states import (
+    ENTERED,
     LIVE_STATES,
     OPEN_JOB_STATES,
     STARTED_STATES,
@@ -54,8 +55,8 @@ def visible_tournaments(*, drafts: bool, course: AnyCourse) -> QuerySet[Tourname
 
     Those that have not started are included only with `drafts`, which is for instructors.
     """
-    entries = Entry.objects.filter(tournament=OuterRef("pk")).order_by().values("tournament")
-    number = Subquery(entries.annotate(number=Count("pk")).values("number"))
+    entries = Entry.objects.filter(ENTERED, tournament=OuterRef("pk")).order_by()
+    number = Subquery(entries.values("tournament").annotate(number=Count("pk")).values("number"))
     found = Tournament.objects.filter(course=course).annotate(team_count=Coalesce(number, 0))
     found = found.order_by("-created_at", "-pk")
     if drafts:
@@ -65,8 +66,8 @@ def visible_tournaments(*, drafts: bool, course: AnyCourse) -> QuerySet[Tourname
 
 def entry_counts(tournaments: Sequence[Tournament]) -> dict[int, int]:
     """Return the number of entries by tournament ID, for those that have any. One query."""
-    rows = Entry.objects.filter(tournament__in=tournaments).order_by().values_list("tournament")
-    return dict(rows.annotate(number=Count("pk")))
+    rows = Entry.objects.filter(ENTERED, tournament__in=tournaments).order_by()
+    return dict(rows.values_list("tournament").annotate(number=Count("pk")))
 
 
 def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> QuerySet[Job]:

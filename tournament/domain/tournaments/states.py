@@ -24,6 +24,8 @@ class EntryState(models.TextChoices):
     ACTIVE = "active", "Active"
     WITHDRAWN = "withdrawn", "Withdrawn"
     DISQUALIFIED = "disqualified", "Disqualified"
+    # The team was not ranked when it entered. It has no pairings, unless staff rank it later.
+    UNRANKED = "unranked", "Unranked"
 
 
 class JobState(models.TextChoices):
@@ -50,6 +52,10 @@ LIVE_STATES = (TournamentState.RUNNING, TournamentState.PAUSED)
 UPCOMING_STATES = (TournamentState.DRAFT, TournamentState.STARTING)
 # Tournaments in these states have standings to show.
 STARTED_STATES = (*LIVE_STATES, TournamentState.FINISHED)
+# The members of a team in one of these states are graded as if they had not taken part.
+ABSENT_STATES = (EntryState.WITHDRAWN, EntryState.UNRANKED)
+ENTERED = ~models.Q(state=EntryState.UNRANKED)
+"""Filter for the entries that belong to their tournament, even if they were removed later."""
 
 # After its start is requested, a tournament stays in STARTING until earlier submissions have been
 # checked. A finished tournament runs again if one of its jobs is requeued.
@@ -74,6 +80,7 @@ ENTRY_TRANSITIONS: Mapping[str, frozenset[str]] = {
     EntryState.ACTIVE: frozenset({EntryState.WITHDRAWN, EntryState.DISQUALIFIED}),
     EntryState.WITHDRAWN: frozenset({EntryState.ACTIVE, EntryState.DISQUALIFIED}),
     EntryState.DISQUALIFIED: frozenset({EntryState.ACTIVE}),
+    EntryState.UNRANKED: frozenset({EntryState.ACTIVE}),
 }
 
 JOB_TRANSITIONS: Mapping[str, frozenset[str]] = {

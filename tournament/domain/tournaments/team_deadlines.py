@@ -18,7 +18,7 @@ from tournament.domain.tournaments.entrants import Entrant, entrants_of
 from tournament.domain.tournaments.late_rate import rate_sentence
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.selectors import IN_PROGRESS_STATES
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import ENTERED, TournamentState
 
 # A draft tournament is not shown to teams once its deadline is this far in the past.
 STALE_DRAFT_AGE = timedelta(days=30)
@@ -130,6 +130,7 @@ def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
         relevant |= Q(extended_until__range=(uploaded_at - NEAR_MISS_WINDOW, uploaded_at))
         relevant |= Q(late_until__range=(uploaded_at - NEAR_MISS_WINDOW, uploaded_at))
     chosen = Exists(Tournament.teams.through.objects.filter(**own))
+    is_unranked = Exists(Entry.objects.filter(~ENTERED, **own))
     found = (
         Tournament.objects.filter(course=team.course_id, course__archived_at=None)
         .exclude(state=TournamentState.CANCELLED)
@@ -138,7 +139,7 @@ def deadlines_for(team: Team, newest: Agent | None) -> list[TeamDeadline]:
             extended=Exists(deadlines.active_extensions().filter(**own)),
             extended_until=Subquery(Extension.objects.filter(**own).values("until")[:1]),
         )
-        .filter(relevant & (Q(all_ready=True) | chosen) | Q(extended=True))
+        .filter(relevant & (Q(all_ready=True) | chosen) & ~is_unranked | Q(extended=True))
         .order_by("pk")
     )
     team_deadlines = (

@@ -20,6 +20,7 @@ from tournament.core.sandbox_backends import missing_numpy, request_numpy
 from tournament.core.sentences import (
     mention,
     private_reason,
+    without_reasons,
 )
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.enrolment import lock
@@ -34,7 +35,7 @@ from tournament.domain.tournaments.entrants import (
 )
 from tournament.domain.tournaments.extra_time import accommodations_by_team
 from tournament.domain.tournaments.models import GRANTED, Backend, Entry, Extension, Tournament
-from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
+from tournament.domain.tournaments.states import ENTERED, STARTED_STATES, TournamentState
 from tournament.pipeline import controls
 from tournament.pipeline.controls import Actor
 from tournament.pipeline.planning import late_entry
@@ -244,7 +245,7 @@ def settle(extension: Extension, *, ends: bool = True) -> Outcome | None:
     seen = _inputs(extension, extension.tournament)
     entrant = late_window.entrant_of(extension.tournament, extension.team_id, extension)
     agent = next(iter(agents_of([entrant])), None)
-    lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
+    lacks_numpy = agent is not None and lacks_numpy_for(extension.tournament, agent)
     if lacks_numpy and missing_numpy():
         request_numpy()
         return None
@@ -340,13 +341,13 @@ def _announce(extension: Extension, action: Action, message: str, actor: Actor) 
     tournament = extension.tournament
     event = record(tournament=tournament, actor=actor, action=action, sentence=message)
     notification = Notification(
-        f"event-{event.pk}", tournament.name, message, "my-team/", "My team"
+        f"event-{event.pk}", tournament.name, without_reasons(message), "my-team/", "My team"
     )
     notify_teams(tournament.course_id, {extension.team_id: notification})
     return notification.key
 
 
-def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
+def lacks_numpy_for(tournament: Tournament, agent: Agent) -> bool:
     """Return True if a late submission needs numpy but none of the original submissions did.
 
     The tournament's runtime image may then lack numpy.
@@ -354,4 +355,5 @@ def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
     users = Agent.objects.filter(**{f"check_row__report__{HAD_NUMPY}": True})
     if tournament.backend != Backend.WASM or not users.filter(pk=agent.pk).exists():
         return False
-    return not users.filter(entries__tournament=tournament, entries__secret="").exists()
+    at_start = tournament.entries.filter(ENTERED, secret="")
+    return not users.filter(pk__in=at_start.values("agent")).exists()

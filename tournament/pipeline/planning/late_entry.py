@@ -15,18 +15,21 @@ from typing import Any
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 
+from pacman_engine.layout import Layout
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
 from tournament.core.sentences import (
     mention,
 )
 from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.ranking import is_ranked
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.entrants import removals_from_series
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Job, ReplacedSubmission, Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import EntryState, TournamentState
+from tournament.domain.tournaments.transitions import move
 from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.job_specs import layouts_of, spec_of
@@ -56,18 +59,19 @@ def enter(
         kept = f" keeps v{existing.agent.version} in this tournament, so its results are unchanged."
         return mention(agent.team) + kept
     _check_may_enter(tournament, agent.team_id, existing)
+    entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
+    if entry.state == EntryState.UNRANKED or not (existing or is_ranked(agent.team)):
+        entry.agent, entry.state = agent, EntryState.UNRANKED
+        entry.save()
+        record_participants([entry], joined_after=tournament.started_at if existing else None)
+        return mention(agent.team) + f" entered v{agent.version}, which plays once staff rank it."
     may_restore = [existing.pk] if existing and not counts_for_all else []
     same_code = restorable(may_restore).filter(agent__sha256=agent.sha256).first()
     if existing and same_code:
         record_participants([existing], joined_after=tournament.started_at)
         return _swap(tournament, existing, same_code)
-    entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
-    before = _submission_of(entry)
-    entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
-    layouts = layouts_of(tournament)
-    if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
-        raise Refusal(why)
-    controls.reopen(tournament, pair=True)
+    before, entry.agent = _submission_of(entry), agent
+    layouts = _reopen_for(tournament, entry, image)
     entry.one_sided = not (counts_for_all or agent.team.is_baseline or tournament.is_knockout)
     entry.joined_late = entry.one_sided and (entry.joined_late or not existing)
     others_stand = " The other teams' results stand." if entry.one_sided else ""
@@ -107,8 +111,30 @@ def enter(
     )
 
 
+def admit(tournament: Tournament, entry: Entry, image: str, actor: controls.Actor) -> None:
+    """Let an unranked entry play, as a team that joins late. The other teams' results stand.
+
+    Call this inside `locked_tournament`. Any Refusal is raised before anything is changed.
+    """
+    _reopen_for(tournament, entry, image)
+    fields = {"secret": entry.secret, "image": image, "one_sided": True, "joined_late": True}
+    move(entry, EntryState.ACTIVE, group=smallest_group(tournament.entries.all()), **fields)
+    message = mention(entry.team) + f" was ranked, and plays with v{entry.agent.version}."
+    record(tournament=tournament, actor=actor, action=Action.LATE_ENTRY, sentence=message)
+
+
+def _reopen_for(tournament: Tournament, entry: Entry, image: str) -> list[Layout]:
+    """Give the entry a new secret and `image`, reopen the tournament, and return its layouts."""
+    entry.secret, entry.image = secrets.token_hex(32), image
+    layouts = layouts_of(tournament)
+    if why := blocking_reason(spec_of(tournament, tournament.slug, entry, entry, layouts)):
+        raise Refusal(why)
+    controls.reopen(tournament, pair=True)
+    return layouts
+
+
 def _check_may_enter(tournament: Tournament, team: int, existing: Entry | None) -> None:
-    if existing and not existing.is_active:
+    if existing and existing.state not in (EntryState.ACTIVE, EntryState.UNRANKED):
         raise Refusal("the team was removed from the tournament.")
     if not existing and tournament.is_knockout:
         raise Refusal("a knockout's bracket is fixed at the start.")

@@ -18,7 +18,7 @@ from tournament.core.exact_numbers import Exact
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System, round_robin
 from tournament.domain.tournaments.models import Entry, Job, Tournament
-from tournament.domain.tournaments.states import OPEN_JOB_STATES
+from tournament.domain.tournaments.states import ENTERED, OPEN_JOB_STATES
 from tournament.pipeline.knockout_work import knockout_work
 from tournament.pipeline.planning import swiss
 from tournament.pipeline.planning.seeding import leaderboard_ranks
@@ -112,7 +112,8 @@ class Pairer:
 
     def __init__(self, tournament: Tournament) -> None:
         self.tournament = tournament.in_full()
-        self.entries = list(tournament.entries.select_related("team", "agent").order_by("number"))
+        entries = tournament.entries.filter(ENTERED)
+        self.entries = list(entries.select_related("team", "agent").order_by("number"))
         self.teams = [entry for entry in self.entries if not entry.team.is_baseline]
         rows = tournament.jobs.values_list(*_ExistingJob._fields)
         self.jobs = list(map(_ExistingJob._make, rows))

@@ -15,6 +15,7 @@ from pacman_engine.rules.options import PRESETS
 from tournament.core.database.folding import Folded
 from tournament.core.sandbox_backends import BackendStatus, offered_backends
 from tournament.domain.agents.models import PLAYS, Agent, Team
+from tournament.domain.agents.ranking import ranked
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import AnyCourse, Course, key_of
 from tournament.domain.games.comparison import GameFields
@@ -94,7 +95,7 @@ class SettingChoices:
         """The numbers of student teams and of baselines that can play in the sandbox now."""
         ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
         has_one = Exists(ready.filter(team=OuterRef("pk")))
-        teams = Team.objects.filter(PLAYS, has_one, course=self.course).order_by()
+        teams = Team.objects.filter(PLAYS, ranked(), has_one, course=self.course).order_by()
         counts = dict(teams.values_list("is_baseline").annotate(Count("pk", distinct=True)))
         return counts.get(False, 0), counts.get(True, 0)
 

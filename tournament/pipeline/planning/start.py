@@ -38,7 +38,7 @@ from tournament.domain.tournaments.entrants import (
     removals_from_series,
 )
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import EntryState, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition, check_transition, move
 from tournament.pipeline import controls
 from tournament.pipeline.errors import AWAITING_TEAMS, CannotStart, ConcurrentChange
@@ -281,7 +281,7 @@ def _commit_start(
         if draft.submissions_close_at is None:
             recalculate_extensions(draft)
         _close_superseded_extensions(draft)
-        entries = _create_entries(draft, plan.agents, groups)
+        entries = _create_entries(draft, plan, groups)
         for entrant in plan.entrants:
             if entrant.other is not None:
                 record(
@@ -319,19 +319,23 @@ def _skipped_submission_message(entrant: Entrant) -> str:
     return mention(entrant.team) + f" {plays}: {entrant.explanation}."
 
 
-def _create_entries(
-    tournament: Tournament, agents: list[Agent], groups: dict[int, int]
-) -> list[Entry]:
-    entries = Entry.objects.bulk_create(
-        Entry(
-            tournament=tournament,
-            team=agent.team,
-            agent=agent,
-            number=number,
-            group=groups.get(agent.team_id, 0),
-        )
-        for number, agent in enumerate(agents, 1)
-    )
+def _create_entries(tournament: Tournament, plan: Plan, groups: dict[int, int]) -> list[Entry]:
+    """Create the entries. An unranked team gets one too, so that it can be ranked afterwards.
+
+    A knockout has no such entries, because no team can join its bracket.
+    """
+    entries = [
+        Entry(team=agent.team, agent=agent, group=groups.get(agent.team_id, 0))
+        for agent in plan.agents
+    ]
+    entries += [
+        Entry(team=one.team, agent_id=one.unranked.pk, state=EntryState.UNRANKED)
+        for one in plan.entrants
+        if one.unranked and not tournament.is_knockout
+    ]
+    for number, entry in enumerate(entries, 1):
+        entry.tournament, entry.number = tournament, number
+    Entry.objects.bulk_create(entries)
     # MySQL does not return primary keys from a bulk insert.
     has_keys = all(entry.pk for entry in entries)
     return entries if has_keys else list(tournament.entries.order_by("number"))

@@ -11,7 +11,11 @@ from typing import Any
 from django.contrib.auth.hashers import get_hasher, make_password
 
 from tournament.classroom import accounts
+from tournament.classroom.courses.access import Access
+from tournament.classroom.courses.lifecycle import change_course
 from tournament.domain.accounts.models import AccessToken, User
+from tournament.domain.courses.enrolment import appoint
+from tournament.domain.courses.models import FIRST, Course, CourseRole, Enrolment
 
 INSTRUCTOR = "ada"
 STUDENTS = (
@@ -47,6 +51,8 @@ def ensure_accounts(students: int, volunteers: Sequence[str] = ()) -> list[Login
                 f"The demo needs the username {user.username}, which belongs to a real account. "
                 "Run the demo with a separate data directory: VAR_DIR=/path/to/demo make demo"
             )
+    if not User.objects.exists():  # A site with real accounts keeps its course's access.
+        change_course(course=Course(pk=FIRST), **Access.OPEN.course_fields())
     created = [_create_account(name) for name in names if name not in existing]
     return [
         replace(one, role="volunteer") if one.username in volunteers else one for one in created
@@ -64,7 +70,11 @@ def reset_passwords() -> list[Login]:
 
 
 def close_accounts() -> int:
+    """Deactivate the demo accounts. The course that the demo opened is private again, if unused."""
     _revoke_tokens()
+    real = Enrolment.objects.filter(course=FIRST, user__is_demo=False, role=CourseRole.STUDENT)
+    if User.objects.filter(is_demo=True, is_active=True).exists() and not real.exists():
+        Course.objects.filter(pk=FIRST, is_confirmed=False).update(**Access.ROSTER.course_fields())
     return User.objects.filter(is_demo=True, is_active=True).update(is_active=False)
 
 
@@ -76,6 +86,8 @@ def _create_account(username: str) -> Login:
     user = accounts.sign_up(username=username, email=f"{username}@demo.invalid", password=None)
     if username == INSTRUCTOR:
         accounts.make_instructor(name=username)
+    elif username in STUDENTS:
+        appoint(course=FIRST, user=user, role=CourseRole.STUDENT)
     User.objects.filter(pk=user.pk).update(is_demo=True)
     user.refresh_from_db()
     return _set_password(user)

@@ -14,6 +14,7 @@ from django.db.models import F, QuerySet
 from tournament.core.exact_numbers import to_plain
 from tournament.core.files.downloads import build_temp_file
 from tournament.domain.courses.models import AnyCourse
+from tournament.domain.permissions import PRIVATE_REASON
 from tournament.domain.tournaments.bracket import Pairing
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.settings_table import SCORING
@@ -90,7 +91,7 @@ def bracket_row(knockout: Knockout, pairing: Pairing) -> Row:
 
 
 def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
-    """Yield an export row for each visible job. Replaced submissions are named only `for_staff`."""
+    """Yield an export row for each visible job. Reasons and replaced versions are `for_staff`."""
     entries = _entries(tournament)
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
     jobs = jobs.annotate(
@@ -112,7 +113,7 @@ def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Ro
             "score": job.score,
             "counts": first.is_active and second.is_active and not job.annulled,
             "seconds": None if job.seconds is None else round(job.seconds, 3),
-            "reason": job.annulled or job.reason,
+            "reason": _reason(job.annulled, for_staff) or job.reason,
             "one_sided": job.one_sided,
             "first_replaced": vars(job)["first_version"] if for_staff else None,
             "second_replaced": vars(job)["second_version"] if for_staff else None,
@@ -121,7 +122,7 @@ def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Ro
         }
 
 
-def matches_rows(tournament: Tournament) -> Iterator[Row]:
+def matches_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
     entries = _entries(tournament)
     done = Job.objects.filter(visible_jobs_of(tournament), state=JobState.DONE).only(
         "first", "second"
@@ -148,8 +149,12 @@ def matches_rows(tournament: Tournament) -> Iterator[Row]:
                 **_fuel(match),
                 "replay": match.replay_sha256 or match.pruned_replay_digest,
                 "ruling": match.ruling,
-                "reason": match.reason,
+                "reason": _reason(match.reason, for_staff),
             }
+
+
+def _reason(text: str, for_staff: bool) -> str:
+    return text and (text if for_staff else PRIVATE_REASON)
 
 
 def _entries(tournament: Tournament) -> dict[int, Entry]:
@@ -211,7 +216,8 @@ def write(tournament: Tournament, table: str, form: str, *, for_staff: bool = Fa
     def fill(file: BinaryIO) -> None:
         row = Tournament.objects.get(pk=tournament.pk)
         row = row.in_full() if tournament.shows_all else row
-        rows = jobs_rows(row, for_staff=for_staff) if table == "jobs" else TABLES[table](row)
+        in_full = {"jobs": jobs_rows, "matches": matches_rows}.get(table) if for_staff else None
+        rows = in_full(row, for_staff=True) if in_full else TABLES[table](row)
         if form == "json":
             file.writelines(chunk.encode() for chunk in as_json(row, table, rows))
         else:

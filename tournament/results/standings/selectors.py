@@ -14,7 +14,7 @@ from tournament.core.exact_numbers import Exact
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Entry, Tournament
-from tournament.domain.tournaments.states import STARTED_STATES
+from tournament.domain.tournaments.states import STARTED_STATES, EntryState
 from tournament.domain.tournaments.visibility import UNSETTLED, not_hidden
 from tournament.results.standings import aggregates, tournament_formats
 from tournament.results.standings.models import TeamTotals
@@ -27,7 +27,7 @@ FINAL_TITLE = "Final"
 
 @dataclass(frozen=True)
 class StandingsLine(Scored):
-    """One row of a tournament's standings. `rank` is None for a team that was removed."""
+    """One row of a tournament's standings. `rank` is None for a removed or unranked team."""
 
     entry: Entry
     tally: Tally
@@ -89,7 +89,9 @@ def tables(tournament: Tournament) -> dict[str, list[StandingsLine]]:
         return {"": lines}
     found = stage_tables(tournament, lines) or {"": [line for line in lines if line.rank]}
     found["Baselines"] = [line for line in lines if line.rank == 0]
-    found["Removed"] = [line for line in lines if line.rank is None]
+    for line in (line for line in lines if line.rank is None):
+        is_unranked = line.entry.state == EntryState.UNRANKED
+        found.setdefault("Unranked" if is_unranked else "Removed", []).append(line)
     return {title: lines for title, lines in found.items() if lines}
 
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from django.utils import timezone
 
+from tournament.classroom.teams.ranking import unranked_reason
 from tournament.domain.agents import selectors
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.late_window import offer_to
@@ -51,6 +52,7 @@ class TeamHeader:
     deadlines: Sequence[TeamDeadline] = ()
     is_live: bool = False
     is_public: bool = False
+    unranked_reason: str = ""
 
     tabs = TABS
 
@@ -90,7 +92,14 @@ def team_header(team: Team) -> TeamHeader:
     """Return the header for the team's own members."""
     active = selectors.playing_agent(team)
     lines, deadlines = leaderboard(course=team.course_id), open_deadlines(team.course, team.pk)
-    return TeamHeader(team, lines, active, deadlines, awaits_results(team, active))
+    return TeamHeader(
+        team,
+        lines,
+        active,
+        deadlines,
+        awaits_results(team, active),
+        unranked_reason=unranked_reason(team),
+    )
 
 
 def awaits_results(team: Team, active: Agent | None) -> bool:

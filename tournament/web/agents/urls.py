@@ -47,6 +47,7 @@ urlpatterns = [
     path("teams/<slug:slug>/give/", invitations.invite_to_empty_team, name="give"),
     path("teams/<slug:slug>/add/", team_management.add_member, name="add"),
     path("teams/<slug:slug>/rename/", team_management.rename, name="rename"),
+    path("teams/<slug:slug>/ranking/", team_management.choose_ranking, name="ranking"),
     path("teams/<slug:slug>/merge/", team_management.merge, name="merge"),
     path("teams/<slug:slug>/retire/", baselines.retire, name="retire"),
     path("teams/<slug:slug>/strength/", baselines.move, name="move_baseline"),

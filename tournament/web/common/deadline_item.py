@@ -14,10 +14,9 @@ def closing_words(deadline: TeamDeadline) -> str:
     extension = deadline.extension
     if extension is None:
         return "Due"
-    own = f"extra time ({extension.reason})" if extension.reason else "extra time"
     if deadline.is_penalty_ahead:
-        return f"With your {own}, due" if extension.own_until == deadline.next_due else "Due"
-    return "The late window closes on" if deadline.is_late_window else f"Your {own} ends on"
+        return "With your extra time, due" if extension.own_until == deadline.next_due else "Due"
+    return "The late window closes on" if deadline.is_late_window else "Your extra time ends on"
 
 
 def late_time(deadline: TeamDeadline) -> str:

@@ -16,7 +16,6 @@ from django.http import QueryDict
 from django.utils.datastructures import MultiValueDict
 
 from tournament.classroom.courses.access import Access
-from tournament.domain.courses.models import Course
 
 _PRACTICE_LIMITS = {"practice_matches", "comparisons", "comparison_matches"}
 _FIRST_COURSE_FIELDS = {"name", "access", "time_zone", "students_choose_teams"}
@@ -37,19 +36,6 @@ def course_settings(
         return data, kept - {"is_private"}
     boxes = {name: _is_ticked(data, name) for name in ("anyone_joins", "is_private")}
     return data | {"access": Access.combining(**boxes)}, kept
-
-
-def new_course(posted: QueryDict, followed: Iterable[Course]) -> dict[str, Any]:
-    """Return a new course's POST data, with `access` derived from an old form's two checkboxes.
-
-    These are `anyone_joins` and `is_private`. An old form copies no plan from an earlier course.
-    """
-    anyone_joins, access = _is_ticked(posted, "anyone_joins"), None
-    automatic = not anyone_joins or any(one.is_private for one in followed)
-    is_private = {"": automatic, "on": True, "off": False}.get(posted.get("is_private", ""))
-    if is_private is not None:
-        access = Access.combining(anyone_joins=anyone_joins, is_private=is_private)
-    return {"access": access, **posted.dict()}
 
 
 def extra_time(posted: QueryDict, every_deadline: str) -> QueryDict:

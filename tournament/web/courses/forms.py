@@ -159,15 +159,11 @@ class NewCourseForm(CourseForm, PlanFields):
         courses = Course.objects.filter(pk__in=taught)
         follows = str((data or initial).get("follows"))
         followed = [one for one in courses if str(one.pk) == follows]
-        given = None if data is None else earlier_posts.new_course(data, followed)
-        super().__init__(given, initial=initial)
+        super().__init__(data, initial=initial)
         self.plan: TermPlan | None = None
         # Until a course to copy from is chosen, default to the strictest setting of all candidates.
         models = followed or courses
-        is_open = all(Access.of(one) is Access.OPEN for one in models)
-        access = next(map(Access.of, followed), Access.OPEN if is_open else Access.ROSTER)
-        self.fields["access"].initial = access
-        self._offer_access(access)
+        self.fields["access"].initial = Access.ROSTER
         self.fields["time_zone"].help_text = (
             "For deadlines: a zone or city, such as Europe/Berlin or New York. The default is the"
             f" copied course's, or else {settings.TIME_ZONE}."
@@ -180,8 +176,8 @@ class NewCourseForm(CourseForm, PlanFields):
             label="Copy from",
             widget=CourseSelect,
             empty_label="None (start empty)",
-            help_text="Copies its settings, game, rules, layouts and baselines, but no people,"
-            " results or grades.",
+            help_text="Copies its settings, game, rules, layouts and baselines, but not its access,"
+            " people, results or grades.",
             required=False,
         )
         self.fields["best"] = IntegerField(

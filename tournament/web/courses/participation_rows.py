@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from django.template.defaultfilters import date
 
 from tournament.classroom.people.participation import Stretch
-from tournament.domain.tournaments.states import EntryState
+from tournament.domain.tournaments.states import ABSENT_STATES, EntryState
 
 
 class ParticipationRow(Stretch):
@@ -29,8 +29,8 @@ class ParticipationRow(Stretch):
         return self.first.entry_state != EntryState.ACTIVE
 
     @property
-    def is_withdrawn(self) -> bool:
-        return self.first.entry_state == EntryState.WITHDRAWN
+    def is_absent(self) -> bool:
+        return self.first.entry_state in ABSENT_STATES
 
 
 def participation_rows(stretches: Iterable[Stretch]) -> list[ParticipationRow]:

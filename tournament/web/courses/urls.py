@@ -6,7 +6,17 @@ from django.views.generic import RedirectView
 from tournament.web.deletion.views import delete_course
 from tournament.web.lti.course_views import disconnect
 
-from .views import courses, joining, merging, participation, people, person, rules, student_view
+from .views import (
+    courses,
+    join_link,
+    joining,
+    merging,
+    participation,
+    people,
+    person,
+    rules,
+    student_view,
+)
 
 app_name = "courses"
 urlpatterns = [
@@ -16,12 +26,14 @@ urlpatterns = [
     path("view-as-student/", student_view.start, name="student_view"),
     path("view-as-student/end/", student_view.end, name="end_student_view"),
     path("join/", joining.resend_invitation, name="send_again"),
+    path("join/course/<slug:token>/", join_link.open_link, name="join_course"),
     path("join/<slug:token>/", joining.open_invitation, name="join"),
 ]
 course_urlpatterns = [
     path("my-team/enrol/", joining.enrol, name="enrol"),
     path("instructor/course/", courses.settings, name="settings"),
     path("instructor/course/access/", courses.confirm_name_and_access, name="name_and_access"),
+    path("instructor/course/link/", join_link.reset, name="reset_link"),
     path("rules/", rules.show, name="rules"),
     path("instructor/course/rules/", rules.edit, name="edit_rules"),
     path("instructor/course/archive/", courses.archive, name="archive"),

@@ -5,14 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from tournament.classroom.courses.checklist import Checklist
-from tournament.domain.courses.models import Course
 
 _STEPS_WITH_BUTTON = ("students", "baselines", "tournament")
 
 
 @dataclass(frozen=True)
 class ChecklistCard:
-    course: Course
     steps: Checklist
 
     @property
@@ -22,7 +20,3 @@ class ChecklistCard:
             step: "button button-main" if step == self.steps.next_step else "button"
             for step in _STEPS_WITH_BUTTON
         }
-
-    @property
-    def link_label(self) -> str:
-        return "or share the course link" if self.course.anyone_joins else "Course link"

@@ -58,7 +58,7 @@ def dashboard(request: HttpRequest) -> HttpResponse:
         context |= {
             "steps": steps,
             "step": None,
-            "checklist_card": ChecklistCard(course, steps),
+            "checklist_card": ChecklistCard(steps),
             "form": NameAndAccessForm(initial=initial),
         }
     return render(request, "dashboard/dashboard.html", context)

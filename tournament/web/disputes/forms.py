@@ -21,7 +21,7 @@ class DisputeForm(forms.Form):
 
 
 class RulingForm(forms.Form):
-    reason = ReasonField(help_text="The reason is sent to both teams and shown with the match.")
+    reason = ReasonField(help_text="Only the two teams and the staff see the reason.")
 
     def __init__(self, data: Any = None, *, match: Match) -> None:
         super().__init__(data, auto_id=f"ruling-{match.number}-%s")

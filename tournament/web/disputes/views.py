@@ -14,7 +14,7 @@ from tournament.classroom.disputes import services
 from tournament.classroom.disputes.selectors import disputes_of
 from tournament.classroom.grades.comparison.action_effects import effect_on_marks
 from tournament.domain.agents.models import Team
-from tournament.domain.permissions import Resource, allowed, require
+from tournament.domain.permissions import Resource, allowed, may_read_reason, require
 from tournament.domain.tournaments.models import Match
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
@@ -29,14 +29,14 @@ from .forms import DisputeForm, RulingForm
 def dispute_context(request: HttpRequest, match: Match) -> dict[str, Any]:
     """Return the template context for the disputes section of a match page.
 
-    The context is empty unless the user may read the private match logs of one of the two teams.
-    That applies to the teams' members and to the staff.
+    Only the two teams' members and the staff get that section.
     """
-    if not any(allowed(request.user, Resource.LOGS, one.team) for one in (match.red, match.blue)):
-        return {}
+    if not may_read_reason(request.user, match.red.team, match.blue.team):
+        return {"shows_reasons": False}
     disputes, team = list(disputes_of(match).select_related("team")), _own_team(request, match)
     already_disputed = any(one.team == team and one.state != "failed" for one in disputes)
     return {
+        "shows_reasons": True,
         "contests": disputes,
         "is_played_again": not all(one.is_over for one in disputes),
         "own_team": team,
@@ -76,7 +76,7 @@ def dispute(request: SignedInRequest, pk: int) -> HttpResponse:
 def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
     """Preview the effects of a ruling on a match, or apply the ruling if `publish` is posted."""
     match = get_match(request, pk)
-    publishes = "publish" in request.POST
+    publishes, is_applied = "publish" in request.POST, False
     with flash_result(
         request, "Result corrected. Both teams will be notified." if publishes else ""
     ):
@@ -98,7 +98,9 @@ def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
             return render(request, "disputes/ruling.html", context | data)
         seen = request.POST.get("replaces")
         services.apply_ruling(match=match, actor=request.user, replaces=seen, **data)
-    return redirect(match)
+        is_applied = True
+    form_page = f"{match.job.get_absolute_url()}?correct={match.number}#correct"
+    return redirect(match if is_applied else form_page)
 
 
 def _own_team(request: HttpRequest, match: Match) -> Team | None:

@@ -55,9 +55,7 @@ class ExtensionForm(forms.Form):
     until = CourseDateTimeField(
         "Or an exact deadline", "Replaces the extra hours, and stays if the deadline moves."
     )
-    reason = ReasonField(
-        help_text="The team sees the reason, unless the extra time is for every deadline."
-    )
+    reason = ReasonField(help_text="Only staff see the reason.")
     is_penalised = forms.BooleanField(
         label="Late penalty applies", required=False, help_text="The rate is set with the marks."
     )
@@ -108,7 +106,6 @@ class ExtraTimeForm(ExtensionForm):
             self.fields["team"].widget.choices = [("", "Select a team"), *names]
         if team:
             self.fields["replaces"] = forms.CharField(required=False, widget=forms.HiddenInput)
-            self.fields["reason"].help_text = "The team sees the reason."
         self._targets: dict[str, Target] = {}
         choices: list[tuple[str, Any]] = []
         for label, targets in _targets(course, source).items():

@@ -32,7 +32,7 @@ from tournament.core.plurals import counted
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.lateness import days_late
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import EntryState, TournamentState
 
 from .late_rate_form import RATE_FIELDS
 
@@ -116,7 +116,9 @@ class MarksPreview:
         if self.form.plan.system == System.KNOCKOUT:
             return None
         finished = self.form.grading.course.tournaments.filter(state=TournamentState.FINISHED)
-        students = Count("entries", filter=Q(entries__team__is_baseline=False))
+        students = Count(
+            "entries", filter=Q(entries__team__is_baseline=False, entries__state=EntryState.ACTIVE)
+        )
         finished = finished.exclude(system=System.KNOCKOUT).annotate(size=students)
         size = self._scheme.part(Measure.RANK) and len(self._places)
         fitting = finished.filter(size=size) if size else finished.exclude(size=0)

@@ -13,7 +13,7 @@ from tournament.classroom.series.season import Run
 from tournament.domain.tournaments.states import EntryState, TournamentState
 
 NONE = "\N{EN DASH}"
-_REMOVED = {EntryState.WITHDRAWN.value: "withdrawn", EntryState.DISQUALIFIED.value: "disqualified"}
+_REMOVED = {one.value: one.label.lower() for one in EntryState if one != EntryState.ACTIVE}
 
 
 class Cell(NamedTuple):

@@ -18,7 +18,7 @@ from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.marks.text import plain
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Entry, Tournament
-from tournament.domain.tournaments.states import EntryState
+from tournament.domain.tournaments.states import ABSENT_STATES
 from tournament.results.standings.season import average_ranks
 
 from .cells import NONE
@@ -108,7 +108,7 @@ class GradeTotals:
         runs = {run for basis in distinct.values() for run in basis.runs}
         entered = Entry.objects.filter(team__in=members, tournament__in=runs)
         entries = defaultdict(set)
-        for team, entry in entered.exclude(state=EntryState.WITHDRAWN).values_list("team", "pk"):
+        for team, entry in entered.exclude(state__in=ABSENT_STATES).values_list("team", "pk"):
             entries[team].add(entry)
         dissolved = () if self._with_members is None else {*teams} - self._with_members
         found = {team: [Line(Total(note="no members"))] for team in dissolved}

@@ -7,12 +7,19 @@ from dataclasses import dataclass
 
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Participant
+from tournament.domain.tournaments.states import EntryState
 from tournament.results.ratings.models import TeamRating
 from tournament.results.standings.selectors import StandingsLine
 from tournament.web.standings.rating_plots import Axis, Interval
 from tournament.web.standings.result_text import record_text
 
 _RANK_LATE_TEAMS_BY_AVERAGE = (System.ROUND_ROBIN, System.GROUPS)
+_DO_NOT_COUNT = "This team\N{RIGHT SINGLE QUOTATION MARK}s pairings do not count"
+_REMOVAL_NOTES: dict[str, str] = {
+    EntryState.WITHDRAWN: _DO_NOT_COUNT,
+    EntryState.DISQUALIFIED: _DO_NOT_COUNT,
+    EntryState.UNRANKED: "This team plays only if the staff rank it",
+}
 
 
 @dataclass(frozen=True)
@@ -45,7 +52,6 @@ def site_row(
     entry, record = line.entry, record_text(line.record)
     if line.faults:
         record += f" · {line.faults}\N{NO-BREAK SPACE}forfeit{'' if line.faults == 1 else 's'}"
-    removal = ("This team\N{RIGHT SINGLE QUOTATION MARK}s pairings do not count", entry.reason)
     return StandingsRow(
         line,
         entry.team.get_absolute_url(),
@@ -58,7 +64,7 @@ def site_row(
             and not line.scoring.is_by_score
         ),
         people=people,
-        removal_note="" if entry.is_active else ": ".join(filter(None, removal)),
+        removal_note=_REMOVAL_NOTES.get(entry.state, ""),
         likely_ranks=likely_ranks,
     )
 

@@ -17,12 +17,14 @@ class JobStatus:
     job: Job
     attempts: JobAttempts | None = None
     has_matches: bool = False
+    shows_reasons: bool = False
 
     @property
     def exclusion_note(self) -> str:
         """The reason why the pairing does not count, or ""."""
         if self.job.annulled:
-            return f"This pairing was annulled and does not count: {self.job.annulled}"
+            ending = f": {self.job.annulled}" if self.shows_reasons else "."
+            return f"This pairing was annulled and does not count{ending}"
         if self.job.counts:
             return ""
         return (

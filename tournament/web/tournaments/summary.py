@@ -21,6 +21,7 @@ from tournament.domain.tournaments.labels import (
     effective_computed_by,
 )
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import ENTERED
 from tournament.domain.tournaments.visibility_settings import visibility_settings
 
 
@@ -73,7 +74,8 @@ def release_text(source: Source) -> str:
 
 
 def _size_and_format(tournament: Tournament) -> list[str]:
-    entrants = Counter(tournament.entries.values_list("team__is_baseline", flat=True))
+    ranked = tournament.entries.filter(ENTERED)
+    entrants = Counter(ranked.values_list("team__is_baseline", flat=True))
     teams, baselines = counted(entrants[False], "team"), counted(entrants[True], "baseline")
     if entrants and tournament.system == System.BASELINES:
         return [f"{teams} against {baselines}"]

@@ -42,7 +42,8 @@ class TeamRow:
 
     @property
     def can_reinstate(self) -> bool:
-        return bool(self._open_entry and not self._open_entry.is_active)
+        entry = self._open_entry
+        return bool(entry and entry.state not in (EntryState.ACTIVE, EntryState.UNRANKED))
 
     @property
     def previews_bracket(self) -> bool:

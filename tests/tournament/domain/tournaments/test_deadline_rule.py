@@ -31,7 +31,7 @@ def deadline(
 ):
     return team_deadline(
         CommonDeadline(at(announced), started_at=at(start)),
-        Grant(at(free or penalised), penalised is not None, "flu", at(excused)),
+        Grant(at(free or penalised), penalised is not None, at(excused)),
         at(accommodation),
         window and Window(at(window), waived),
     )

@@ -14,7 +14,7 @@ from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.bracket import MAX_KNOCKOUT_TEAMS, final_ranks
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import Entry, Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import ENTERED, TournamentState
 from tournament.pipeline.planning.seeding import seed_teams
 
 
@@ -24,7 +24,7 @@ def plan_of(source: Tournament | Series) -> Plan:
     entries = Entry.objects.filter(**{"tournament__series" if is_series else "tournament": source})
     played = set(entries.filter(team__is_baseline=True).values_list("team", flat=True))
     if isinstance(source, Tournament) and source.started_at:
-        teams = entries.filter(team__is_baseline=False).count()
+        teams = entries.filter(ENTERED, team__is_baseline=False).count()
         return Plan(played, source.system, source.ranked_by, teams)
     plan = _future_plan(source)
     return plan._replace(baselines=played.union(plan.baselines))

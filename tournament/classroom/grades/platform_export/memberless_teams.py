@@ -33,7 +33,7 @@ def memberless_grades(grading: Grading) -> dict[int, Grade]:
     for one in team_marks(grading, sources, late):
         if one.entry.pk in memberless:
             team = one.entry.team_id
-            is_graded = reason_for_zero(grading) or not one.is_withdrawn
+            is_graded = reason_for_zero(grading) or not one.is_absent
             base = Mark(one.value, most, one.value, explanation=one.explanation)
             mark = with_overrides(
                 base if is_graded else Mark(ZERO, most), changes.of(_NOBODY, team)

@@ -81,7 +81,7 @@ def _results(run: Tournament, grading: Grading | None) -> Results:
             entry.state,
             line.rank,
             teams,
-            own.value if own and not own.is_withdrawn else None,
+            own.value if own and not own.is_absent else None,
             own.explanation if own else Explanation(),
             late.get(entry.pk, 0),
             line.faults,

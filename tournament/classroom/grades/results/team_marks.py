@@ -26,7 +26,7 @@ from tournament.core.digests import repr_digest
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, ReplacedSubmission, Tournament
-from tournament.domain.tournaments.states import EntryState
+from tournament.domain.tournaments.states import ABSENT_STATES, EntryState
 from tournament.results.standings.selectors import StandingsLine, standings
 
 from .entry_results import results_by_entry
@@ -45,8 +45,8 @@ class TeamMarks:
     facts: RunFacts = MISSED
 
     @property
-    def is_withdrawn(self) -> bool:
-        return self.entry.state == EntryState.WITHDRAWN
+    def is_absent(self) -> bool:
+        return self.entry.state in ABSENT_STATES
 
 
 def baseline_names(teams: Iterable[int]) -> Names:
@@ -81,7 +81,8 @@ def team_marks(
     scheme, most = terms.scheme, grading.most
     results = results_by_entry(scheme, sources, lines)
     names, found = baseline_names(scheme.named_baselines), []
-    removed = " ".join(sorted(line.entry.state for line in lines if not line.entry.is_active))
+    unchanged = (EntryState.ACTIVE, EntryState.UNRANKED)
+    removed = " ".join(sorted(one.entry.state for one in lines if one.entry.state not in unchanged))
     replaced = _replaced_versions([line.entry for line in lines if line.entry.one_sided])
     for line in lines:
         entry = line.entry

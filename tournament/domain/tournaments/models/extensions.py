@@ -86,7 +86,7 @@ class Extension(models.Model):
 
     @property
     def grant(self) -> Grant:
-        return Grant(self.one_off_until, self.is_penalised, self.reason, self.excused_until)
+        return Grant(self.one_off_until, self.is_penalised, self.excused_until)
 
     def set_window(self, until: datetime | None) -> None:
         """Set the late window's end without saving. Pass None only if another deadline is set."""

@@ -307,9 +307,6 @@ class Entry(models.Model):
     one_sided = models.BooleanField(default=False, db_default=False, editable=False)
     # Set if the team itself joined in that way, so it is in no other team's schedule.
     joined_late = models.BooleanField(default=False, db_default=False, editable=False)
-    # Cleared if the team was not ranked when it entered (see `domain/agents/ranking.py`). It then
-    # also has `joined_late` set, so that its pairings count for no other team.
-    is_ranked = models.BooleanField(default=True, db_default=True, editable=False)
 
     class Meta:
         ordering = ["tournament", "number"]

@@ -44,6 +44,7 @@ from tournament.web.agents.forms import (
 from tournament.web.agents.losses_card import losses_card
 from tournament.web.agents.member_lists import MemberList
 from tournament.web.agents.offers import PastedLinkForm
+from tournament.web.agents.ranking_card import RankingCard
 from tournament.web.agents.recent_losses import recent_losses
 from tournament.web.agents.status_cards import ActiveCard, NewestCard
 from tournament.web.agents.submission_details import submission_rows
@@ -293,6 +294,7 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
             shows_names=may_see_members(request.user, team),
             is_for_staff=may(request, Resource.STAFF),
         ),
+        "ranking": None if team.is_baseline else RankingCard(team),
         "versions": versions,
         "submission_rows": submission_rows(request, versions or [], playing, may_choose=may_choose),
         "may_debug": is_member_or_staff,

@@ -7,14 +7,22 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_POST
 
-from tournament.classroom.teams import assignment, membership
+from tournament.classroom.teams import assignment, membership, ranking
+from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.permissions import Resource
 from tournament.web.agents.forms import MemberForm, MergeForm, RandomTeamsForm, TeamForm
-from tournament.web.common.access import requires
+from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
+
+_RANKING_MESSAGES = {
+    "all": "The team is ranked, and plays the tournaments that it missed.",
+    "ranked": "The team is ranked in tournaments that start from now on.",
+    "unranked": "The team is not ranked in tournaments that start from now on. To take it out of an"
+    " earlier tournament, withdraw it there.",
+}
 
 
 @require_POST
@@ -44,6 +52,20 @@ def merge(request: HttpRequest, slug: str) -> HttpResponse:
         into = validated_data(MergeForm(request.POST, team=team))["into"]
         assignment.merge(team=team, into=into)
         team = into
+    return redirect(team)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def choose_ranking(request: SignedInRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, slug=slug, is_baseline=False)
+    choice = request.POST.get("choice", "")
+    with flash_result(request, _RANKING_MESSAGES.get(choice, "")):
+        if choice not in _RANKING_MESSAGES:
+            raise Refusal("Choose whether to rank the team.")
+        ranking.set_ranking(team=team, ranks=choice != "unranked", by=request.user)
+        if choice == "all":
+            ranking.play_missed(team=team, by=request.user)
     return redirect(team)
 
 

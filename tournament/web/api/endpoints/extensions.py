@@ -76,7 +76,7 @@ class NewExtension(StrictBody):
         description="A fixed time. Without an offset, it is in the course's time zone. Null adds"
         " the team to a started tournament now, with its active submission.",
     )
-    reason: str = Field(description="Visible to the team and the staff.")
+    reason: str = Field(description="Visible only to the staff.")
     has_late_penalty: bool = Field(False, description="The grading sets the penalty.")
     counts_for_all: bool = Field(
         False, description="Count the new results for the opponents too. Needs `confirm`."

@@ -11,7 +11,13 @@ from ninja import Field, Query, Router, Schema
 from pacman_engine.match.replay import End, Winner
 from pacman_engine.teams.faults import Side
 from tournament.domain.agents.models import Team
-from tournament.domain.permissions import Resource, allowed, is_member
+from tournament.domain.permissions import (
+    PRIVATE_REASON,
+    Resource,
+    allowed,
+    is_member,
+    may_read_reason,
+)
 from tournament.domain.tournaments import models
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.match_list import MatchList, matches_with_teams
@@ -27,6 +33,7 @@ from tournament.web.replays import match_views
 
 router = Router(tags=["Results"])
 _SLUG = r"^[-a-zA-Z0-9_]*$"
+_WHO_READS = f"Only the two teams and the staff get the reason. Others get `{PRIVATE_REASON}`."
 
 
 class MatchQuery(PageQuery):
@@ -60,7 +67,7 @@ class MatchRuling(Schema):
     decision: str = Field(
         description="`stands`, `annulled`, `draw`, or the side that is awarded the match."
     )
-    reason: str
+    reason: str = Field(description=_WHO_READS)
 
 
 class MatchPairing(Schema):
@@ -69,7 +76,7 @@ class MatchPairing(Schema):
     id: int
     url: str
     round: int
-    annulled: str = Field(description="The reason why the pairing was annulled, or empty.")
+    annulled: str = Field(description=f"Empty unless the pairing was annulled. {_WHO_READS}")
 
 
 class Match(Schema):
@@ -157,6 +164,7 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
     job = match.job
     entries = {Side.RED: match.red, Side.BLUE: match.blue}
     has_replay = not job.pruned_after_days
+    shows_reasons = may_read_reason(request.user, match.red.team, match.blue.team)
     red, blue = (
         MatchSide(
             team=TeamReference.from_orm(entry.team),
@@ -174,7 +182,7 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
             id=job.pk,
             url=absolute_url(job.get_absolute_url()),
             round=job.round,
-            annulled=job.annulled,
+            annulled=job.annulled and (job.annulled if shows_reasons else PRIVATE_REASON),
         ),
         number=match.number,
         finished_at=cast("datetime", job.finished_at),
@@ -192,7 +200,10 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
             for one in match.faults.all()
         ],
         ruling=(
-            MatchRuling(decision=match.ruling or "stands", reason=match.reason)
+            MatchRuling(
+                decision=match.ruling or "stands",
+                reason=match.reason if shows_reasons else PRIVATE_REASON,
+            )
             if match.reason
             else None
         ),

@@ -26,7 +26,7 @@ from tournament.web.api.access import BearerToken
 from tournament.web.api.pagination import Page, PageQuery, paginate
 from tournament.web.api.schemas import TeamReference, TournamentReference
 from tournament.web.common.access import may
-from tournament.web.common.current_course import course_of
+from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
 
 router = Router(tags=["Results"])
@@ -65,7 +65,7 @@ class StageTotals(PairingTotals):
 
 
 class StandingsRow(PairingTotals):
-    rank: int | None = Field(description="Null for a baseline and for a removed team.")
+    rank: int | None = Field(description="Null for a baseline, and unless the team is `active`.")
     team: TeamReference
     version: int = Field(description="The version of the submission that plays.")
     is_baseline: bool
@@ -73,7 +73,9 @@ class StandingsRow(PairingTotals):
         description="Always false unless you are staff, because it can reveal an accommodation."
     )
     state: EntryState = Field(description="A team's pairings count only while it is `active`.")
-    reason: str = Field(description="The reason why the team was removed, or empty.")
+    reason: str = Field(
+        description="Why the team was removed. Empty unless you are in the team or on the staff."
+    )
     forfeits: int
     opponents_points: int | None = Field(description="The tie-break of the Swiss format, rounded.")
     matches: int | None = Field(None, description=_BY_MATCHES)
@@ -145,7 +147,7 @@ def get_standings(request: HttpRequest, slug: str, query: Query[PageQuery]) -> d
     tournament = get_tournament_with_results(request, slug)
     rows = cached_while_live(tournament, "api-standings", partial(_standings_rows, tournament))
     if not may(request, Resource.STAFF):
-        rows = [row | {"is_late_entry": False} for row in rows]
+        rows = [row | _hidden_from(current_access(request).team, row) for row in rows]
     return {
         **paginate(request, query, rows),
         "tournament": tournament,
@@ -188,6 +190,11 @@ def list_ratings(request: HttpRequest, course: str, query: Query[PageQuery]) -> 
     return paginate(request, query, lines, lambda page: map(_rating_row, page))
 
 
+def _hidden_from(own_team: int | None, row: Row) -> Row:
+    """Return the values that replace those of `row` for a user who is not on the staff."""
+    return {"is_late_entry": False} | ({} if row["team_id"] == own_team else {"reason": ""})
+
+
 def _standings_rows(tournament: Tournament) -> list[Row]:
     lines = standings(tournament)
     likely = plausible_ranks(tournament, lines)
@@ -200,6 +207,7 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
         {
             **_renamed(standings_row(line)),
             "team": {"slug": entry.team.slug, "name": entry.team.name},
+            "team_id": entry.team_id,
             "is_late_entry": entry.joined_late and entry.is_active,
             "reason": "" if entry.is_active else entry.reason,
             "opponents_points": round(line.opponents)

@@ -73,6 +73,7 @@ STATE_STYLES = {
     "cancelled": StateStyle("soft", "stop", "Cancelled"),
     "undecided": StateStyle("warn", "question", "Needs a decision"),
     "active": StateStyle("good", "check", "Active"),
+    "unranked": StateStyle("soft", "dash", "Unranked"),
     "withdrawn": StateStyle("soft", "dash", "Withdrawn"),
     "disqualified": StateStyle("bad", "stop", "Disqualified"),
     # Invitations

@@ -13,7 +13,7 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import ENTERED, TournamentState
 from tournament.domain.tournaments.visibility_settings import visibility_settings
 from tournament.pipeline import controls
 from tournament.pipeline.errors import NotADraft
@@ -145,7 +145,7 @@ def set_visibility(request: SignedInRequest, slug: str) -> HttpResponse:
 def _settings_tab(
     request: HttpRequest, tournament: Tournament, form: TournamentForm | None
 ) -> HttpResponse:
-    entries = tournament.entries.filter(team__is_baseline=False)
+    entries = tournament.entries.filter(ENTERED, team__is_baseline=False)
     published = list(entries.values_list("agent__published", flat=True))
     context: dict[str, Any] = {
         "form": form,
