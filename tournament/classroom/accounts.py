@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from tournament.core.errors import Refusal
+from tournament.domain.accounts.addresses import account_with, is_only_typed
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import appoint, owners_of
 from tournament.domain.courses.models import Course, CourseRole
@@ -22,10 +23,19 @@ def sign_up(*, username: str, email: str, password: str | None) -> User:
 
 
 def find_person(name: str) -> User:
-    """Return the account with this username or email address, or raise UnknownPerson."""
+    """Return the account with this username or proved email address, or raise UnknownPerson.
+
+    Raises a plain Refusal if an account has only typed the address. The message does not name that
+    account, which may be an impostor's.
+    """
     wanted = name.strip().lower()
-    field = "email" if "@" in wanted else "username"
-    user = User.objects.filter(is_placeholder=False, **{field: wanted}).first()
+    if "@" not in wanted:
+        user = User.objects.filter(is_placeholder=False, username=wanted).first()
+    elif (user := account_with(wanted)) is None and is_only_typed(wanted):
+        raise Refusal(
+            f"Nobody has confirmed the address {wanted}. Ask the person for their username, and"
+            " use that instead."
+        )
     if user is None:
         raise UnknownPerson(
             f"No account matches {name.strip()}. Look up the username on the People tab."
@@ -49,7 +59,9 @@ def make_instructor(*, name: str, course: Course | None = None, owner: bool = Fa
 
 
 def change_email(*, user: User, email: str) -> None:
-    """Change the user's email address. Raises ValidationError if it is invalid or taken."""
-    user.email = email
+    """Give the user an unproved address. Raises ValidationError if it is invalid or taken."""
+    before, user.email = user.email, email
     user.full_clean()
-    user.save(update_fields=["email"])
+    if user.email != before:
+        user.email_is_proved = False
+        user.save(update_fields=["email", "email_is_proved"])

@@ -13,6 +13,7 @@ from typing import Any
 from django.db.models import QuerySet
 from django.urls import reverse
 
+from tournament.classroom import address_confirmation
 from tournament.classroom import password_reset as password_resets
 from tournament.classroom.courses import invitations as course_invitations
 from tournament.classroom.teams import invitations as team_invitations
@@ -20,7 +21,7 @@ from tournament.core.background import work_queue
 from tournament.core.background.mail import UNDELIVERED, Mail, send_again
 from tournament.core.background.work import WorkState
 from tournament.core.plurals import counted
-from tournament.domain.accounts.models import PasswordResetMail
+from tournament.domain.accounts.models import ConfirmationMail, PasswordResetMail
 from tournament.domain.agents.models import TeamInvitationMail
 from tournament.domain.courses.models import Course, InvitationMail
 from tournament.domain.tournaments.selectors import TodoItem
@@ -73,6 +74,13 @@ MAIL_KINDS = (
         password_resets.KIND,
         "Password reset",
         PasswordResetMail,
+        "user__enrolments__course",
+        "user",
+    ),
+    MailKind(
+        address_confirmation.KIND,
+        "Address confirmation",
+        ConfirmationMail,
         "user__enrolments__course",
         "user",
     ),

@@ -14,7 +14,7 @@ from django.db import connection
 from django.db.backends.signals import connection_created
 from django.db.models.signals import post_migrate, post_save, pre_migrate
 
-from tournament.classroom import password_reset
+from tournament.classroom import address_confirmation, password_reset
 from tournament.classroom.courses import invitations as course_invitations
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.models import Recalculation
@@ -25,7 +25,7 @@ from tournament.classroom.similarity.models import SimilarityCheck
 from tournament.classroom.teams import invitations as team_invitations
 from tournament.core.background import mail, work_queue
 from tournament.core.database import folding, json_columns
-from tournament.domain.accounts.models import PasswordResetMail
+from tournament.domain.accounts.models import ConfirmationMail, PasswordResetMail
 from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import FIRST, Course, InvitationMail
@@ -52,6 +52,12 @@ def register_work() -> None:
         PasswordResetMail,
         password_reset.compose,
         label="password reset emails",
+    )
+    mail.register(
+        address_confirmation.KIND,
+        ConfirmationMail,
+        address_confirmation.compose,
+        label="address confirmation emails",
     )
     mail.register(
         course_invitations.KIND,

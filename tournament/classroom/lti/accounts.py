@@ -1,7 +1,8 @@
 """Finding, creating and linking the account and roster entry of a user arriving from a platform.
 
-An account is found only by the platform's issuer and user ID. Other details are unverified, so they
-can match a student's unclaimed roster entry, but never sign anyone in to an account.
+An account is found only by the platform's issuer and user ID. Other details can match a student's
+unclaimed roster entry, and a launch proves its address. They never sign anyone in to an account or
+give a staff role, because some platforms let users edit them.
 """
 
 from __future__ import annotations
@@ -10,11 +11,13 @@ from dataclasses import dataclass
 
 from django.db import transaction
 
+from tournament.classroom.addresses import claim_own_entries
 from tournament.classroom.courses.members import claim_roster_entry
 from tournament.classroom.sso import services as sso
 from tournament.classroom.sso.claims import Claims
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
+from tournament.domain.accounts.addresses import account_with, is_only_typed, record_proof
 from tournament.domain.accounts.models import Identity, User
 from tournament.domain.accounts.name_search import Likeness, NameIndex, likeness
 from tournament.domain.agents.enrolled_people import merges, unclaimed_entries
@@ -68,23 +71,24 @@ class Visitor:
             raise Refusal(f"Only the students and staff of this {self.platform} course can join.")
 
     def has_account(self) -> bool:
-        """Return True if the visitor's roster entry or email address already has an account."""
+        """Return True if an account holds the visitor's roster entry or has proved their address."""
         entry = self.entry()
-        return bool(entry and not entry.user.is_placeholder) or self._is_email_taken()
+        return bool((entry and not entry.user.is_placeholder) or account_with(self.member.email))
 
     def may_have_account(self) -> bool:
         """Return True if the visitor may have an account that `has_account` cannot find.
 
-        Either too little is known about the visitor, or a student with the same name is enrolled.
+        Either too little is known about the visitor, or an account has typed their address, or a
+        student with the same name is enrolled.
         """
         is_unknown = not self.entry() and (self.member.is_staff or not self.member.email)
-        return is_unknown or self._has_namesake()
+        return is_unknown or is_only_typed(self.member.email) or self._has_namesake()
 
     def may_own(self, entry: Enrolment, user: User) -> bool:
         """Return True if the roster entry seems to be the visitor's. They must still accept it."""
         is_listed = self.course.enrolments.filter(user=user, on_roster=True).exists()
         is_alike = likeness(self.member.name, entry.full_name) >= Likeness.MORE_WORDS
-        has_address = bool(entry.email) and entry.email in (self.member.email, user.address)
+        has_address = bool(entry.email) and entry.email in (self.member.email, user.proved_address)
         is_open = entry.user.is_placeholder and not is_listed
         return entry.user == user or (is_open and (is_alike or has_address))
 
@@ -111,8 +115,7 @@ class Visitor:
         if user := self.account():
             return user
         member = self.member
-        emails = [member.email] if member.email and not self._is_email_taken() else []
-        user = sso.create_account(emails, member.first_name, member.last_name)
+        user = sso.create_account(self._address(), member.first_name, member.last_name)
         self._store_identity(user)
         if member.role != Role.STUDENT:  # a site with one course enrols every new account
             user.enrolments.all().delete()
@@ -129,6 +132,12 @@ class Visitor:
         with transaction.atomic():
             lock(self.course)
             return self._join(user)
+
+    def prove_address(self, user: User, *, is_new: bool) -> None:
+        """Prove the account's address if the platform sent it. Call this after `join`."""
+        if (is_new or not user.email_is_proved) and user.email == self._address():
+            record_proof(user, user.email)
+            claim_own_entries(user, except_in=self.course)
 
     def warning(self, user: User, person: Enrolment | None, *, is_new: bool) -> str:
         """Return a warning for a user who has just launched, such as not being staff, or ""."""
@@ -192,8 +201,13 @@ class Visitor:
         )
         return bool(names.find(self.member.name, Likeness.MORE_WORDS))
 
-    def _is_email_taken(self) -> bool:
-        return bool(self.member.email) and User.objects.filter(email=self.member.email).exists()
+    def _address(self) -> str:
+        """Return the visitor's address, or "" if the roster has it for another of these users."""
+        others = self.course.enrolments.exclude(lti_id__in=["", self.member.user_id])
+        is_disputed = others.filter(
+            email=self.member.email, on_roster=True, has_left=False
+        ).exists()
+        return "" if is_disputed else self.member.email
 
     def _store_identity(self, user: User) -> None:
         provider, uid = _provider(self.platform), self.member.user_id

@@ -238,6 +238,6 @@ def _merge_enrolments(plan: Plan, side: Side) -> None:
         **details,
     )
     Enrolment.objects.filter(pk=duplicate.pk).update(
-        on_roster=False, token="", **dict.fromkeys(_ROSTER_FIELDS, "")
+        on_roster=False, token="", unproved_email="", **dict.fromkeys(_ROSTER_FIELDS, "")
     )
     members.mark_left([duplicate])

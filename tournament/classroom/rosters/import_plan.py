@@ -16,7 +16,7 @@ from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
-from .matching import CourseState, TeamMatcher, match_people, skip_ambiguous
+from .matching import CourseState, TeamMatcher, match_people, match_typed, skip_ambiguous
 from .merged_accounts import match_merged, without_old_details
 from .row_parser import Line, LineAction
 from .team_grouping import team_names
@@ -155,6 +155,7 @@ def plan_import(
     duplicates = match_merged(lines, known, index)
     known |= {line: merge.person for line, merge in duplicates.items()}
     ambiguous = skip_ambiguous((line for line in lines if line not in known), index)
+    known |= match_typed(lines, known, index, questions)
     taken = [line for line in lines if line.action == LineAction.IMPORT]
     matcher = TeamMatcher(state, known, questions)
     names = team_names(taken, meanings, questions, matcher.previous, course.max_team_size)
@@ -201,7 +202,7 @@ def _has_dropped_out(absent: Enrolment, sync: Sync | None) -> bool:
 def _with_role(step: Step, assistants: Collection[str], sync: Sync | None) -> Step:
     """Return `step`, offering to make the student an assistant if the platform suggests it.
 
-    A student whom only an unverified email address matched gets no offer.
+    A student whom only an email address matched gets no offer.
     """
     line, person = step.line, step.person
     if step.makes_assistant or (person and person.role != CourseRole.STUDENT):

@@ -11,7 +11,13 @@ from itertools import count
 
 from tournament.classroom.tables.identifiers import IDENTIFIERS, without_leading_zeros
 from tournament.classroom.tables.import_questions import Questions, examples
-from tournament.classroom.tables.person_index import ACCOUNT_EMAIL, Hit, PersonIndex, people_of
+from tournament.classroom.tables.person_index import (
+    ACCOUNT_EMAIL,
+    TYPED_EMAIL,
+    Hit,
+    PersonIndex,
+    people_of,
+)
 from tournament.classroom.tables.team_cells import DATE, is_numbered, team_key, with_suffix
 from tournament.domain.accounts.name_search import likeness
 from tournament.domain.accounts.names import same_name_key
@@ -60,6 +66,34 @@ def match_people(
     return {line: one for line, one in found.items() if _confirm_person(line, one, questions)}
 
 
+def match_typed(
+    lines: Sequence[Line], known: Mapping[Line, Enrolment], index: PersonIndex, questions: Questions
+) -> dict[Line, Enrolment]:
+    """Return the accounts that only typed an unmatched line's address, if staff vouch for them."""
+    matched, found = set(known.values()), {}
+    for line in lines:
+        if line in known or line.action != LineAction.IMPORT:
+            continue
+        for person, _, merge in index.find(TYPED_EMAIL, line.email):
+            if not (merge or person.on_roster or person.has_left or person in matched):
+                found[line] = person
+                matched.add(person)
+    if not found:
+        return {}
+    answer = questions.ask(
+        "unconfirmed-accounts",
+        "the unconfirmed addresses",
+        "Some accounts use an address on this list, but have not confirmed it:"
+        f" {examples(f'{one.user.username} ({line.email})' for line, one in found.items())}.",
+        {
+            "invite": "Wait until they confirm it or use their invitation",
+            "link": "I know that these accounts belong to these people: link them now",
+        },
+        "invite",
+    )
+    return found if answer == "link" else {}
+
+
 def skip_ambiguous(lines: Iterable[Line], index: PersonIndex) -> set[Enrolment]:
     """Skip the unmatched lines whose identifier belongs to several people. Return those people."""
     candidates: set[Enrolment] = set()
@@ -97,7 +131,7 @@ def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool
     is_other_address = line.email and person.email and line.email != person.email
     if not (is_other_address and name and line.name) or likeness(line.name, name):
         return True
-    if line.email == person.user.address or (line.lti_id and line.lti_id == person.lti_id):
+    if line.email == person.user.proved_address or (line.lti_id and line.lti_id == person.lti_id):
         return True
     answer = questions.ask(
         f"identity-{line.id}",

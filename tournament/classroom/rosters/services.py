@@ -59,7 +59,7 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
     known = plan.teams | {
         team.name_key: team for team in membership.create_empty_teams(course, plan.new_teams)
     }
-    new = list(zip(_create_placeholders(len(plan.new)), plan.new, strict=True))
+    new = list(zip(create_placeholders(len(plan.new)), plan.new, strict=True))
     everybody = [*new, *((step.person.user, step) for step in plan.steps if step.person)]
     moves: dict[User, Team | None] = {
         user: known[same_name_key(step.team)]
@@ -80,7 +80,7 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
     return [user for user, _ in everybody]
 
 
-def _create_placeholders(number: int) -> list[User]:
+def create_placeholders(number: int) -> list[User]:
     names = [f"invited-{secrets.token_hex(10)}" for _ in range(number)]
     alike = {"password": UNUSABLE_PASSWORD_PREFIX, "is_active": False, "is_placeholder": True}
     made = (
@@ -98,7 +98,7 @@ def _new_enrolment(course: Course, user: User, step: Step, by: User) -> Enrolmen
         user=user,
         role=role,
         on_roster=True,
-        token=_token(),
+        token=new_token(),
         invited_by=by,
         **step.changes,
     )
@@ -106,10 +106,10 @@ def _new_enrolment(course: Course, user: User, step: Step, by: User) -> Enrolmen
 
 def _update_enrolment(person: Enrolment, changes: dict[str, str]) -> None:
     if "email" in changes and person.email:  # the old link may have been sent to someone else
-        changes = changes | {"token": _token()}
+        changes = changes | {"token": new_token()}
         InvitationMail.objects.filter(enrolment=person).delete()
     Enrolment.objects.filter(pk=person.pk).update(on_roster=True, has_left=False, **changes)
 
 
-def _token() -> str:
+def new_token() -> str:
     return secrets.token_hex(16)

@@ -10,6 +10,7 @@ from tournament.classroom.submission_downloads.contents import FoundTeam, Person
 from tournament.classroom.tables.identifiers import without_leading_zeros
 from tournament.classroom.tables.person_index import (
     ACCOUNT_EMAIL,
+    TYPED_EMAIL,
     USERNAME,
     PersonIndex,
     people_of,
@@ -114,6 +115,9 @@ class SubmitterMatcher:
             if found.has_other_accents:
                 doubt = f"“{label}” has other accents than {' or '.join(map(str, closest))}."
             return PersonMatch(label, tuple(closest), "name", doubt)
+        if typed := self._accounts(TYPED_EMAIL, given["email"]):
+            doubt = f"The account {typed[0].user.username} has not confirmed {given['email']}."
+            return PersonMatch(label, tuple(_distinct(self._similar(words) + typed)), doubt=doubt)
         similar = _distinct(self._similar(words) + self._accounts(USERNAME, given["login"]))
         doubt = f"The name “{label}” is only a partial match." if similar else ""
         return PersonMatch(label, tuple(similar), doubt=doubt)

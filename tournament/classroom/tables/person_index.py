@@ -17,8 +17,9 @@ from tournament.domain.courses.models import Enrolment
 
 from .identifiers import IDENTIFIERS, without_number_format
 
-# Users enter these themselves, so they prove less than the roster's `IDENTIFIERS`.
-ACCOUNT_EMAIL, USERNAME = "account email", "username"
+ACCOUNT_EMAIL = "account email"  # only if the account has proved it
+# Anyone can enter these, so they only suggest a person. Staff must confirm the match.
+TYPED_EMAIL, USERNAME = "typed email", "username"
 
 
 class Hit(NamedTuple):
@@ -50,8 +51,9 @@ class PersonIndex:
     def find(self, field: str, text: str, simplify: Callable[[str], str] = str) -> list[Hit]:
         """Return the people whose `field` is `text`.
 
-        `field` is a key of `IDENTIFIERS`, `ACCOUNT_EMAIL` or `USERNAME`. To accept a number in
-        another spelling, pass `without_leading_zeros` or `without_number_format` as `simplify`.
+        `field` is a key of `IDENTIFIERS`, `ACCOUNT_EMAIL`, `TYPED_EMAIL` or `USERNAME`. To accept
+        a number in another spelling, pass `without_leading_zeros` or `without_number_format` as
+        `simplify`.
         """
         wanted, hits = simplify(clean_email(text)), self._hits.get(_key(field, text), [])
         return [hit for hit in hits if simplify(clean_email(hit.value)) == wanted]
@@ -76,7 +78,8 @@ def people_of(hits: Iterable[Hit]) -> list[Enrolment]:
 def _identifiers(holder: Enrolment | MergedAccount) -> list[tuple[str, str]]:
     found = [(field, getattr(holder, field)) for field in IDENTIFIERS]
     if user := holder.user:
-        found += [(ACCOUNT_EMAIL, user.address), (USERNAME, user.username)]
+        kind = ACCOUNT_EMAIL if user.proved_address else TYPED_EMAIL
+        found += [(kind, user.address), (USERNAME, user.username)]
     return [(field, value) for field, value in found if value]
 
 

@@ -60,6 +60,7 @@ ORDER = (
     "accounts.Identity",
     "accounts.AccessToken",
     "accounts.PasswordResetMail",
+    "accounts.ConfirmationMail",
     "agents.Membership",
     "agents.TeamInvitationMail",
     "agents.Invitation",

@@ -1,8 +1,9 @@
-"""Models for accounts, single sign-on identities, password resets, tokens and rate limits."""
+"""Models for accounts, their identities elsewhere, their emails, tokens and rate limits."""
 
 from __future__ import annotations
 
 import secrets
+from typing import Any
 
 from django.contrib.auth.models import AbstractUser, UserManager
 from django.db import models
@@ -38,6 +39,19 @@ class Users(UserManager["User"]):
     def normalize_email(cls, email: str | None) -> str:
         return clean_email(email or "")
 
+    def create_user(
+        self, username: str, email: str | None = None, password: str | None = None, **fields: Any
+    ) -> User:
+        """Create an account whose address the caller vouches for, as an operator's script does.
+
+        Never pass an address that a visitor typed.
+        """
+        fields.setdefault("email_is_proved", True)
+        return super().create_user(username, email, password, **fields)
+
+    def is_name_taken(self, username: str) -> bool:
+        return self.filter(models.Q(username=username) | models.Q(shown_key=username)).exists()
+
 
 class User(AbstractUser):
     """A user account.
@@ -56,6 +70,8 @@ class User(AbstractUser):
         unique=True,
         error_messages={"unique": "An account with this email address already exists."},
     )
+    # Set by `addresses.record_proof`. Code that changes `email` in another way must clear it.
+    email_is_proved = models.BooleanField(default=False, db_default=False, editable=False)
     role = models.CharField(max_length=10, choices=Role, default=Role.STUDENT)
     # True if the user signed up with the invite code that instructors hand out.
     invited = models.BooleanField(default=False, editable=False)
@@ -92,6 +108,11 @@ class User(AbstractUser):
         """The user's email address, or "" if the user has none."""
         return "" if self.email.endswith(_NOWHERE) else self.email
 
+    @property
+    def proved_address(self) -> str:
+        """The only address by which the user may be identified, or "" if none has been proved."""
+        return self.address if self.email_is_proved else ""
+
 
 class Identity(models.Model):
     """A user's identity at a single sign-on provider or a learning platform, matched exactly."""
@@ -116,6 +137,35 @@ class PasswordResetMail(Mail):
     @property
     def address(self) -> str:
         return self.user.address
+
+
+def new_confirmation_token() -> str:
+    return secrets.token_hex(16)
+
+
+class ConfirmationMail(Mail):
+    """An email with the link that proves an address."""
+
+    # None for a sign-up whose account is created only when its address is proved.
+    user = models.ForeignKey(
+        User, on_delete=models.CASCADE, null=True, related_name="confirmation_mails"
+    )
+    email = ExactField(max_length=254)
+    token = ExactField(max_length=32, unique=True, default=new_confirmation_token)
+    # Until the link is used: the future "account"'s fields, and the "target" URL to continue at.
+    sign_up = models.JSONField(null=True)
+
+    def __str__(self) -> str:
+        return f"confirmation email {self.pk}"
+
+    @property
+    def address(self) -> str:
+        return self.email
+
+    @property
+    def applicant(self) -> User:
+        """The account that asked for the link. It is unsaved for a sign-up."""
+        return self.user or User(**(self.sign_up or {})["account"])
 
 
 class TokenScope(models.TextChoices):

@@ -44,6 +44,8 @@ SIGN_IN_PER_NAME = Limit("sign-in of a name", 30)
 SIGN_IN_PER_IP = Limit("sign-in from a place", 100)
 RESET_PER_IP = Limit("password reset from a place", 10)
 RESET_PER_EMAIL = Limit("password reset for an address", 3)
+CONFIRMATION_PER_EMAIL = Limit("confirmation of an address", 3, timedelta(hours=1))
+CONFIRMATION_PER_USER = Limit("confirmation for an account", 6, timedelta(hours=1))
 SIGN_UP_PER_IP = Limit("sign-up from a place", 200, timedelta(hours=1))
 
 

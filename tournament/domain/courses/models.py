@@ -162,6 +162,8 @@ class Enrolment(models.Model):
     # The ID of the team that the person was in when they left the course.
     last_team = models.PositiveBigIntegerField(null=True, editable=False)
     token = ExactField(max_length=32, blank=True, db_index=True)
+    # The typed address by which an older release may have given the account this entry or role.
+    unproved_email = ExactField(max_length=254, default="", db_default="", editable=False)
     invited_by = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
     )

@@ -4,20 +4,26 @@ from __future__ import annotations
 
 import hmac
 import logging
+from contextlib import suppress
 from typing import Any
 
 from django import forms
 from django.conf import settings
 from django.contrib.auth import password_validation
 from django.contrib.auth.forms import AuthenticationForm, PasswordResetForm
+from django.contrib.auth.hashers import check_password
 from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
+from django.db import transaction
 from django.db.models import Q
 from django.http import HttpRequest
 
+from tournament.classroom.address_confirmation import send_confirmation
 from tournament.classroom.password_reset import can_reset_password, send_password_reset
 from tournament.core.background.smtp import mail_connection
+from tournament.core.errors import Refusal
 from tournament.domain.accounts import throttle
-from tournament.domain.accounts.models import MAX_SHOWN_NAME, User
+from tournament.domain.accounts.addresses import is_only_typed, record_proof
+from tournament.domain.accounts.models import MAX_SHOWN_NAME, User, no_address
 from tournament.domain.accounts.names import (
     MAX_USERNAME_LENGTH,
     clean_email,
@@ -34,7 +40,11 @@ FULL_NAME_HELP = "Your full name is visible only to the course staff, who use it
 
 
 class SignUpForm(forms.ModelForm):
-    """The registration form, which also asks for an invite code if the site requires one."""
+    """The registration form, which also asks for an invite code if the site requires one.
+
+    `is_invited` exempts the visitor from `REGISTRATION`. `proved_address` is an address that the
+    visitor is known to own, so they can take it from an account that only typed it.
+    """
 
     password = forms.CharField(
         widget=forms.PasswordInput(attrs={"autocomplete": "new-password"}),
@@ -56,8 +66,11 @@ class SignUpForm(forms.ModelForm):
             "last_name": FULL_NAME_HELP,
         }
 
-    def __init__(self, *args: Any, is_invited: bool = False, **kwargs: Any) -> None:
+    def __init__(
+        self, *args: Any, is_invited: bool = False, proved_address: str = "", **kwargs: Any
+    ) -> None:
         super().__init__(*args, **kwargs)
+        self._proved_address, self._is_proved = clean_email(proved_address), False
         self.registration = "open" if is_invited else settings.REGISTRATION
         self.fields["username"].widget.attrs.update(autocomplete="username", autocapitalize="none")
         self.fields["email"].widget.attrs["autocomplete"] = "email"
@@ -67,9 +80,14 @@ class SignUpForm(forms.ModelForm):
             domains = " or ".join(f"@{domain}" for domain in settings.REGISTRATION_DOMAINS)
             self.fields["email"].help_text = f"Use an address that ends in {domains}."
 
+    @property
+    def needs_proof(self) -> bool:
+        """True if the address is what admits the visitor, so the account must wait for its proof."""
+        return self.registration == "domain"
+
     def clean_username(self) -> str:
         name = clean_username(self.cleaned_data["username"])
-        if User.objects.filter(shown_key=name).exists():
+        if User.objects.is_name_taken(name):
             raise ValidationError("This username is taken. Choose another one.")
         return name
 
@@ -78,7 +96,17 @@ class SignUpForm(forms.ModelForm):
         domain = email.rpartition("@")[2]
         if self.registration == "domain" and domain not in settings.REGISTRATION_DOMAINS:
             raise ValidationError("Use your university email address.", code="domain")
-        return email
+        self._is_proved = email == self._proved_address
+        # `finish` assigns an address that another account must give up first.
+        return no_address() if self._is_proved and is_only_typed(email) else email
+
+    def clean(self) -> None:
+        super().clean()
+        if self.needs_proof and not settings.EMAIL_HOST:
+            raise ValidationError(
+                "This site cannot send the email that would confirm your address. Ask your"
+                " instructor for the course's link or for your personal invitation link."
+            )
 
     def clean_invite_code(self) -> str:
         code = self.cleaned_data["invite_code"].strip()
@@ -101,9 +129,49 @@ class SignUpForm(forms.ModelForm):
                 self.add_error("password", error)
 
     def save(self, commit: bool = True) -> User:
+        """Create the account. Without `commit`, save it yourself and then call `finish`."""
         self.instance.set_password(self.cleaned_data["password"])
         self.instance.invited = "invite_code" in self.cleaned_data
-        return super().save(commit)
+        user: User = super().save(commit)
+        if commit:
+            self.finish()
+        return user
+
+    def finish(self) -> None:
+        """Record that the saved account's address is proved, or else send it a link."""
+        if self._is_proved:
+            record_proof(self.instance, self._proved_address)
+        else:
+            transaction.on_commit(self._send_link, robust=True)
+
+    def _send_link(self) -> None:
+        with suppress(Refusal):  # the account page can send it later
+            send_confirmation(self.instance)
+
+
+class ConfirmationForm(forms.Form):
+    """Asks for the applicant's password, unless the browser is known to be the applicant's."""
+
+    password = forms.CharField(
+        label="The account's password",
+        widget=forms.PasswordInput(attrs={"autocomplete": "current-password"}),
+        strip=False,
+        max_length=200,
+    )
+
+    def __init__(self, applicant: User, *args: Any, is_known: bool) -> None:
+        super().__init__(*args)
+        self._applicant = applicant
+        if is_known:
+            del self.fields["password"]
+
+    def clean_password(self) -> None:
+        limit = (throttle.SIGN_IN_PER_NAME, self._applicant.username)
+        if throttle.retry_after(limit) is not None:
+            raise ValidationError("Too many failed attempts. Try again in 15 minutes.")
+        if not check_password(self.cleaned_data["password"], self._applicant.password):
+            throttle.record_attempt(limit)
+            raise ValidationError("Incorrect password.")
 
 
 class NameForm(forms.ModelForm):

@@ -19,7 +19,7 @@ from django.urls import reverse_lazy
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods, require_safe
 
-from tournament.classroom import accounts
+from tournament.classroom import accounts, address_confirmation
 from tournament.classroom.lti.models import IDENTITY_PREFIX
 from tournament.classroom.password_reset import can_reset_password
 from tournament.core.errors import Refusal
@@ -29,9 +29,11 @@ from tournament.domain.accounts.tokens import revoke_all_tokens, unexpired_token
 from tournament.domain.permissions import Resource
 from tournament.web.agents.offers import Offer, offer_at, welcome
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason_for
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.landing import landing_url
 from tournament.web.common.platform_sign_in import platform_sign_in
 
+from .confirmation_views import LINK_SENT, hold_sign_up
 from .forms import EmailForm, NameForm, SignInForm, SignUpForm, ThrottledPasswordResetForm
 
 SIGN_IN_REASON = "Sign in to change your name, email address or password."
@@ -81,8 +83,15 @@ def sign_up(request: HttpRequest) -> HttpResponse:
         form.add_error(None, "Too many sign-ups have come from your network. Try again in an hour.")
     elif request.method == "POST" and form.is_valid():
         throttle.record_attempt(throttle_key)
-        login(request, form.save())
-        return _continue(request, target, offer)
+        if not form.needs_proof:
+            login(request, user := form.save())
+            if address_confirmation.can_confirm(user):
+                messages.success(request, LINK_SENT.format(user.email))
+            return _continue(request, target, offer)
+        try:
+            return hold_sign_up(request, form.save(commit=False), target)
+        except Refusal as refusal:
+            form.add_error(None, str(refusal))
     context = {"form": form, **_next_page_context(request, target, offer)}
     return render(request, "accounts/sign_up.html", context, status=_status(form))
 
@@ -94,7 +103,11 @@ def account(request: SignedInRequest) -> HttpResponse:
     single_sign_on = identities.exclude(provider__startswith=IDENTITY_PREFIX)
     can_reset = bool(settings.EMAIL_HOST) and can_reset_password(request.user)
     can_set_password = can_reset and not request.user.has_usable_password()
-    context = {"single_sign_on": single_sign_on, "can_set_password": can_set_password}
+    context = {
+        "single_sign_on": single_sign_on,
+        "can_set_password": can_set_password,
+        "can_confirm": address_confirmation.can_confirm(request.user),
+    }
     return render(request, "accounts/account.html", context)
 
 
@@ -105,6 +118,9 @@ def change_email(request: SignedInRequest) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         accounts.change_email(user=request.user, email=form.cleaned_data["email"])
         messages.success(request, "Your email address has been changed.")
+        if address_confirmation.can_confirm(request.user):
+            with flash_result(request, LINK_SENT.format(request.user.email)):
+                address_confirmation.send_confirmation(request.user)
         return redirect("accounts:account")
     return render(request, "accounts/change_email.html", {"form": form}, status=_status(form))
 
@@ -207,6 +223,7 @@ class ResetConfirm(auth.PasswordResetConfirmView):
         with transaction.atomic():
             response = super().form_valid(form)
             revoked = revoke_all_tokens(form.user)
+        address_confirmation.confirm_by_password_reset(form.user)
         messages.success(self.request, "Your password has been reset. You can now sign in.")
         if revoked:
             messages.warning(self.request, TOKENS_REVOKED)

@@ -116,6 +116,7 @@ def _open_course(
     sign_in(request, user)
     end_launch(request)
     person = visitor.join(user)
+    visitor.prove_address(user, is_new=is_new)
     if warning := visitor.warning(user, person, is_new=is_new):
         messages.warning(request, warning)
     if visitor.course.archived_at and launch.member.is_staff and user.is_instructor:

@@ -55,6 +55,6 @@ def _is_for_someone_else(url: str, visitor: Visitor, user: User) -> bool:
         return not (entry and visitor.may_own(entry, user))
     if found.view_name == "agents:invitation":
         offer = from_invitation(**found.kwargs)
-        addresses = ("", user.address, visitor.member.email)
+        addresses = ("", user.proved_address, visitor.member.email)
         return not offer or offer.is_for_someone_else(user) or offer.email not in addresses
     return False

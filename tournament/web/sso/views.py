@@ -16,6 +16,7 @@ from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.sso import services
 from tournament.classroom.sso.claims import Claims
+from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
@@ -70,7 +71,31 @@ def complete_sign_in(request: HttpRequest, claims: Claims, target: str | None) -
             target,
             time.time() + PENDING_TIMEOUT,
         ]
+        is_own = needs_linking or services.has_proved_holder(claims)
+        return redirect("accounts:connect" if is_own else "accounts:existing")
+    return _enter(request, claims, user, target)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def existing_account(request: HttpRequest) -> HttpResponse:
+    """Ask whether the account that typed the user's address is theirs. A POST says that it is not."""
+    pending_claims, target, until = request.session.get(PENDING_SESSION_KEY, ({}, "", 0))
+    if until < time.time() or request.user.is_authenticated:
+        return redirect("accounts:sign_in")
+    if request.method != "POST":
+        return render(request, "sso/existing_account.html")
+    claims = Claims(**pending_claims)
+    try:
+        user = services.sign_in(claims, has_no_account=True)
+    except Refusal as refusal:
+        return render_failure(request, str(refusal))
+    if user is None:
         return redirect("accounts:connect")
+    del request.session[PENDING_SESSION_KEY]
+    return _enter(request, claims, user, target)
+
+
+def _enter(request: HttpRequest, claims: Claims, user: User, target: str | None) -> HttpResponse:
     if user.last_login is None:
         messages.success(request, RANDOM_USERNAME.format(user))
     if warning := _roster_warning(claims, user):

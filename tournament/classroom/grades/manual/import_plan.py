@@ -128,6 +128,7 @@ def plan_import(
         return plan
     _describe_columns(plan, layout, columns, out_of)
     _read_rows(plan, layout, columns, finder, out_of)
+    finder.ask_about_typed_details()
     if plan.is_complete and not plan.awards:
         plan.problems.append(
             f"No student of this course has marks in {layout.title(columns.marks)}."

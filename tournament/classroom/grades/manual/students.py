@@ -5,10 +5,15 @@ from __future__ import annotations
 from collections import defaultdict
 from functools import cached_property
 
-from tournament.classroom.grades.platform_export.matching import NOBODY, find_person
+from tournament.classroom.grades.platform_export.matching import (
+    NOBODY,
+    UNCONFIRMED,
+    find_claimants,
+    find_person,
+)
 from tournament.classroom.tables.headings import IDENTIFYING, Meaning
 from tournament.classroom.tables.identifiers import extract_email
-from tournament.classroom.tables.import_questions import Questions, field_name
+from tournament.classroom.tables.import_questions import Questions, examples, field_name
 from tournament.classroom.tables.multi_person_rows import Person, names_in
 from tournament.classroom.tables.person_index import PersonIndex
 from tournament.classroom.tables.team_cells import team_key, with_suffix
@@ -20,6 +25,11 @@ from tournament.domain.courses.models import CourseRole, Enrolment
 
 _NAME_PARTS = (Meaning.NAME, Meaning.FIRST, Meaning.LAST)
 _NOBODY = "none"
+_TYPED_QUESTION = "typed-details"
+_TYPED_CHOICES = {
+    "skip": "Leave these rows out",
+    "use": "I know that these accounts belong to these students: give them the marks",
+}
 
 
 class StudentFinder:
@@ -31,6 +41,7 @@ class StudentFinder:
     def __init__(self, course_id: int, questions: Questions | None = None) -> None:
         self._course_id, self._questions = course_id, questions or Questions()
         self._answers: dict[str, str] = {}
+        self._typed: dict[str, Enrolment] = {}
         students = Enrolment.objects.filter(course=course_id, role=CourseRole.STUDENT)
         self._index = PersonIndex(students.select_related("user"), list(merges(course_id)))
 
@@ -74,6 +85,21 @@ class StudentFinder:
     def is_identifier(self, text: str) -> bool:
         return find_person(self._index, {Meaning.LOGIN: text, Meaning.NUMBER: text})[1] != NOBODY
 
+    def ask_about_typed_details(self) -> None:
+        """Add one question about all the matches so far that rest on what students typed."""
+        if pairs := [f"“{text}” ({one.user.username})" for text, one in self._typed.items()]:
+            text = (
+                "Some rows match only a name, username or unconfirmed address that a student chose"
+                f" for their own account: {examples(pairs)}. Anyone can enter someone else's."
+            )
+            self._questions.ask(_TYPED_QUESTION, "the unconfirmed matches", text, _TYPED_CHOICES)
+
+    def _if_vouched(self, text: str, student: Enrolment) -> Enrolment | None:
+        """Return the student unless staff have declined. The preview shows it while they decide."""
+        self._typed[text] = student
+        answer = self._questions.answer(_TYPED_QUESTION, _TYPED_CHOICES)
+        return None if answer == "skip" else student
+
     def is_name(self, text: str) -> bool:
         return bool(self._index.identify(text).people)
 
@@ -99,18 +125,22 @@ class StudentFinder:
         return dict(found)
 
     def _by_identifiers(self, keys: Person) -> Enrolment | None:
-        found = set()
+        found, texts = set(), []
         for meaning, text in keys.items():
             either = (Meaning.LOGIN, Meaning.NUMBER) if meaning == Meaning.IDENTIFIER else [meaning]
             key = extract_email(text) if "<" in text or ":" in text else text
             person, note = find_person(self._index, dict.fromkeys(either, key))
+            texts.append(key)
             if person:
                 found.add(person)
-            elif note != NOBODY:
+            elif note not in (NOBODY, UNCONFIRMED):
                 raise Refusal(note)
-        if len(found) > 1:
-            raise _several(list(found))
-        return found.pop() if found else None
+        candidates = list(found) or find_claimants(self._index, texts)
+        if len(candidates) > 1:
+            raise _several(candidates)
+        if found or not candidates:
+            return next(iter(found), None)
+        return self._if_vouched(", ".join(texts), candidates[0])
 
     def _by_name(self, name: str) -> Enrolment | None:
         """Return the student with this full name, in any order of its words."""
@@ -123,7 +153,15 @@ class StudentFinder:
             if len(names) == 1:
                 problem = f"{len(found.people)} students are called {name}."
             raise Refusal(f"{problem} Use an email address, login or student number.")
-        return found.people[0] if found.people else None
+        student = next(iter(found.people), None)
+        if (
+            student is None
+            or student.first_name
+            or student.last_name
+            or student.user.is_placeholder
+        ):
+            return student
+        return self._if_vouched(name, student)
 
     def _ask(self, name: str, students: list[Enrolment]) -> Enrolment | None:
         by_key = {str(one.pk): one for one in students}

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from tournament.classroom.tables.headings import Meaning, normalise
 from tournament.classroom.tables.identifiers import without_number_format
 from tournament.classroom.tables.person_index import (
     ACCOUNT_EMAIL,
+    TYPED_EMAIL,
     USERNAME,
     Hit,
     PersonIndex,
@@ -19,13 +20,17 @@ from tournament.domain.courses.models import Enrolment
 from .sheet import Sheet
 
 NOBODY = "Nobody in this course has this email address, login or student number."
+UNCONFIRMED = (
+    "Only an unconfirmed address or a username matches this row. Import the class as a roster, and"
+    " link the account to its entry."
+)
 
 
 def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
     """Return the person that a gradebook row identifies (or None), and a note for the preview.
 
-    Values from the roster take precedence over those that users entered for their own accounts.
-    People are never matched by name.
+    Values from the roster take precedence over an account's proved address. People are never
+    matched by what anyone can type: a name, a username or an unproved address.
     """
     texts = {meaning: text.removeprefix("#") for meaning, text in cells.items()}
     # Some platforms use email addresses as logins.
@@ -43,7 +48,7 @@ def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolmen
     accounts = people_of(hit for text in texts.values() for hit in _accounts(index, text))
     found = listed or [*reformatted] or accounts
     if not found:
-        return None, NOBODY
+        return None, UNCONFIRMED if find_claimants(index, texts.values()) else NOBODY
     if len(found) > 1:
         names = " or ".join(sorted(map(str, found)))
         return None, f"This row matches more than one person. It could be {names}."
@@ -63,13 +68,26 @@ def find_person(index: PersonIndex, cells: dict[Meaning, str]) -> tuple[Enrolmen
     )
 
 
+def find_claimants(index: PersonIndex, texts: Iterable[str]) -> list[Enrolment]:
+    """Return the people who typed one of these identifiers as their own address or username."""
+    return people_of(
+        hit
+        for text in texts
+        for field, own in (("email", TYPED_EMAIL), ("login", USERNAME))
+        for hit in _own(index, field, own, text.removeprefix("#"))
+    )
+
+
 def _accounts(index: PersonIndex, text: str) -> Iterator[Hit]:
-    """Find people by roster email or login. The account's is used if the roster has none."""
-    for field, own in (("email", ACCOUNT_EMAIL), ("login", USERNAME)):
+    """Find people by roster email or login, or by their account's proved address."""
+    for field in ("email", "login"):
         yield from (hit for hit in index.find(field, text) if not hit.merge)
-        for hit in index.find(own, text):
-            if hit.merge or not getattr(hit.person, field):
-                yield hit
+    yield from _own(index, "email", ACCOUNT_EMAIL, text)
+
+
+def _own(index: PersonIndex, field: str, own: str, text: str) -> list[Hit]:
+    """Search the accounts' value `own`, which counts only where the roster has no `field`."""
+    return [hit for hit in index.find(own, text) if hit.merge or not getattr(hit.person, field)]
 
 
 def has_title(sheet: Sheet, column: int, title: str) -> bool:

@@ -21,7 +21,7 @@ class Command(BaseCommand):
     help = "Give existing accounts, or a new one, the instructor role in a course."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        parser.add_argument("name", nargs="+", help="username or email address")
+        parser.add_argument("name", nargs="+", help="username or confirmed email address")
         add_option(
             parser,
             "--course",
@@ -67,7 +67,7 @@ def _sign_up_form(names: list[str], email: str) -> SignUpForm:
     if len(names) != 1:
         raise CommandError("--create takes exactly one username.", returncode=2)
     fields = {"username": names[0], "email": email, "password": _read_password()}
-    form = SignUpForm(fields, is_invited=True)
+    form = SignUpForm(fields, is_invited=True, proved_address=email)
     if not form.is_valid():
         problems = [f"{name}: {text}" for name, texts in form.errors.items() for text in texts]
         raise CommandError("\n  ".join(["The account was not created.", *problems]), returncode=2)

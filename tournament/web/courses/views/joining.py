@@ -11,7 +11,10 @@ from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_POST
 
+from tournament.classroom.addresses import claim_own_entries
 from tournament.classroom.courses import invitations, members
+from tournament.domain.accounts.addresses import record_proof
+from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import (
     invitation_text,
     unclaimed_entries,
@@ -48,26 +51,38 @@ def open_invitation(request: HttpRequest, token: str) -> HttpResponse:
     entry = unclaimed_entries().filter(token=token).first()
     if entry is None:
         return render(request, "courses/join.html", {"words": members.INVITATION_USED}, status=404)
-    form = SignUpForm(request.POST or None, initial={"email": entry.email}, is_invited=True)
+    form = SignUpForm(
+        request.POST or None,
+        initial={"email": entry.email},
+        is_invited=True,
+        proved_address=entry.email,
+    )
     del form.fields["first_name"], form.fields["last_name"]
     if request.method == "POST" and (request.user.is_authenticated or form.is_valid()):
         with flash_result(request):
             _accept(request, entry, form)
         return redirect(request.path)
     context = {"place": entry, "words": invitation_text(entry), "form": form, "next": request.path}
+    context["has_account"] = User.objects.filter(email=entry.email).exists()
     context["platform"] = platform_sign_in(request, request.path, entry.course)
     return render(request, "courses/join.html", context, status=422 if form.errors else 200)
 
 
 def _accept(request: HttpRequest, entry: Enrolment, form: SignUpForm) -> None:
+    """Claim the entry. The link proves the entry's address, if the account has that address."""
     if request.user.is_authenticated:
-        return members.claim_roster_entry(entry=entry, user=request.user)
+        members.claim_roster_entry(entry=entry, user=request.user)
+        if request.user.email == entry.email:
+            record_proof(request.user, entry.email)
+        return claim_own_entries(request.user)
     user = form.save(commit=False)
     user.first_name, user.last_name = entry.first_name, entry.last_name
     with transaction.atomic():
         enrolment.lock(entry.course_id)
         user.save()
         members.claim_roster_entry(entry=entry, user=user)
+        form.finish()
+    claim_own_entries(user)
     return login(request, user)
 
 
@@ -86,5 +101,6 @@ def resend_invitation(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 def enrol(request: SignedInRequest) -> HttpResponse:
     with flash_result(request, f"You have joined {course_of(request)}."):
+        claim_own_entries(request.user)
         enrolment.enrol(course=course_of(request), user=request.user)
     return redirect("agents:my_team")
