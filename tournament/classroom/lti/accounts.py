@@ -71,7 +71,7 @@ class Visitor:
             raise Refusal(f"Only the students and staff of this {self.platform} course can join.")
 
     def has_account(self) -> bool:
-        """Return True if an account holds the visitor's roster entry or has proved their address."""
+        """Return True if an account has the visitor's roster entry or proved address."""
         entry = self.entry()
         return bool((entry and not entry.user.is_placeholder) or account_with(self.member.email))
 
@@ -202,12 +202,10 @@ class Visitor:
         return bool(names.find(self.member.name, Likeness.MORE_WORDS))
 
     def _address(self) -> str:
-        """Return the visitor's address, or "" if the roster has it for another of these users."""
+        """Return the visitor's address, or "" if the roster has it for another platform user."""
         others = self.course.enrolments.exclude(lti_id__in=["", self.member.user_id])
-        is_disputed = others.filter(
-            email=self.member.email, on_roster=True, has_left=False
-        ).exists()
-        return "" if is_disputed else self.member.email
+        listed = others.filter(email=self.member.email, on_roster=True, has_left=False)
+        return "" if listed.exists() else self.member.email
 
     def _store_identity(self, user: User) -> None:
         provider, uid = _provider(self.platform), self.member.user_id

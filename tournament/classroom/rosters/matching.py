@@ -14,6 +14,7 @@ from tournament.classroom.tables.import_questions import Questions, examples
 from tournament.classroom.tables.person_index import (
     ACCOUNT_EMAIL,
     TYPED_EMAIL,
+    USERNAME,
     Hit,
     PersonIndex,
     people_of,
@@ -69,24 +70,26 @@ def match_people(
 def match_typed(
     lines: Sequence[Line], known: Mapping[Line, Enrolment], index: PersonIndex, questions: Questions
 ) -> dict[Line, Enrolment]:
-    """Return the accounts that only typed an unmatched line's address, if staff vouch for them."""
+    """Return the accounts that typed an unmatched line's address or login, if staff vouch for them."""
     matched, found = set(known.values()), {}
     for line in lines:
         if line in known or line.action != LineAction.IMPORT:
             continue
-        for person, _, merge in index.find(TYPED_EMAIL, line.email):
+        hits = index.find(TYPED_EMAIL, line.email) or index.find(USERNAME, line.login)
+        for person, _, merge in hits:
             if not (merge or person.on_roster or person.has_left or person in matched):
                 found[line] = person
                 matched.add(person)
     if not found:
         return {}
+    pairs = (f"{one.user.username} ({line.email or line.login})" for line, one in found.items())
     answer = questions.ask(
         "unconfirmed-accounts",
-        "the unconfirmed addresses",
-        "Some accounts use an address on this list, but have not confirmed it:"
-        f" {examples(f'{one.user.username} ({line.email})' for line, one in found.items())}.",
+        "the unconfirmed accounts",
+        "Some accounts match this list only by an unconfirmed address or a username:"
+        f" {examples(pairs)}.",
         {
-            "invite": "Wait until they confirm it or use their invitation",
+            "invite": "Wait until they confirm their address or use their invitation",
             "link": "I know that these accounts belong to these people: link them now",
         },
         "invite",

@@ -54,10 +54,8 @@ def confirm_email(request: HttpRequest, token: str) -> HttpResponse:
             login(request, address_confirmation.confirm(mail))
             return redirect((mail.sign_up or {}).get("target") or landing_url(request))
         return redirect(request.path)
-    context = {"mail": mail, "form": form}
-    return render(
-        request, "accounts/confirm_email.html", context, status=422 if form.errors else 200
-    )
+    context, status = {"mail": mail, "form": form}, 422 if form.errors else 200
+    return render(request, "accounts/confirm_email.html", context, status=status)
 
 
 def _is_applicant(request: HttpRequest, mail: ConfirmationMail) -> bool:

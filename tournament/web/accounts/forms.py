@@ -82,7 +82,7 @@ class SignUpForm(forms.ModelForm):
 
     @property
     def needs_proof(self) -> bool:
-        """True if the address is what admits the visitor, so the account must wait for its proof."""
+        """True if the address admits the visitor, so the account must wait for its proof."""
         return self.registration == "domain"
 
     def clean_username(self) -> str:

@@ -78,7 +78,7 @@ def complete_sign_in(request: HttpRequest, claims: Claims, target: str | None) -
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def existing_account(request: HttpRequest) -> HttpResponse:
-    """Ask whether the account that typed the user's address is theirs. A POST says that it is not."""
+    """Ask whether the account that typed the user's address is theirs. A POST means no."""
     pending_claims, target, until = request.session.get(PENDING_SESSION_KEY, ({}, "", 0))
     if until < time.time() or request.user.is_authenticated:
         return redirect("accounts:sign_in")

@@ -15,6 +15,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.platform_export.feedback import FIRST_LINE
 from tournament.classroom.grades.platform_export.sheet import NEW
 from tournament.classroom.tables.xlsx_reader import MAX_CELL_LENGTH
+from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import AuditEvent, Entry
 
 CANVAS = "Student,ID,SIS Login ID,Section,{} (7)\n  Points Possible,,,,{}\nBob,1,bob,A,{}\n"
@@ -30,6 +31,7 @@ WORKSHEET = (
 @built_once
 def grading(rivals):
     """A grading that awards 18 marks for participation, which the student bob earns."""
+    Enrolment.objects.filter(user__username="bob").update(login="bob")
     cup = started_tournament([*rivals, *make_baselines(1)])
     play_to_completion()
     return Grading.objects.create(tournament=cup, name="Cup", for_playing=18)

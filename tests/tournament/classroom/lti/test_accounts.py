@@ -112,6 +112,23 @@ def test_an_existing_account_opens_only_after_signing_in_to_it(staff, moodle, ma
     assert accounts() == 1
 
 
+def test_an_account_that_typed_the_address_does_not_block_its_owner(staff, moodle, make_user):
+    impostor = make_user("impostor", email="amuller@uni.example", email_is_proved=False)
+    sync(staff)
+    anna = signed_in(submit(launch(moodle, moodle.anna)))
+    assert anna.enrolments.get().on_roster
+    assert anna.proved_address == "amuller@uni.example"
+    assert not impostor.enrolments.get().on_roster
+
+
+def test_a_launch_proves_the_address_of_the_linked_account(staff, moodle, make_user):
+    make_user("anna", email="amuller@uni.example", email_is_proved=False)
+    sync(staff)
+    anna = signed_in(submit(sign_in(launch(moodle, moodle.anna), "anna")))
+    assert (anna.username, anna.proved_address) == ("anna", "amuller@uni.example")
+    assert anna.enrolments.get().on_roster
+
+
 def test_an_account_that_belongs_to_someone_else_cannot_be_linked(staff, moodle, make_user):
     make_user("anna", email="amuller@uni.example")
     make_user("lin", email="lwei@uni.example")

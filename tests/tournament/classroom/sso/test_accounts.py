@@ -14,6 +14,7 @@ from tournament.classroom.sso.claims import Claims, from_oidc
 from tournament.classroom.sso.services import connect, sign_in
 from tournament.core import sso_settings
 from tournament.core.errors import Refusal
+from tournament.domain.accounts.addresses import account_with
 from tournament.domain.accounts.models import User
 from tournament.web.sso.views import complete_sign_in
 
@@ -62,6 +63,29 @@ def test_a_local_account_must_be_connected_before_single_sign_on(bob, eve):
     User.objects.update(is_active=False)
     with pytest.raises(Refusal, match="deactivated"):
         sign_in(his)
+
+
+def test_an_account_that_typed_the_address_does_not_block_its_owner(
+    make_user, client_of, ada, rf, client
+):
+    impostor = make_user("impostor", email=ZOE.emails[0], email_is_proved=False)
+    import_roster(client_of(ada))
+    request = rf.get("/")
+    request.user, request.session = AnonymousUser(), client.session
+    question = complete_sign_in(request, ZOE, None).url
+    request.session.save()
+    assert "/accounts/connect/" in client.get(question).text
+    client.post(question)
+    zoe = sign_in(ZOE)
+    assert client.session["_auth_user_id"] == str(zoe.pk)
+    assert roster_entry("zoe").user == account_with(ZOE.emails[0]) == zoe != impostor
+
+
+def test_connecting_proves_only_the_address_that_the_provider_sent(make_user):
+    zoe, yan = (make_user(name, email_is_proved=False) for name in ("zoe", "yan"))
+    connect(ZOE, zoe)
+    connect(Claims(ZOE.provider, "y", ["other@uni.example"]), yan)
+    assert (account_with(zoe.email), account_with(yan.email)) == (zoe, None)
 
 
 def test_roster_entries_are_matched_by_any_email_or_by_login(client_of, ada):

@@ -165,11 +165,11 @@ def test_a_personal_link_proves_the_address_of_an_existing_account(staff, ada):
 
 def test_staff_are_added_by_a_proved_address_or_by_username(staff):
     sign_up("zg")
-    staff.post(reverse("course:add_person"), {"name": ZOE, "role": "assistant"})
+    staff.post(reverse("agents:promote"), {"name": ZOE, "role": "assistant"})
     with pytest.raises(CommandError):
         call_command("make_instructor", ZOE)
     assert user("zg").enrolments.get().role == "student"
-    staff.post(reverse("course:add_person"), {"name": "zg", "role": "assistant"})
+    staff.post(reverse("agents:promote"), {"name": "zg", "role": "assistant"})
     assert user("zg").enrolments.get().role == "assistant"
 
 

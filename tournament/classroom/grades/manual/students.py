@@ -153,15 +153,11 @@ class StudentFinder:
             if len(names) == 1:
                 problem = f"{len(found.people)} students are called {name}."
             raise Refusal(f"{problem} Use an email address, login or student number.")
-        student = next(iter(found.people), None)
-        if (
-            student is None
-            or student.first_name
-            or student.last_name
-            or student.user.is_placeholder
-        ):
-            return student
-        return self._if_vouched(name, student)
+        if not found.people:
+            return None
+        (student,) = found.people
+        is_listed = student.first_name or student.last_name or student.user.is_placeholder
+        return student if is_listed else self._if_vouched(name, student)
 
     def _ask(self, name: str, students: list[Enrolment]) -> Enrolment | None:
         by_key = {str(one.pk): one for one in students}

@@ -1,5 +1,6 @@
 from typing import Any
 
+from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
 from django.db import migrations
 
 from tournament.core.database.fields import ExactField
@@ -15,7 +16,8 @@ def fill(apps: Any, schema_editor: object) -> None:
     merged = set(apps.get_model("agents", "MergedAccount").objects.values_list("person", flat=True))
     people = list(enrolments.filter(user__is_active=True).select_related("user").order_by("pk"))
     # Without a password, nobody can change the address that a university or a platform sent.
-    external = users.filter(password__startswith="!", pk__in=identities.values("user"))
+    without_password = users.filter(password__startswith=UNUSABLE_PASSWORD_PREFIX)
+    external = without_password.filter(pk__in=identities.values("user"))
     never_typed = set(external.values_list("pk", flat=True))
     proved = set(never_typed)
     launches = set(identities.filter(provider__startswith="lti:").values_list("user", "uid"))
