@@ -70,7 +70,7 @@ def match_people(
 def match_typed(
     lines: Sequence[Line], known: Mapping[Line, Enrolment], index: PersonIndex, questions: Questions
 ) -> dict[Line, Enrolment]:
-    """Return the accounts that typed an unmatched line's address or login, if staff vouch for them."""
+    """Match the other lines to accounts that typed their address or login, if staff agree."""
     matched, found = set(known.values()), {}
     for line in lines:
         if line in known or line.action != LineAction.IMPORT:

@@ -11,7 +11,6 @@ from django.db.models import QuerySet
 
 from tournament.classroom.courses import invitations, members
 from tournament.classroom.grades import calculated
-from tournament.classroom.lti.models import IDENTITY_PREFIX
 from tournament.classroom.teams import assignment
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
@@ -91,7 +90,7 @@ def _return_to_placeholder(course: Course, person: Enrolment, by: User) -> None:
     Participant.objects.filter(pk__in=list(played.values_list("pk", flat=True))).update(
         user=placeholder
     )
-    launches = account.identities.filter(provider__startswith=IDENTITY_PREFIX, uid=person.lti_id)
+    launches = account.identities.filter(uid=person.lti_id)  # then the ID is not the roster's
     Enrolment.objects.filter(pk=person.pk).update(
         user=placeholder,
         role=CourseRole.STUDENT,
