@@ -52,7 +52,6 @@ class TeamHeader:
     deadlines: Sequence[TeamDeadline] = ()
     is_live: bool = False
     is_public: bool = False
-    unranked_reason: str = ""
 
     tabs = TABS
 
@@ -81,6 +80,10 @@ class TeamHeader:
     def is_ranked(self) -> bool:
         return bool(self.line and self.line.rank)
 
+    @cached_property
+    def unranked_reason(self) -> str:
+        return unranked_reason(self.team)
+
     @property
     def is_rated(self) -> bool:
         """True if the team has a leaderboard rating that its active submission earned."""
@@ -92,14 +95,7 @@ def team_header(team: Team) -> TeamHeader:
     """Return the header for the team's own members."""
     active = selectors.playing_agent(team)
     lines, deadlines = leaderboard(course=team.course_id), open_deadlines(team.course, team.pk)
-    return TeamHeader(
-        team,
-        lines,
-        active,
-        deadlines,
-        awaits_results(team, active),
-        unranked_reason=unranked_reason(team),
-    )
+    return TeamHeader(team, lines, active, deadlines, awaits_results(team, active))
 
 
 def awaits_results(team: Team, active: Agent | None) -> bool:

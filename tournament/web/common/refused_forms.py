@@ -39,11 +39,14 @@ class RefusedFormMiddleware:
 
 def _remember(request: HttpRequest, response: HttpResponse) -> None:
     request.session.pop(_KEY, None)
-    if response.status_code == 302 and request.user.is_authenticated and _has_error(request):
+    found = request.resolver_match
+    if found is None or found.namespace == "accounts" or response.status_code != 302:
+        return  # The account pages show their forms again themselves, and must store no password.
+    if request.user.is_authenticated and _has_error(request) and "password" not in request.POST:
         request.session[_KEY] = {
             "page": urlsplit(urljoin(request.path, response["Location"])).path,
             "action": request.path,
-            "values": {name: given for name, given in request.POST.lists() if "pass" not in name},
+            "values": dict(request.POST.lists()),
         }
 
 

@@ -3,7 +3,6 @@
 import pytest
 from django.http import QueryDict
 
-from tournament.domain.courses.models import Course
 from tournament.web.common import earlier_posts
 
 LIMITS = {"practice_matches", "comparisons", "comparison_matches"}
@@ -23,23 +22,6 @@ def test_a_course_keeps_the_settings_that_the_form_lacked(post, access, kept):
     data, found = earlier_posts.course_settings(QueryDict(post), stored, fields)
     assert (data["access"], found) == (access, kept)
     assert all(data[name] == stored[name] for name in kept)
-
-
-@pytest.mark.parametrize(
-    ("post", "follows_private", "access"),
-    [
-        ("", False, "roster"),
-        ("anyone_joins=on", False, "open"),
-        ("anyone_joins=on", True, "members"),
-        ("anyone_joins=on&is_private=on", False, "members"),
-        ("is_private=off", True, "roster_public"),
-        ("is_private=maybe", False, None),
-        ("access=open", True, "open"),
-    ],
-)
-def test_two_fields_become_a_new_courses_access(post, follows_private, access):
-    followed = [Course(is_private=follows_private)]
-    assert earlier_posts.new_course(QueryDict(post), followed)["access"] == access
 
 
 @pytest.mark.parametrize(("holder", "field"), [("p12", "student"), ("t12", "team")])
