@@ -5,6 +5,7 @@ from __future__ import annotations
 from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.grades.selectors import preview_of
 from tournament.classroom.lti import notifications as sent_grades
+from tournament.classroom.privacy.kept_grades import erased_with
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
 from tournament.domain.tournaments.selectors import TodoItem
@@ -36,5 +37,10 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             warnings.append(TodoItem(f"{grades} have not been released.", url))
         elif (preview := preview_of(grading)).changes or preview.is_pending:
             warnings.append(TodoItem(f"{grades} have unpublished changes.", url))
+    for person in erased_with(course):
+        message = f"{person} has deleted their account, so archiving erases their grades."
+        warnings.append(
+            TodoItem(f"{message} Export the gradebook first.", person.get_absolute_url())
+        )
     unsent = sent_grades.todo_items(course, gradings, is_final=True)
     return warnings + unsent + disputes.todo_items(course)

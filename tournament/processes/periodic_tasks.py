@@ -14,6 +14,7 @@ from django.utils import timezone
 
 from tournament.classroom.deletion import courses as deleted_courses
 from tournament.classroom.grades import calculated
+from tournament.classroom.privacy import deletion, kept_grades
 from tournament.classroom.series import publication
 from tournament.classroom.series import services as series
 from tournament.classroom.submission_import import staging
@@ -41,6 +42,7 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
         deadline_reminders.remind_of_extension,
     ),
     "deleting courses": (deleted_courses.hidden, deleted_courses.remove_rows),
+    "erasing closed accounts": (kept_grades.due_deletions, deletion.finish_deletion),
     "revoking tokens": (tokens.obsolete_tokens, tokens.revoke_token),
     "releasing results": (
         lambda: Tournament.objects.filter(public_at__lte=timezone.now()),

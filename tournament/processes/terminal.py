@@ -83,7 +83,7 @@ def _heading(name: str, tournament: Tournament) -> str:
 
 def _cells(line: StandingsLine) -> list[str]:
     team, (_, won, drawn, lost, _) = line.entry.team, line.record
-    name = f"{team.name} (baseline)" if team.is_baseline else team.name
+    name = f"{team.name} (baseline)" if team.is_baseline else team.name_for_staff
     numbers = (line.points_text, won, drawn, lost, f"{line.tally.score:+}", line.faults)
     return [str(line.rank or "-"), name, *map(str, numbers)]
 

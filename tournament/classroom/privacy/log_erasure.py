@@ -7,6 +7,7 @@ from typing import Any
 
 from django.db.models import F, Q, QuerySet
 
+from tournament.core.old_sentences import Reader
 from tournament.core.sentences import Part, about, subject_key
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent, Team
@@ -15,8 +16,6 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.models import AuditEvent, Entry, Extension
 from tournament.results.notices.models import Notice
 from tournament.volunteers.models import ProjectEvent
-
-from .old_sentences import Reader
 
 
 class Erasure:

@@ -11,11 +11,15 @@ from enum import StrEnum
 from itertools import chain, count
 
 from django.db.models import Model
+from django.utils.crypto import salted_hmac
 
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam
+from tournament.classroom.submission_downloads.personal_names import is_named_after_person
 from tournament.classroom.tables.import_questions import Question, Questions, examples, field_name
 from tournament.classroom.tables.team_cells import with_suffix
+from tournament.classroom.teams.personal_names import People, is_named_after
 from tournament.domain.accounts.names import same_name_key
+from tournament.domain.accounts.personal_names import TeamNames, is_numbered_group, neutral_name
 from tournament.domain.agents.models import Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course
@@ -30,6 +34,7 @@ from .team_matching import Suggestion, suggest
 
 # A platform may use another time zone than the course. Code is not replaced within this margin.
 _TIME_ZONE_MARGIN = timedelta(days=1)
+_NAME_SALT = "tournament.submission_import.names"
 
 
 class Outcome(StrEnum):
@@ -57,6 +62,7 @@ class Step:
     outcome: Outcome = Outcome.UNDECIDED
     note: str = ""
     new_name: str = ""
+    is_neutral: bool = False  # True if `new_name` replaces the name in the download
     is_chosen: bool = False  # True if the instructor chose the destination
 
     @property
@@ -103,6 +109,7 @@ class Plan:
     questions: list[Question] = field(default_factory=list)
     on_time_for: Tournament | None = None
     includes_late: bool = False
+    team_names: TeamNames = TeamNames.GROUPS
 
     @property
     def counts(self) -> Counter[Outcome]:
@@ -159,7 +166,9 @@ def plan_import(course: Course, download: Download, answers: Mapping[str, str]) 
     _choose_destinations(plan, questions, answers)
     _resolve_duplicates(plan, questions)
     _compare_with_existing(plan, questions)
-    _name_new_teams(plan, is_numbered=answers.get("names") == "numbers")
+    if answers.get("names") in set(TeamNames):
+        plan.team_names = TeamNames(answers["names"])
+    _name_new_teams(plan)
     _choose_deadline(plan, questions)
     return plan
 
@@ -297,18 +306,37 @@ def _ask_about_newer(doubtful: Sequence[tuple[Step, str]], questions: Questions)
             step.note = f"{version} may be newer"
 
 
-def _name_new_teams(plan: Plan, *, is_numbered: bool) -> None:
+def _name_new_teams(plan: Plan) -> None:
     teams = plan.state.teams.values()
     taken = {key for team in teams for key in (team.name_key, team.former_key)}
-    numbers = (f"Team {number}" for number in count(1))
+    people = People(plan.state.people)
     for step in plan.steps:
         if step.outcome != Outcome.NEW_TEAM:
             continue
-        destination, name = step.destination, step.found.name
+        if _needs_neutral_name(step, plan.team_names, people):
+            # The site's secret key gives the preview and the import the same unguessable name.
+            secret = salted_hmac(_NAME_SALT, f"{plan.state.course.pk} {key_digest(step.found)}")
+            step.new_name, step.is_neutral = neutral_name(secret.hexdigest(), taken), True
+            continue
+        name = step.found.name
         names = chain([name], (with_suffix(name, str(number)) for number in count(2)))
-        free = numbers if is_numbered and not destination.is_new_baseline else names
-        step.new_name = next(one for one in free if same_name_key(one) not in taken)
+        step.new_name = next(one for one in names if same_name_key(one) not in taken)
         taken.add(same_name_key(step.new_name))
+
+
+def _needs_neutral_name(step: Step, choice: TeamNames, people: People) -> bool:
+    if step.destination.is_new_baseline or choice == TeamNames.DOWNLOAD:
+        return False
+    name = step.found.name
+    # A doubtful match counts too: a name that resembles a student's is probably that student's.
+    matched = [one for match in step.matches for one in match.candidates]
+    return (
+        choice == TeamNames.NEUTRAL
+        or is_named_after_person(step.found)
+        or people.are_in(name)
+        or is_named_after(name, [*matched, *step.destination.joining])
+        or (bool(matched) and not step.found.people and not is_numbered_group(name))
+    )
 
 
 def _choose_deadline(plan: Plan, questions: Questions) -> None:

@@ -14,6 +14,7 @@ from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
+from tournament.domain.accounts.personal_names import TeamNames
 from tournament.domain.agents.models import Agent, CourseEvent, ImportedSubmitter, Team
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import Course
@@ -114,12 +115,17 @@ def _apply(plan: Plan, staged: StagedDownload, by: User) -> None:
     for is_baseline in (False, True):
         new = [s for s in plan.steps if s.new_name and s.destination.is_new_baseline == is_baseline]
         names = [step.new_name for step in new]
-        made = membership.create_empty_teams(course, names, is_baseline=is_baseline)
+        private = {step.new_name: step.found.name for step in new if step.is_neutral}
+        made = membership.create_empty_teams(
+            course, names, is_baseline=is_baseline, private_names=private
+        )
         teams.update(zip(new, made, strict=True))
     moves = {one.user: team for step, team in teams.items() for one in step.destination.joining}
     assignment.apply_moves(course, moves)
     lock_teams(course, [*teams.values(), *plan.retired])
     Team.objects.filter(pk__in=[team.pk for team in plan.retired]).update(retired=True)
+    confirmed = [teams[step].pk for step in plan.steps if _confirms_name(plan, step)]
+    Team.objects.filter(pk__in=confirmed).update(is_name_confirmed=True)
     submissions = [
         StaffSubmission(
             teams[step],
@@ -128,13 +134,20 @@ def _apply(plan: Plan, staged: StagedDownload, by: User) -> None:
             plan.backdated_for(step),
             step.submitted_at,
         )
-        for step in plan.additions
+        # IDs are public, so they must not follow the order of people's names.
+        for step in sorted(plan.additions, key=lambda one: teams[one].pk)
     ]
     add_submissions(submissions, by=by, filename=staged.filename, is_imported=True)
     rows = [_outcome_row(plan, step, teams.get(step)) for step in plan.steps]
     earlier = filter(None, (plan.state.earlier(step.found) for step in plan.steps))
     ImportedSubmitter.objects.filter(pk__in=[row.pk for row in earlier]).delete()
     ImportedSubmitter.objects.bulk_create(rows, 200)
+
+
+def _confirms_name(plan: Plan, step: Step) -> bool:
+    """Return True if staff chose a new team's name, or if it is that of a platform's group."""
+    is_settled = plan.team_names == TeamNames.DOWNLOAD or bool(step.found.people)
+    return bool(step.new_name) and is_settled
 
 
 def _outcome_row(plan: Plan, step: Step, team: Team | None) -> ImportedSubmitter:

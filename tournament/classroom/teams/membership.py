@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import timedelta
 
 from django.db import IntegrityError, transaction
@@ -23,6 +23,7 @@ from tournament.domain.tournaments.deadlines import format_moment
 from tournament.volunteers.services.abandoned_results import lock_hosts
 from tournament.volunteers.services.conflicts_of_interest import exclude_from_team_jobs
 
+from . import stored_names
 from .move_notices import Move, notify_moved
 
 REJOIN_PERIOD = timedelta(days=365)
@@ -53,15 +54,22 @@ def create_team(*, user: User, name: str, course: AnyCourse) -> Team:
 
 
 def create_empty_teams(
-    course: Course, names: Sequence[str], *, is_baseline: bool = False
+    course: Course,
+    names: Sequence[str],
+    *,
+    is_baseline: bool = False,
+    private_names: Mapping[str, str] | None = None,
 ) -> list[Team]:
     """Create an empty team for each name, and return the teams in the same order.
 
     The names must already be validated, and the caller must hold the lock on the course. Raises
-    Refusal if a name is taken.
+    Refusal if a name is taken. `private_names` maps neutral names to the names they stand for.
     """
-    taken = set(Team.objects.order_by().values_list("slug", flat=True))
+    taken, private = taken_slugs(Team.objects.all()), private_names or {}
     slugs = [unique_slug(name, taken, "team") for name in names]
+    rows = list(zip(names, slugs, strict=True))
+    if private:  # IDs are public, so they must not follow the order of people's names.
+        rows.sort()
     try:
         Team.objects.bulk_create(
             Team(
@@ -70,8 +78,10 @@ def create_empty_teams(
                 name_key=same_name_key(name),
                 slug=slug,
                 is_baseline=is_baseline,
+                private_name=private.get(name, ""),
+                former_key=same_name_key(private.get(name, "")),
             )
-            for name, slug in zip(names, slugs, strict=True)
+            for name, slug in rows
         )
     except IntegrityError as error:
         raise Refusal(NAME_TAKEN) from error
@@ -79,15 +89,45 @@ def create_empty_teams(
     return [made[slug] for slug in slugs]
 
 
+def taken_slugs(teams: QuerySet[Team]) -> set[str]:
+    rows = teams.order_by().values_list("slug", "former_slugs")
+    return {one for slug, former in rows for one in (slug, *(former or ()))}
+
+
 @transaction.atomic
 def rename(*, team: Team, name: str) -> None:
-    """Rename the team but not its URL. Raises Refusal for a taken name or an archived course."""
+    """Rename the team wherever it is shown, including its URL, and update `team` itself.
+
+    The team's GIFs are withdrawn at once, and rendered again in the background.
+    Raises Refusal for a taken name or an archived course.
+    """
     others = enrolment.lock(team.course_id).teams.exclude(pk=team.pk)
     if others.filter(name_key=same_name_key(name)).exists():
         raise Refusal(NAME_TAKEN)
-    row = lock_team(team.pk)
-    row.name, row.former_key = name, row.former_key or row.name_key
-    row.save()
+    stored_names.rename_in_notices(store_names({team: name}, {}))
+
+
+def store_names(names: Mapping[Team, str], private_names: Mapping[Team, str]) -> dict[Team, str]:
+    """Do all of `rename` for several teams, except for notifications. Return the old names.
+
+    The caller must hold the course locks, and the names must be free. A team that is missing from
+    `private_names` keeps its private name.
+    """
+    stored_names.rename_in_jobs(names)
+    stored_names.redraw(list(names))
+    taken, old_names = taken_slugs(Team.objects.all()) if names else set(), {}
+    for team in sorted(names, key=lambda one: one.pk):
+        lock_team(team.pk)
+        team.refresh_from_db()
+        old_names[team], own = team.name, [*(team.former_slugs or ()), team.slug]
+        team.slug = unique_slug(names[team], taken.difference(own), "team")
+        taken.add(team.slug)
+        team.former_slugs = [one for one in own if one != team.slug]
+        team.name, team.former_key = names[team], team.former_key or team.name_key
+        team.private_name = private_names.get(team, team.private_name)
+        team.is_name_confirmed = True  # Students cannot rename teams.
+        team.save()
+    return old_names
 
 
 def join(*, team: Team, user: User) -> Membership:
@@ -197,7 +237,7 @@ def require_members(teams: Iterable[Team]) -> None:
 
 def assign_missing_leads(teams: Collection[int]) -> None:
     """Make the longest-standing member the lead in each of these teams that has no lead."""
-    members = Membership.objects.filter(team__in=teams, user__is_placeholder=False)
+    members = Membership.objects.filter(team__in=teams, user__is_active=True)
     first = dict(members.order_by("is_lead", "-joined_at", "-pk").values_list("team", "pk"))
     Membership.objects.filter(pk__in=first.values(), is_lead=False).update(is_lead=True)
 

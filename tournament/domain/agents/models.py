@@ -53,6 +53,14 @@ class Team(models.Model):
     slug = models.SlugField(max_length=60, unique=True)
     # The `name_key` from before the team's first rename. Roster imports still match against it.
     former_key = ExactField(max_length=160, blank=True, default="", editable=False)
+    # The team's earlier slugs, oldest first. No other team gets them.
+    former_slugs = models.JSONField(null=True, default=None, editable=False)
+    # The person's name that a neutral `name` stands for. Only staff see it.
+    private_name = models.CharField(
+        max_length=MAX_TEAM_NAME, blank=True, default="", db_default="", editable=False
+    )
+    # Staff have chosen to show this name, although it may be a person's.
+    is_name_confirmed = models.BooleanField(default=False, db_default=False, editable=False)
     # A baseline is an opponent provided by the course. It has no members and no rank.
     is_baseline = models.BooleanField(default=False)
     # A baseline's position in the course's order of strength, weakest first. See `BY_STRENGTH`.
@@ -88,6 +96,15 @@ class Team(models.Model):
 
     def get_absolute_url(self) -> str:
         return reverse("agents:team", args=[self.slug])
+
+    @property
+    def known_as(self) -> str:
+        """The name that the team has in the staff's own files, such as a download."""
+        return self.private_name or self.name
+
+    @property
+    def name_for_staff(self) -> str:
+        return f"{self.name} ({self.private_name})" if self.private_name else self.name
 
 
 BY_STRENGTH = (models.F("strength").asc(nulls_last=True), "pk")
@@ -358,6 +375,20 @@ class MergedAccount(models.Model):
         pairs = [("email", self.email), ("login", self.login), ("number", self.number)]
         pairs.append(("email", self.user.address if self.user else ""))
         return [(name, value) for name, value in pairs if value]
+
+
+class PendingDeletion(models.Model):
+    """A closed account, which is erased once the courses that have its grades are archived."""
+
+    user = models.OneToOneField(
+        settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="pending_deletion"
+    )
+    # The IDs of those courses. They are no foreign keys, so that the row outlives a deleted course.
+    courses = models.JSONField()
+    requested_at = models.DateTimeField(default=timezone.now)
+
+    def __str__(self) -> str:
+        return f"deletion of user {self.user_id}"
 
 
 class CourseEvent(StoredSentence):

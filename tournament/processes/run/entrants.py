@@ -23,14 +23,11 @@ from pacman_engine.teams.upload.archive import read_archive
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.library_process import read_and_try
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
-from tournament.classroom.teams.membership import create_empty_teams
 from tournament.core import native_packages
 from tournament.core.files import store
 from tournament.core.sandbox_backends import packages_elsewhere
-from tournament.domain.accounts.names import same_name_key
-from tournament.domain.agents.models import Agent, Check, Team
+from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AgentState
-from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
 from tournament.domain.games.libraries import load_library
 from tournament.domain.games.models import CourseGame
@@ -39,6 +36,8 @@ from tournament.pipeline.submissions import checks, uploads
 from tournament.processes.run import output
 from tournament.processes.run.background import run_tasks
 from tournament.processes.run.errors import RunError
+from tournament.processes.run.options import Options
+from tournament.processes.run.team_names import teams_for
 from tournament.processes.sandbox_images import prepare_numpy_image
 
 
@@ -56,21 +55,21 @@ class Entrants:
     unchecked: int
 
 
-def check_teams(found: Sequence[FoundTeam], workers: int) -> Entrants:
+def check_teams(found: Sequence[FoundTeam], options: Options) -> Entrants:
     """Store the submissions that have changed, check them, and return the outcome for all teams.
 
     The teams' archives must be in the file store. A team plays only with the submission in the
     download, never with an earlier one. The checks play the course's game.
     """
     game = game_of(FIRST)
-    keys = _store_submissions(found, game)
+    keys = _store_submissions(found, game, options)
     checking = Agent.objects.filter(pk__in=keys, state=AgentState.CHECKING)
     _prepare_numpy(checking, load_library(game.library))
     errors = run_tasks(
         Check.objects.filter(agent__in=keys),
         partial(checks.run_check, gif=False),
         label="Checks",
-        workers=workers,
+        workers=options.workers,
     )
     agents = Agent.objects.select_related("team", "check_row").in_bulk(keys)
     ready, rejected, skipped, unchecked = [], [], [], 0
@@ -89,28 +88,21 @@ def check_teams(found: Sequence[FoundTeam], workers: int) -> Entrants:
 
 
 @transaction.atomic
-def _store_submissions(found: Sequence[FoundTeam], game: CourseGame) -> list[int]:
+def _store_submissions(found: Sequence[FoundTeam], game: CourseGame, options: Options) -> list[int]:
     """Return the primary key of each team's submission, creating the missing rows."""
-    known = set(Team.objects.values_list("name_key", flat=True))
-    create_empty_teams(
-        lock(FIRST), [one.name for one in found if same_name_key(one.name) not in known]
-    )
-    teams = {team.name_key: team for team in Team.objects.all()}
+    teams = teams_for(found, options)
     latest = {agent.team_id: agent for agent in Agent.objects.order_by("version")}
-    keys, layouts = [], check_layouts(game)
-    for one in found:
-        team = teams[same_name_key(one.name)]
-        if (team.name, team.is_baseline) != (one.name, one.baseline):
-            team.name, team.is_baseline = one.name, one.baseline
-            team.save()
+    keys, layouts = {}, check_layouts(game)
+    # IDs can reach the report, so they must not follow the order of people's names.
+    for one, team in sorted(zip(found, teams, strict=True), key=lambda pair: pair[1].name_key):
         agent = latest.get(team.pk)
         if agent is None or agent.sha256 != one.sha256 or _is_check_outdated(agent, game, layouts):
             archive = replace(read_archive(store.path(one.sha256)), remarks=one.remarks)
             agent = uploads.add_version(
                 team=team, user=None, filename=one.path, archive=archive, quota=False
             )
-        keys.append(agent.pk)
-    return keys
+        keys[team] = agent.pk
+    return [keys[team] for team in teams]
 
 
 def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) -> bool:
@@ -159,7 +151,9 @@ def _prepare_numpy(agents: Iterable[Agent], library: Library | None) -> None:
         return
     for agent in agents:
         if imports(read_archive(store.path(agent.sha256)), "numpy", library):
-            output.write(f"{agent.team} uses numpy. The one-time set-up takes a few minutes.")
+            output.write(
+                f"{agent.team.known_as} uses numpy. The one-time set-up takes a few minutes."
+            )
             try:
                 prepare_numpy_image(output.write)
             except CommandError:
@@ -177,7 +171,7 @@ def _rejection(agent: Agent, hints: dict[str, str]) -> str:
     summary = describe_fault(shown).rstrip(".")
     hint = ""
     if text := parse_hint(fault.get("hint") or "").text:
-        first = hints.setdefault(text, agent.team.name)
-        hint = f" Hint: {text}" if first == agent.team.name else f" See the hint for {first}."
+        first = hints.setdefault(text, agent.team.known_as)
+        hint = f" Hint: {text}" if first == agent.team.known_as else f" See the hint for {first}."
     advice = " To allow other packages, use --sandbox native." if agent.native_only else ""
     return f"did not pass the check: {summary}.{hint}{advice}"

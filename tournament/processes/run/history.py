@@ -118,7 +118,7 @@ def _digest(agents: Sequence[Agent], settings: dict[str, Any]) -> str:
     usual = {name for name in SCORING if settings[name] == SETTINGS[name].default}
     inputs = [
         {name: value for name, value in settings.items() if name not in usual},
-        sorted((agent.team.name, agent.team.is_baseline, agent.sha256) for agent in agents),
+        sorted((agent.team.known_as, agent.team.is_baseline, agent.sha256) for agent in agents),
         [layout.text for layout in layouts_named(settings["layouts"], FIRST)],
         asdict(pins_for(settings["backend"], agents, library)),
         *([library] if library else []),  # Without one, earlier releases had the same digest.
@@ -151,7 +151,11 @@ def _start(agents: Sequence[Agent], settings: dict[str, Any]) -> Tournament:
 
 def _changes(last: Tournament, current: Tournament) -> list[str]:
     before, after = (
-        dict(one.entries.values_list("team__name", "agent__sha256")) for one in (last, current)
+        {
+            entry.team.name_for_staff: entry.agent.sha256
+            for entry in one.entries.select_related("team", "agent")
+        }
+        for one in (last, current)
     )
     old, new = _option_values(last), _option_values(current)
     changes = {

@@ -17,6 +17,7 @@ from tournament.classroom.grades.results.team_marks import (
 )
 from tournament.classroom.marks.text import plain
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
+from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.processes.run.private_folder import PrivateFolder
@@ -56,13 +57,14 @@ def _rows(
 ) -> Iterator[Row]:
     teams = {team.name: team for team in download.teams if not team.baseline}
     zero = Decimal("0.00") if reason_for_zero(grading) else None
-    found = [(teams.pop(one.entry.team.name), one) for one in played]
+    found = [(teams.pop(one.entry.team.known_as), one) for one in played]
     others = [(team, unusable.get(team.path, _NOT_QUALIFIED)) for team in teams.values()]
     entries: list[tuple[FoundTeam | Skipped, int | None, Decimal | None, str]] = [
         *((team, one.rank, one.value, one.explanation.text) for team, one in found),
         *((team, None, zero, reason) for team, reason in others),
         *((one, None, zero, one.reason) for one in download.skipped if one.people is not None),
     ]
+    public = {team.known_as: team.name for team in Team.objects.all()}
     for team, rank, value, explanation in entries:
         for person in team.people or [Person()]:
             yield {
@@ -73,4 +75,5 @@ def _rows(
                 "rank": rank,
                 "late": team.late if isinstance(team, FoundTeam) else None,
                 "explanation": explanation,
+                "public_name": public.get(team.name, ""),
             }

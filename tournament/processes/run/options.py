@@ -25,6 +25,7 @@ from tournament.classroom.course_files.reading import (
 )
 from tournament.classroom.marks.document import DocumentError
 from tournament.core.cpu_affinity import core_count
+from tournament.domain.accounts.personal_names import TeamNames
 from tournament.domain.tournaments.settings_table import (
     SETTING_OPTIONS,
     SETTINGS,
@@ -66,6 +67,7 @@ class Options:
     saved_exclude: Sequence[str] = field(default=(), compare=False)
     main: Sequence[tuple[str, str]] = ()
     skip_late: bool = False
+    team_names: str = ""
     seed: str = ""
     workers: int = field(default_factory=lambda: min(core_count(), MAX_WORKERS))
     interface: str = INTERFACES[0]
@@ -140,6 +142,9 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
         help="choose the file that plays for a team; can be repeated")  # fmt: skip
     add("--skip-late", action=argparse.BooleanOptionalAction,
         help="leave out submissions that the download marks as late")  # fmt: skip
+    add("--team-names", type=str.lower, choices=list(map(str, TeamNames)),
+        help="which names of the download the report shows: only groups', none, or all; also "
+        "renames the teams of earlier runs (default for new teams: groups)")  # fmt: skip
     add("--gifs", action=argparse.BooleanOptionalAction,
         help="render one GIF per pairing after the standings (default: yes)")  # fmt: skip
     add("--dry-run", shortest="--d", action="store_true",

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from copy import copy
 from pathlib import Path
 
 from tournament.classroom.similarity.comparison import compare_entries
 from tournament.classroom.similarity.references import References
 from tournament.classroom.similarity.starter_files import StarterFiles
 from tournament.core.plurals import counted, listed
+from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Entry
 from tournament.processes.run.entrants import Entrants
@@ -22,7 +24,9 @@ def write_similarity(
 ) -> str:
     """Write the code similarity report into `folder`. Return a summary, like "2 similar pairs"."""
     teams = enumerate((agent for agent in entrants.ready if not agent.team.is_baseline), 1)
-    entries = [Entry(number=number, team=agent.team, agent=agent) for number, agent in teams]
+    entries = [
+        Entry(number=number, team=_for_staff(agent.team), agent=agent) for number, agent in teams
+    ]
     baselines = [one for one in (*entrants.ready, *entrants.rejected) if one.team.is_baseline]
     result = compare_entries(
         FIRST, entries, references, baselines=baselines, starter_code=starter.fingerprints
@@ -37,3 +41,10 @@ def write_similarity(
     summary = ", ".join(str(one) for one in parts if one) or "nothing found"
     ignored = listed(sorted({one.name for one in result.samples}), _MAX_NAMED)
     return f"{summary}, apart from the code of {ignored}" if ignored else summary
+
+
+def _for_staff(team: Team) -> Team:
+    """Return a copy of the team that shows both of its names. It must not be saved."""
+    shown = copy(team)
+    shown.name = team.name_for_staff
+    return shown

@@ -38,6 +38,7 @@ from tournament.processes.run.references import NONE_GIVEN, GivenReferences
 from tournament.processes.run.similarity import write_similarity
 from tournament.processes.run.starter_code import NO_STARTER_CODE
 from tournament.processes.run.submissions import read_submissions
+from tournament.processes.run.team_names import report_lines
 from tournament.processes.run.tournament_settings import set_game, tournament_settings
 from tournament.processes.sandbox_images import prepare_image
 from tournament.processes.terminal import format_standings
@@ -75,9 +76,9 @@ def run_tournament(
     set_game(settings, library)
     if library:
         folder.keep_library(library)
-    entrants = check_teams(download.teams, options.workers)
+    entrants = check_teams(download.teams, options)
     reports = [one.check_row.report for one in (*entrants.ready, *entrants.rejected)]
-    accepted = {one.team.name: one.check_row.report for one in entrants.ready}
+    accepted = {one.team.known_as: one.check_row.report for one in entrants.ready}
     notes = [
         *advice.rules_notes(download, options, reports),
         *advice.layout_notes(accepted, tried_layouts()),
@@ -119,7 +120,7 @@ def run_tournament(
     run_tasks(searches, run_whole_search, label="Timeouts", workers=options.workers)
     write_private_files(tournament, folder.teams, agents=[*entrants.ready, *entrants.rejected])
     output.write(
-        f"Report (safe to publish):      {_short(out / 'index.html')}",
+        *report_lines(_short(out / "index.html"), download.teams, tournament),
         f"Code, logs and check reports:  {_short(folder.teams)}",
     )
     _finish_marks(options, tournament, download, entrants.skipped, folder)
@@ -189,7 +190,8 @@ def _report_failures(tournament: Tournament, unchecked: int, folder: PrivateFold
     """Report failed pairings and incomplete results. Return True if the results are incomplete."""
     undecided = tournament.jobs.filter(state=JobState.UNDECIDED)
     for job in undecided.select_related("first__team", "second__team"):
-        output.write(f"Could not play {job.first.team} against {job.second.team}. {job.reason}")
+        first, second = job.first.team.name_for_staff, job.second.team.name_for_staff
+        output.write(f"Could not play {first} against {second}. {job.reason}")
     if not (unchecked or undecided.exists()):
         return False
     output.write(

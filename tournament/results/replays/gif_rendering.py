@@ -8,7 +8,7 @@ from contextlib import suppress
 from django.db import transaction
 from django.db.models import F, QuerySet
 
-from pacman_engine.match.replay import Replay, parse_replay
+from pacman_engine.match.replay import Replay
 from tournament.core import lab_workers
 from tournament.core.background import work, work_queue
 from tournament.core.files import store
@@ -16,9 +16,11 @@ from tournament.domain.files.references import release
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
+from .labels import labelled_replay, labels_of
 from .models import Gif
 
 KIND = "gifs"
+_BATCH = 200
 
 
 def request_gif(*, match: Match) -> Gif:
@@ -69,6 +71,20 @@ def regenerate_gif(*, match: Match) -> Gif:
         return gif
 
 
+def regenerate_gifs(gifs: QuerySet[Gif]) -> None:
+    """Withdraw GIFs and their stills, and queue new ones. Call this in a transaction.
+
+    The rows are replaced, so that a worker that is rendering one of them cannot store its result.
+    """
+    matches = dict(gifs.order_by("pk").values_list("pk", "match"))
+    replaced = Gif.objects.filter(pk__in=matches)
+    release(replaced)
+    replaced.delete()
+    Gif.objects.bulk_create((Gif(match_id=one) for one in matches.values()), _BATCH)
+    if matches:
+        transaction.on_commit(lambda: work_queue.wake_next(KIND))
+
+
 def run_gif(gif: Gif) -> None:
     """Render and store a queued GIF and its still, as the handler for `gifs` work."""
     if gif.match.pruned_replay_digest:  # A page queued the GIF while its match was being pruned.
@@ -76,7 +92,7 @@ def run_gif(gif: Gif) -> None:
             work.finish(gif)
             Gif.objects.filter(pk=gif.pk).delete()
         return
-    animation, still = _render(parse_replay(store.get(gif.match.replay_sha256)))
+    animation, still = _render(labelled_replay(gif.match.replay_sha256, labels_of(gif.match)))
     sha256, still_sha256 = store.put(animation), store.put(still)
     with transaction.atomic():
         work.finish(gif, sha256=sha256, still_sha256=still_sha256)

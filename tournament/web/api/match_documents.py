@@ -14,9 +14,9 @@ from pacman_engine.cli.local.logs_file import LOGS_FORMAT
 from pacman_engine.match.log import LogDoc, log_for_display, stored_log
 from pacman_engine.match.replay import FORMAT, End, ReplayError
 from pacman_engine.teams.faults import Side
-from tournament.core.files import store
 from tournament.core.sanitize import plain_document
 from tournament.domain.permissions import Resource, require
+from tournament.results.replays.labels import labelled_file
 from tournament.web.common.match_viewer import WatchableMatch, load_replay
 
 
@@ -39,7 +39,7 @@ class MatchReplay(Schema):
     seed: str
     starter: int = Field(description="The index of the agent that moves first.")
     length: int = Field(description="The move limit.")
-    red: str = Field(description="The red team's name at the time of the match.")
+    red: str = Field(description="The red team's name.")
     blue: str
     moves: str = Field(description="One letter per move: `N`, `S`, `E`, `W`, or `-` for Stop.")
     end: End
@@ -115,8 +115,9 @@ class MatchLogs(Schema):
 
 
 def replay_response(match: WatchableMatch) -> HttpResponse:
-    """Return the stored replay, byte for byte. Declare the response as `MatchReplay`."""
-    return HttpResponse(store.get(match.replay_sha256), content_type="application/json")
+    """Return the replay's file. Declare the response as `MatchReplay`."""
+    data = labelled_file(match.replay_sha256, match.labels)
+    return HttpResponse(data, content_type="application/json")
 
 
 def match_logs(request: HttpRequest, match: WatchableMatch, side: Side) -> dict[str, Any]:

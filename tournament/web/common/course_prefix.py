@@ -29,6 +29,7 @@ from .current_course import (
     split_course_prefix,
     urlconf_of,
 )
+from .renamed_teams import redirect_if_renamed
 from .tournament_lookups import reject_hidden_result
 
 _READ_ONLY_WHEN_ARCHIVED = {
@@ -83,7 +84,7 @@ class CourseMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponse:
         slug, request.path_info = split_course_prefix(request.path_info)
         with timezone.override(None):
-            response = self.get_response(request)
+            response = redirect_if_renamed(request, self.get_response(request))
         is_page = (
             request.headers.get("Accept", "").startswith("text/html") and not response.streaming
         )

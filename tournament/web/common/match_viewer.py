@@ -9,7 +9,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
@@ -27,13 +27,15 @@ from pacman_engine.match.playback import (
     build_debug_log,
     build_playback,
 )
-from pacman_engine.match.replay import Replay, ReplayError, parse_replay
+from pacman_engine.match.replay import Replay, ReplayError
 from pacman_engine.teams.diagnosis.timeout_location import Location
 from pacman_engine.teams.faults import Side
 from tournament import __version__
+from tournament.core.digests import repr_digest
 from tournament.core.files import store
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.permissions import Resource, allowed, is_member, require
+from tournament.results.replays.labels import Labels, labelled_replay
 from tournament.results.timeout_locations import log_with_location
 from tournament.web.common.match_verification import verification_plan
 from tournament.web.guide.hint_links import guide_link
@@ -67,13 +69,19 @@ class WatchableMatch:
 
     `load_agents` returns the submissions that played. It is a function because only verification
     and debugging need them. If `is_private` is true, shared HTTP caches must not store the match's
-    move-by-move JSON.
+    move-by-move JSON. `labels` has the teams' current names.
     """
 
     replay_sha256: str
     logs: dict[Side, StoredLog]
     load_agents: Callable[[], Sequence[Agent]]
     is_private: bool = False
+    labels: Labels = field(default_factory=dict)
+
+    @property
+    def cache_key(self) -> str:
+        """A value that changes whenever the result of `load_replay` changes."""
+        return f"{self.replay_sha256}-{repr_digest(sorted(self.labels.items()))[:16]}"
 
 
 FindMatch = Callable[..., WatchableMatch]
@@ -125,7 +133,7 @@ def viewer_for(
 def playback(request: HttpRequest, find: FindMatch, **url_args: Any) -> HttpResponseBase:
     """Send the playback document, which describes the board after each move."""
     match = find(request, **url_args)
-    name = f"{match.replay_sha256}-{PLAYBACK_FORMAT}"
+    name = f"{match.cache_key}-{PLAYBACK_FORMAT}"
     response = _send_document(request, name, lambda: as_json(build_playback(load_replay(match))))
     if match.is_private:
         patch_cache_control(response, private=True)
@@ -155,7 +163,7 @@ def debug_log(
             document["fault"]["more"] = guide_link(log["fault"]["hint"]).url
         return as_json(document)
 
-    name = f"{match.replay_sha256}-{stored.cache_key}-{side}-{DEBUG_LOG_FORMAT}"
+    name = f"{match.cache_key}-{stored.cache_key}-{side}-{DEBUG_LOG_FORMAT}"
     response = _send_document(request, name, build)
     patch_cache_control(response, private=True)
     return response
@@ -178,7 +186,7 @@ def verification(request: HttpRequest, find: FindMatch, **url_args: Any) -> Http
 
 def load_replay(match: WatchableMatch) -> Replay:
     """Read a match's replay from the file store. Raises `ReplayError` if it is invalid."""
-    return parse_replay(store.get(match.replay_sha256))
+    return labelled_replay(match.replay_sha256, match.labels)
 
 
 def _send_document(request: HttpRequest, name: str, build: Callable[[], bytes]) -> HttpResponseBase:

@@ -74,4 +74,6 @@ def _watchable(match: PracticeMatch) -> WatchableMatch:
         others = (one.agent for one in opponents.by_key(practice.opponents).values())
         return [agent, *filter(None, others)]
 
-    return WatchableMatch(match.replay_sha256, logs, load_agents, is_private=True)
+    opponent = opponents.for_match(practice, setup)
+    labels = {setup.side.value: str(agent), setup.side.other.value: str(opponent)}
+    return WatchableMatch(match.replay_sha256, logs, load_agents, is_private=True, labels=labels)

@@ -10,10 +10,12 @@ from django.shortcuts import redirect, render
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_safe
 
-from tournament.classroom.privacy.deletion import delete_person
+from tournament.classroom.privacy.deletion import request_deletion
 from tournament.classroom.privacy.export import write_personal_data
+from tournament.classroom.privacy.kept_grades import graded_enrolments
 from tournament.core.errors import Refusal
 from tournament.core.files.downloads import build_temp_file, download
+from tournament.core.plurals import listed
 from tournament.domain.permissions import Resource
 from tournament.web.accounts.forms import DeleteForm
 from tournament.web.common.access import SignedInRequest, requires
@@ -37,13 +39,13 @@ def delete_account(request: SignedInRequest) -> HttpResponse:
     form = DeleteForm(request.user, request.POST or None)
     if form.is_valid():
         try:
-            message = delete_person(user=request.user)
+            message = request_deletion(user=request.user)
         except Refusal as refusal:
             form.add_error(None, str(refusal))
         else:
             logout(request)
             messages.success(request, message)
             return redirect("home")
-    return render(
-        request, "accounts/delete.html", {"form": form}, status=422 if form.errors else 200
-    )
+    graded_in = listed([str(one.course) for one in graded_enrolments(request.user)])
+    context = {"form": form, "graded_in": graded_in}
+    return render(request, "accounts/delete.html", context, status=422 if form.errors else 200)

@@ -16,6 +16,7 @@ from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Fault, Match
 from tournament.pipeline.blockers import is_reproducible
+from tournament.results.replays.labels import labels_of
 from tournament.results.timeout_locations import timeout_location
 from tournament.web.common.access import requires
 from tournament.web.common.match_viewer import StoredLog, WatchableMatch, viewer_for
@@ -71,4 +72,6 @@ def _watchable(match: Match, faults: Sequence[Fault] = ()) -> WatchableMatch:
         Side.RED: StoredLog(match.red.team, red, index, timeout_location(faults, match.red)),
         Side.BLUE: StoredLog(match.blue.team, blue, index, timeout_location(faults, match.blue)),
     }
-    return WatchableMatch(match.replay_sha256, logs, lambda: match.submissions)
+    return WatchableMatch(
+        match.replay_sha256, logs, lambda: match.submissions, labels=labels_of(match)
+    )

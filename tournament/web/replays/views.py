@@ -1,6 +1,7 @@
 """Views that serve the GIFs, stills and replays of matches from the file store.
 
-Images are addressed by their SHA-256 digest, so public ones can be cached permanently.
+Images are addressed by their SHA-256 digest, so they never change. Caches still keep public ones
+for only an hour, because renaming a team withdraws them.
 """
 
 from __future__ import annotations
@@ -17,11 +18,13 @@ from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results.replays.gif_rendering import regenerate_gif
+from tournament.results.replays.labels import labelled_file, labels_of
 from tournament.results.replays.models import Gif
 from tournament.web.common.access import requires
 from tournament.web.common.tournament_lookups import get_match, get_match_with_replay
 
 CACHE_IMMUTABLE = "public, max-age=31536000, immutable"
+_CACHE_IMAGE = "public, max-age=3600, immutable"
 
 
 @require_safe
@@ -41,7 +44,8 @@ def still(request: HttpRequest, sha256: str) -> HttpResponseBase:
 def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
     """Serve a match's replay as a JSON download, which `pacman_engine verify` can re-simulate."""
     match = get_match_with_replay(request, pk)
-    response = HttpResponse(store.get(match.replay_sha256), content_type="application/json")
+    data = labelled_file(match.replay_sha256, labels_of(match))
+    response = HttpResponse(data, content_type="application/json")
     name = slugify(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
     response["Content-Disposition"] = f'attachment; filename="{name}.json"'
     return response
@@ -73,6 +77,6 @@ def _serve_image(
         response: HttpResponseBase = HttpResponseNotModified()
     else:
         response = FileResponse(store.path(sha256).open("rb"), content_type=content_type)
-    response["Cache-Control"] = CACHE_IMMUTABLE if is_public else "private, no-cache"
+    response["Cache-Control"] = _CACHE_IMAGE if is_public else "private, no-cache"
     response["ETag"] = etag
     return response

@@ -109,10 +109,21 @@ def load_ratings(contents: Contents) -> dict[int, TeamRating]:
 
 
 def file_stem(team: Team) -> str:
-    """Return the name of a team's page and folder, which is valid on every operating system.
+    """Return the name of a team's page, which is valid on every operating system.
 
     This is the team's slug if possible. Other names end in an underscore, to differ from all slugs.
     """
-    if not _SLUG.fullmatch(team.slug):
+    return _stem(team, team.slug)
+
+
+def private_stem(team: Team) -> str:
+    """Return the name of a team's private folder, which staff know by the name in the download."""
+    return _stem(
+        team, team.former_slugs[-1] if team.private_name and team.former_slugs else team.slug
+    )
+
+
+def _stem(team: Team, slug: str) -> str:
+    if not _SLUG.fullmatch(slug):
         return f"team-{team.pk}_"
-    return f"{team.slug}_" if _RESERVED_ON_WINDOWS.fullmatch(team.slug) else team.slug
+    return f"{slug}_" if _RESERVED_ON_WINDOWS.fullmatch(slug) else slug

@@ -11,11 +11,11 @@ from functools import partial
 from typing import Any
 
 from pacman_engine.match.playback import Playback, as_json, build_playback
-from pacman_engine.match.replay import parse_replay
 from tournament.core.files import store
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Match
+from tournament.results.replays.labels import Labels, labelled_file, labelled_replay, labels_of
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_gifs
 from tournament.web.static_report.folder import Files, OutputFile, key_of
 from tournament.web.static_report.team_results import pairing_note
@@ -42,6 +42,13 @@ class MatchFiles:
         """Add a file from the store, and return its path in the report."""
         path = f"{folder}/{sha256[:20]}.{suffix}"
         self.files[path] = OutputFile(sha256[:20], partial(store.get, sha256))
+        return path
+
+    def add_replay(self, match: Match) -> str:
+        """Add a match's replay with the teams' current names, and return its path."""
+        inputs = match.replay_sha256, labels_of(match)
+        path = f"replays/{match.replay_sha256[:20]}.json"
+        self.files[path] = OutputFile(key_of(*inputs), partial(labelled_file, *inputs))
         return path
 
     def pairing_url(self, pairing: Pairing) -> str:
@@ -74,7 +81,7 @@ def _add_pairing(found: MatchFiles, pairing: Pairing, matches: list[Match]) -> N
     path = f"pairings/{name}.js"
     for match in matches:
         found.script[match.pk] = path
-        found.replay[match.pk] = found.add_stored("replays", match.replay_sha256, "json")
+        found.replay[match.pk] = found.add_replay(match)
         found.watch[match.pk] = f"{VIEWER_PAGE}?pairing={name}&match={match.number}"
     document = {
         "teams": [{"name": team.name, "url": team_page(team)} for team in teams],
@@ -82,7 +89,7 @@ def _add_pairing(found: MatchFiles, pairing: Pairing, matches: list[Match]) -> N
         "note": pairing_note(job),
         "matches": [_describe(match, found.replay[match.pk]) for match in matches],
     }
-    script = partial(_script, document, digests)
+    script = partial(_script, document, [(one.replay_sha256, labels_of(one)) for one in matches])
     found.files[path] = OutputFile(key_of(document), script)
 
 
@@ -96,14 +103,14 @@ def _describe(match: Match, replay: str) -> dict[str, Any]:
     }
 
 
-def _script(document: dict[str, Any], digests: list[str]) -> bytes:
+def _script(document: dict[str, Any], replays: list[tuple[str, Labels]]) -> bytes:
     """Return the script that `static/js/viewer/static-report.js` loads for a pairing."""
-    playbacks = [_playback(sha256) for sha256 in digests]
+    playbacks = [_playback(*one) for one in replays]
     return b"showPairing(%s);\n" % as_json({**document, "playbacks": playbacks})
 
 
-def _playback(sha256: str) -> Playback | None:
+def _playback(sha256: str, labels: Labels) -> Playback | None:
     try:
-        return build_playback(parse_replay(store.get(sha256)))
+        return build_playback(labelled_replay(sha256, labels))
     except ValueError:  # The stored file is damaged, so the viewer reports a missing match.
         return None

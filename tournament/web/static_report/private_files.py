@@ -25,7 +25,13 @@ from tournament.results.fault_groups import LoggedFault, cause_of_row, group_by_
 from tournament.results.forfeits import MAX_ERRORS_SHOWN, for_display, logged_fault
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.failure_card import fault_title
-from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_contents
+from tournament.web.static_report.contents import (
+    Contents,
+    Pairing,
+    file_stem,
+    load_contents,
+    private_stem,
+)
 from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
 from tournament.web.static_report.private_page import CheckedSubmission, PrivatePage
 from tournament.web.static_report.rendering import font_files, render_page, style_sheet
@@ -64,7 +70,7 @@ def write_check_reports(name: str, folder: Path, agents: Sequence[Agent]) -> Non
     checks = {one.agent_id: one for one in Check.objects.filter(agent__in=agents)}
     files: Files = {}
     for agent in agents:
-        stem = file_stem(agent.team)
+        stem = private_stem(agent.team)
         if agent.state != AgentState.READY or not (folder / stem / _source_name(agent)).exists():
             own = _team_files({"tournament": {"name": name}}, [agent], checks, library="")
             files |= {f"{stem}/{path}": file for path, file in own.items()}
@@ -91,14 +97,15 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
             context |= team_context(contents, line, partial(_add_log, logs, line.entry))
             context["errors"] = match_errors(contents, line.entry)
         for path, file in (logs | _team_files(context, own, checks, library)).items():
-            files[f"{file_stem(team)}/{path}"] = file
+            files[f"{private_stem(team)}/{path}"] = file
         index.append(
             {
-                "team": team.name,
-                "folder": file_stem(team),
+                "team": team.known_as,
+                "folder": private_stem(team),
                 "state": line.entry.state if line else own[0].state,
                 "rank": (line and line.rank) or None,
                 "baseline": team.is_baseline,
+                "public_name": team.name,
             }
         )
     files[INDEX] = OutputFile.of("".join(as_csv(index)).encode())

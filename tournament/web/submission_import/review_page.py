@@ -16,6 +16,7 @@ from tournament.classroom.submission_import.import_plan import Outcome, Plan
 from tournament.classroom.submission_import.late_effects import late_effects
 from tournament.classroom.tables.import_questions import Question
 from tournament.core.plurals import counted
+from tournament.domain.accounts.personal_names import TeamNames
 from tournament.domain.agents.models import Team
 from tournament.web.common.excerpt import Excerpt
 
@@ -23,6 +24,12 @@ from .review_rows import SubmissionRow
 
 MAX_QUESTIONS = 500
 """Maximum number of questions on the review page. Each one is a form field."""
+
+_NAME_CHOICES = {
+    TeamNames.GROUPS: "Keep groups' names, and replace people's names with neutral ones",
+    TeamNames.NEUTRAL: "Give every new team a neutral name",
+    TeamNames.DOWNLOAD: "Use the names in the download, even people's real names",
+}
 
 
 class Tile(NamedTuple):
@@ -90,6 +97,11 @@ class ImportReview:
     @property
     def creates_teams(self) -> bool:
         return self.plan.counts[Outcome.NEW_TEAM] > 0
+
+    @property
+    def name_choices(self) -> list[tuple[str, str, bool]]:
+        """The (value, label, is selected) of each way to name the new teams."""
+        return [(one, text, one == self.plan.team_names) for one, text in _NAME_CHOICES.items()]
 
     @property
     def submit_label(self) -> str:

@@ -96,7 +96,6 @@ def review(request: SignedInRequest, token: str) -> HttpResponse:
         "review": ImportReview(plan, staged.download, game_of(course).rule_set),
         "staged": staged,
         "problem": problem,
-        "is_numbered": answers.get("names") == "numbers",
     }
     return render(request, "submission_import/review.html", context, status=422 if problem else 200)
 

@@ -131,9 +131,11 @@ def test_every_earlier_name_and_the_reason_for_a_removal_are_erased(job, ada, bo
         entry=job.first, state="withdrawn", reason="Long illness", actor=ada
     )
     rename(team=bobs_team, name="Larks")
-    assert old_name in Notice.objects.exclude(user=bob).filter(key__startswith="job").get().sentence
+    assert old_name in everything_said()
+    assert "Larks" in Notice.objects.exclude(user=bob).filter(key__startswith="job").get().sentence
     delete_person(user=bob)
     assert old_name not in everything_said()
+    assert "Larks" not in everything_said()
     assert "illness" not in everything_said() + job.tournament.entries.get(team=bobs_team).reason
 
 

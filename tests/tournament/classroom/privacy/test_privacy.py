@@ -90,13 +90,6 @@ def test_the_export_omits_grades_and_ranks_while_results_are_hidden(cup, client_
     assert exported() == (0, False)
 
 
-def test_both_deletion_dialogs_mention_that_replays_keep_names(course, ada, bob, client_of):
-    appoint(course=course, user=ada, role="owner")
-    person = bob.enrolments.get().get_absolute_url()
-    for page in (client_of(bob).get("/accounts/delete/"), client_of(ada).get(person)):
-        assert re.search(r"replay[^<]*name", page.text, re.IGNORECASE)
-
-
 def test_deleting_a_user_erases_their_details_but_keeps_their_matches(cup, client_of, bob, ada):
     before = [(line.entry.pk, line.tally) for line in standings(cup)]
     client, elsewhere = client_of(bob), client_of(bob)

@@ -91,12 +91,12 @@ class Review:
 
 
 def members():
-    """Return each team's name mapped to the email addresses of its members, without the domain."""
+    """Map the name by which staff know each team to its members' addresses, without the domain."""
     return {
-        team.name: {user.enrolments.get().address.split("@")[0] for user in team.members.all()}
+        team.known_as: {user.enrolments.get().address.split("@")[0] for user in team.members.all()}
         for team in Team.objects.all()
     }
 
 
 def versions():
-    return {team.name: team.agents.count() for team in Team.objects.all()}
+    return {team.known_as: team.agents.count() for team in Team.objects.all()}

@@ -47,7 +47,7 @@ AS_BOB = ("Robert Quill", "", "bob@uni.example")
 def playing(tournament):
     """Return the names of the teams that would play once every check has passed."""
     Agent.objects.update(state="ready")
-    return {agent.team.name for agent in playing_agents(tournament)}
+    return {agent.team.known_as for agent in playing_agents(tournament)}
 
 
 def staged_files(settings):
@@ -75,7 +75,7 @@ def test_each_sample_is_imported_once_into_a_course_without_a_roster(staff, sett
     assert baselines.count() == sum(team["baseline"] for team in expected["teams"])
     assert playing(make_tournament()) == set(versions())
     students = Team.objects.filter(is_baseline=False)
-    assert playing(make_tournament("Other", baselines=[])) == {team.name for team in students}
+    assert playing(make_tournament("Other", baselines=[])) == {team.known_as for team in students}
     page = staff.get("/instructor/").text
     assert all(team.get_absolute_url() in page for team in students)
     assert staged_files(settings) == []
@@ -93,17 +93,11 @@ def test_imported_submissions_pass_their_check(
 
 def test_a_second_import_adds_only_changes_even_after_renames(staff):
     Review(staff, folders({"owls": 1, "larks": 2})).confirm()
+    team = Team.objects.get(slug="owls")
     for name in ("Hawks", "Eagles"):
-        membership.rename(team=Team.objects.get(slug="owls"), name=name)
+        membership.rename(team=team, name=name)
     Review(staff, folders({"owls": 3, "larks": 2, "crows": 4})).confirm()
     assert versions() == {"Eagles": 2, "larks": 1, "crows": 1}
-
-
-def test_new_teams_can_be_numbered(staff):
-    review = Review(staff, moodle("Ama Okafor", "Bo Lindqvist"))
-    review.page = staff.post(review.url, {"names": "numbers"})
-    review.confirm()
-    assert set(versions()) == {"Team 1", "Team 2"}
 
 
 def test_a_team_without_members_can_be_retired(staff):

@@ -60,6 +60,6 @@ def test_a_submission_from_after_the_deadline_counts_only_on_request(staff, answ
     assert "11 Mar 2021" in review.plan.unanswered[0].text
     review.answer(answer).confirm()
     Agent.objects.update(state="ready")
-    assert {agent.team.name for agent in playing_agents(cup)} == teams
-    assert Agent.objects.get(team__name="bo").uploaded_at.day == 4
+    assert {agent.team.known_as for agent in playing_agents(cup)} == teams
+    assert Agent.objects.get(team__private_name="bo").uploaded_at.day == 4
     assert cup.events.exists() == (answer == "count")

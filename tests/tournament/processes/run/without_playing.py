@@ -1,5 +1,7 @@
 """The steps of `run` in the test's own database, with chosen results in place of real matches."""
 
+from django.db.models import Q
+
 from tests.tournament.classroom.submission_downloads.downloads import agent, write
 from tests.tournament.scripted_results import play_script
 from tests.tournament.simulated_term import play_to_completion
@@ -17,7 +19,8 @@ def run_without_playing(path, monkeypatch, config, teams, script, *arguments, fa
     def check(*_, **__):
         Check.objects.update(state="done", report={"fault": FAULT, "lacks": [], "backend": "wasm"})
         Agent.objects.update(state="ready")
-        Agent.objects.filter(team__name__in=failing).update(state="rejected")
+        named = Q(team__name__in=failing) | Q(team__private_name__in=failing)
+        Agent.objects.filter(named).update(state="rejected")
         return {}
 
     def play(tournament, _workers):

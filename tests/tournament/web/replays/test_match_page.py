@@ -67,7 +67,8 @@ def test_debug_logs_are_visible_only_to_their_team_and_staff(audience, match, pe
 def test_the_playback_matches_the_replay_and_supports_etags(match, anonymous):
     url = reverse("replays:film", args=[match.pk])
     response = anonymous.get(url)
-    assert response.content == as_json(build_playback(parse_replay(store.get(match.replay_sha256))))
+    replay = parse_replay(store.get(match.replay_sha256)) | {"red": "Larks", "blue": "Night Owls"}
+    assert response.content == as_json(build_playback(replay))
     again = anonymous.get(url, headers={"If-None-Match": response["ETag"]})
     assert (again.status_code, again.content) == (304, b"")
 

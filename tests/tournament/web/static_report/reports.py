@@ -46,7 +46,8 @@ def random_replay(seed, *, length=8, layout="glowworm", rules="modern"):
 def store_replays(tournament):
     matches = list(Match.objects.filter(job__tournament=tournament, replay_sha256=SHA))
     for number, match in enumerate(matches):
-        match.replay_sha256 = store.put(json.dumps(random_replay(number)).encode())
+        names = {"red": match.red.team.name, "blue": match.blue.team.name}
+        match.replay_sha256 = store.put(json.dumps(random_replay(number) | names).encode())
     Match.objects.bulk_update(matches, ["replay_sha256"])
     return tournament
 

@@ -1,0 +1,93 @@
+"""Telling a group's name from a person's by its spelling, and making neutral team names.
+
+A doubtful name counts as a person's, because a neutral name harms nobody. This module needs no
+database.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from enum import StrEnum
+from itertools import count
+
+from tournament.domain.accounts.name_search import name_words
+from tournament.domain.accounts.names import same_name_key
+
+TEAM_WORDS = frozenset(
+    {"team", "teams", "group", "grp", "squad", "crew", "gruppe", "groupe", "grupo", "gruppo"}
+    | {"groep", "grupp", "grupa", "equipe", "equipo", "группа", "команда"}
+)
+"""Words that mean "team", as `name_words` spells them."""
+# Words that teams like, and that hardly anybody has as a name.
+_GROUP_WORDS = TEAM_WORDS | frozenset(
+    re.findall(
+        r"\w+",
+        """the and agent agents ai algorithm algorithms alpha ants attack avengers baseline bears
+        bees beta blinky bot bots capture cats champions chasers club coders crows defenders delta
+        dogs dolphins dots dragons ducks eagles eaters falcons flag food force foxes gamma gang
+        geese ghost ghostbusters ghosts greedy hackers hawks heroes hunters inky invaders legends
+        lions machine machines maze minimax monkeys munchers ninjas omega otters owls pac pacman
+        pacmen pandas panthers pellet pellets penguins pinky pirates python pythons rabbits raiders
+        random rangers ravens robot robots rockets runners search sharks snakes spiders stars tigers
+        titans turtles united waka warriors wizards wolves bits brain brains byte bytes code data
+        deep heuristic heuristics hungry lazy logic matrix mighty neural night quantum super""",
+    )
+)
+_TEAM = "|".join(sorted(TEAM_WORDS))
+_NUMBERED = re.compile(rf"(?:{_TEAM}) ?(?:[a-z]|[a-z]? ?\d{{1,4}}(?: \d{{1,3}}| ?[a-z])?)")
+_LONG_NUMBER = re.compile(r"\d{5}")
+_LOGIN = re.compile(r"[a-z]{2,}\d{2,}[a-z]?|[a-z]\d{4,}[a-z]?")
+_LABELLED = re.compile(r"(?P<name>.+) \((?P<label>[^()]+)\)")
+_CAMEL_CASE = re.compile(r"(?<=[a-z]{2})(?=[A-Z][a-z])")
+_SYMBOLS = ("ACDEFHJKLMNPRTUVWXYZ", "23456789") * 2  # alternating, so that they spell no word
+
+
+class TeamNames(StrEnum):
+    """Which of a download's names become public team names."""
+
+    GROUPS = "groups"
+    NEUTRAL = "neutral"  # none of them
+    DOWNLOAD = "download"  # all of them
+
+
+def is_numbered_group(name: str) -> bool:
+    """Return True for a name such as "Group 3" or "team_b", which is certainly no person's."""
+    return _NUMBERED.fullmatch(" ".join(name_words(name))) is not None
+
+
+def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
+    """Return True for a name such as "Ben Marsh", "bm42" or "s1234567", but not "Night Owls".
+
+    A single word, such as "Alder" or "bmarsh", counts only with `single_words_too`.
+    """
+    if labelled := _LABELLED.fullmatch(name):
+        name = labelled["name"]
+        if looks_personal(labelled["label"]):
+            return True
+    if _LONG_NUMBER.search(name):
+        return True
+    text = " ".join(name_words(_CAMEL_CASE.sub(" ", name)))
+    words = re.findall(r"[^\W\d]+", text)
+    if _GROUP_WORDS.intersection(words):
+        # "Group 3-Ben Marsh" and "Team Ben Marsh" name a member too.
+        others = [word for word in words if word not in _GROUP_WORDS and len(word) > 1]
+        return len(others) > 1 and not TEAM_WORDS.isdisjoint(words)
+    # In Chinese, Japanese and Korean, a full name is one word.
+    is_full_name = len(words) > 1 or any(word.upper() == word for word in words)
+    return is_full_name or bool(_LOGIN.fullmatch(text) or (words and single_words_too))
+
+
+def neutral_name(secret: str, taken: set[str]) -> str:
+    """Return a name such as "Team K7P2", and add its `same_name_key` to `taken`.
+
+    The name is derived from `secret`, which classmates must not be able to guess.
+    """
+    digests = (hashlib.sha256(ascii((secret, n)).encode()).digest() for n in count())
+    codes = (
+        "".join(symbols[byte % len(symbols)] for symbols, byte in zip(_SYMBOLS, one, strict=False))
+        for one in digests
+    )
+    name = next(name for code in codes if same_name_key(name := f"Team {code}") not in taken)
+    taken.add(same_name_key(name))
+    return name
