@@ -142,19 +142,13 @@ def is_member(user: Person, team: Team) -> bool:
 
 
 def may_see_members(user: Person, team: Team) -> bool:
-    access = _access_to(user, team)
-    if not access.is_visible:
-        return False
-    return allowed(user, Resource.LOGS, team) or may_see_classmates(user, access.course)
-
-
-def may_see_classmates(user: Person, course: Course) -> bool:
-    """Return True if `user` may see the names of other teams' members.
+    """Return True if `user` may see who is in the team, which is never more than the class.
 
     Enrolment is not enough in a course that anyone can join, if its roster says who the class is.
     """
-    access = _access_to(user, course)
-    if access.role in STAFF:
+    access = _access_to(user, team)
+    course = access.course
+    if access.is_visible and allowed(user, Resource.LOGS, team):
         return True
     if not access.role or course.hides_names:
         return False

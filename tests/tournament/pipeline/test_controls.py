@@ -118,11 +118,12 @@ def test_a_finished_job_can_be_annulled_with_a_reason_and_restored(tournament, c
     browser.post(f"/jobs/{job.pk}/drop/", {"reason": "The board had a hole."})
     assert sum(line.tally.jobs for line in standings(tournament)) == 4
     assert sum(line.faults for line in standings(tournament)) == 2
+    assert "does not count: The board had a hole." in browser.get(job.get_absolute_url()).text
     page = client_of(bob).get(job.get_absolute_url()).text
-    assert "does not count: The board had a hole." in page
+    assert "annulled and does not count" in page
     assert f"/jobs/{job.pk}/count/" not in page
     assert "not counted" in client_of(bob).get(f"{tournament.get_absolute_url()}cross-table/").text
-    row = next(row for row in jobs_rows(tournament) if row["job"] == job.pk)
+    row = next(row for row in jobs_rows(tournament, for_staff=True) if row["job"] == job.pk)
     assert (row["counts"], row["reason"], row["state"]) == (False, "The board had a hole.", "done")
     assert "The board had a hole." in last_event(tournament).sentence
     assert f"/jobs/{job.pk}/count/" in browser.get(job.get_absolute_url()).text

@@ -99,6 +99,8 @@ def change_course(*, course: Course, by: User | None = None, **fields: Any) -> l
             setattr(row, name, value)
         if row.max_team_size < before.max_team_size:
             _check_team_sizes(row)
+        if Access.of(row) != Access.of(before):
+            row.has_unconfirmed_access = False
         row.save()
         moves = series.apply_time_zone(course=row, before=before) if row.zone != before.zone else []
         if by is not None:

@@ -75,6 +75,8 @@ class Course(models.Model):
     comparison_matches = models.PositiveIntegerField(default=300, db_default=300)
     # A private course is visible only to the people who are enrolled in it.
     is_private = models.BooleanField(default=True, db_default=True)
+    # Set by the upgrade that made privacy the default, until an instructor chooses the access.
+    has_unconfirmed_access = models.BooleanField(default=False, db_default=False, editable=False)
     # If set, only a team's own members and the staff see who is in the team.
     hides_names = models.BooleanField(default=False, db_default=False)
     max_team_size = models.PositiveSmallIntegerField(default=TEAM_SIZE, db_default=TEAM_SIZE)

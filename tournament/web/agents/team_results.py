@@ -68,9 +68,9 @@ class PairingResult:
 
     @property
     def note(self) -> str:
-        """The text "annulled", "on score difference" for a tie-break, or ""."""
+        """The reason why the pairing was annulled, "on score difference" for a tie-break, or ""."""
         if self.job.annulled:
-            return "annulled"
+            return self.job.annulled
         return "on score difference" if self.counts and self.is_decided_by_score else ""
 
 

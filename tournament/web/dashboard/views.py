@@ -27,7 +27,7 @@ from tournament.web.courses.forms import NameAndAccessForm
 from tournament.web.extensions.rows import rows_of_course
 from tournament.web.stalls.report import course_stalls
 
-from . import rows
+from . import confirmations, rows
 from .checklist_card import ChecklistCard
 from .filters import ALL, ALONE, EXTENDED, FILTERS
 from .list_card import ListCard
@@ -113,6 +113,7 @@ def _attention_context(request: HttpRequest) -> dict[str, Any]:
     has_failed_checks = any(one.kind == checks.KIND for one in failing)
     agenda = Agenda(request) if may(request, Resource.MANAGE) else None
     needs = agenda.todo_items(queues) if agenda else course_stalls(course, queues)
+    needs = [*confirmations.todo_items(course), *needs] if agenda else needs
     step = first_step(needs)
     idle_step = agenda.idle_step if agenda and not step else None
     return {

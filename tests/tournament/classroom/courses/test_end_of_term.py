@@ -66,20 +66,20 @@ def test_archiving_warns_about_unpublished_grades_and_changes(owner, cup):
 
 @pytest.mark.parametrize("is_open", [True, False])
 @pytest.mark.parametrize("query", ["", "?follows=1", "?follows=x"])
-def test_the_form_for_the_next_course_starts_with_the_same_access(owner, query, is_open):
+def test_the_form_for_the_next_course_is_private_and_keeps_who_forms_teams(owner, query, is_open):
     Course.objects.update(
         anyone_joins=is_open, is_private=not is_open, students_choose_teams=is_open
     )
     form = owner.get(f"/new-course/{query}").context["form"]
-    assert form["access"].value() == ("open" if is_open else "roster")
+    assert form["access"].value() == "roster"
     assert form["students_choose_teams"].value() == is_open
 
 
-def test_the_chosen_predecessor_decides_who_can_join(owner, course, ada):
+def test_a_predecessor_never_opens_the_next_course(owner, course, ada):
     closed = create_course(name="Closed", owner=ada, anyone_joins=False)
     forms = [
         owner.get(f"/new-course/?follows={pk}").context["form"] for pk in (course.pk, closed.pk, "")
     ]
-    assert [form["access"].value() for form in forms] == ["open", "roster", "roster"]
-    assert not create_course(name="Next", owner=ada, follows=closed).anyone_joins
+    assert [form["access"].value() for form in forms] == ["roster"] * 3
+    assert not create_course(name="Next", owner=ada, follows=course).anyone_joins
     assert create_course(name="Open", owner=ada, follows=closed, anyone_joins=True).anyone_joins

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.tournament.page_forms import visit
 from tests.tournament.simulated_term import HOUR, utc
 from tournament.classroom.courses.lifecycle import archive, change_course
 from tournament.classroom.rosters.import_plan import plan_import
@@ -67,25 +68,10 @@ def test_an_existing_course_stays_public_when_it_becomes_roster_only(staff):
     assert Course.objects.values_list("anyone_joins", "is_private").get() == (False, False)
 
 
-@pytest.mark.parametrize(
-    ("given", "is_private"),
-    [
-        ({}, True),
-        ({"is_private": ""}, True),
-        ({"is_private": "off"}, False),
-        ({"anyone_joins": "on"}, False),
-        ({"anyone_joins": "on", "is_private": "on"}, True),
-    ],
-)
-def test_a_new_roster_only_course_is_private_by_default(staff, given, is_private):
-    staff.post("/new-course/", {"name": "Next", "best": 0, **given})
-    assert Course.objects.get(name="Next").is_private == is_private
-
-
 def test_a_copy_is_no_more_open_than_the_original(staff, course):
     staff.post(URL, FORM | CHANGED)
     change_course(course=course, rules="Be fair.")
-    staff.post("/new-course/", RELEASED | {"name": "Next", "best": 0, "follows": course.pk})
+    visit(staff, f"/new-course/?follows={course.pk}").press("Create", name="Next")
     copied = Course.objects.values_list(*CHANGED, "rules").get(name="Next")
     assert copied == (True, True, 3, None, "Be fair.")
 

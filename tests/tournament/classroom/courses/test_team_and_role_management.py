@@ -67,7 +67,7 @@ def test_a_course_can_let_only_staff_manage_teams(do, bob, bobs_team, vic):
 
 def test_unenrolled_and_removed_users_cannot_create_a_team(do, make_user, vic):
     do("/instructor/course/", name="AI", students_choose_teams="on")
-    assert "Only people on the roster" in do("/my-team/found/", make_user("sam"), name="A")
+    assert "Only invited people" in do("/my-team/found/", make_user("sam"), name="A")
     do(f"{page_of(vic)}remove/")
     assert "no longer in AI" in do("/my-team/found/", vic, name="B")
     do(f"{page_of(vic)}role/", role="student")

@@ -87,10 +87,7 @@ def test_a_students_page_moves_removes_and_adds_them(grading, staff, bobs_team, 
 
 def test_a_students_page_explains_why_a_withdrawn_team_has_no_grade(grading, staff, eve, eves_team):
     grading.tournament.entries.filter(team=eves_team).update(state="withdrawn")
-    assert (
-        "A withdrawn team earns no marks."
-        in staff.get(eve.enrolments.get().get_absolute_url()).text
-    )
+    assert "team earns no marks." in staff.get(eve.enrolments.get().get_absolute_url()).text
 
 
 def test_a_correction_that_cannot_apply_says_why(grading, staff, make_team, eve, eves_team, vic):

@@ -53,13 +53,13 @@ def traces():
     return set(re.findall(r"[' ]bob\b|Robert Quill|X-260077|192\.0\.2\.7|[Nn]ight.[Oo]wls", rows))
 
 
-def test_display_names_must_be_unique(client_of, bob, eve, bobs_team, anonymous):
+def test_display_names_must_be_unique(client_of, bob, eve, bobs_team):
     def choose(user, name):
         return client_of(user).post("/accounts/name/", {"shown_name": name}).status_code
 
     for name in ("Ève", "نیک\u200cبخت", "Zoë 👩\u200d🔬"):
         assert choose(bob, name) == 302
-        assert f"<bdi>{name}</bdi>" in text_of(anonymous.get("/teams/night-owls/"))
+        assert f"<bdi>{name}</bdi>" in text_of(client_of(eve).get("/teams/night-owls/"))
     names = ("BOB", "zoë 👩\u200d🔬", "Zoe 👩\u200d🔬", "Zoë 👨\u200d🔬", "")
     assert [choose(eve, name) for name in names] == [422, 422, 302, 302, 302]
 
@@ -90,7 +90,9 @@ def test_the_export_omits_grades_and_ranks_while_results_are_hidden(cup, client_
     assert exported() == (0, False)
 
 
-def test_deleting_a_user_erases_their_details_but_keeps_their_matches(cup, client_of, bob, ada):
+def test_deleting_a_user_erases_their_details_but_keeps_their_matches(
+    cup, client_of, bob, eve, ada
+):
     before = [(line.entry.pk, line.tally) for line in standings(cup)]
     client, elsewhere = client_of(bob), client_of(bob)
     assert client.post("/accounts/delete/", {"proof": "bob"}).status_code == 422
@@ -99,7 +101,7 @@ def test_deleting_a_user_erases_their_details_but_keeps_their_matches(cup, clien
     assert "kept under the name Former team" in page
     assert traces() == set()
     assert [(line.entry.pk, line.tally) for line in standings(cup)] == before
-    assert "a deleted person" in text_of(client.get(cup.get_absolute_url()))
+    assert "a deleted person" in text_of(client_of(eve).get(cup.get_absolute_url()))
     assert b",deleted-" in client_of(ada).get(f"{cup.get_absolute_url()}people.csv").getvalue()
     assert elsewhere.get("/my-team/").status_code == 302
 

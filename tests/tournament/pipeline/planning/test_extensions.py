@@ -47,12 +47,10 @@ def extend(cup, team, by=None, **options):
     return outcome.message
 
 
-def test_an_extension_and_its_reason_apply_to_one_team_only(
-    cup, rivals, clock, client_of, bob, eve
-):
+def test_an_extension_applies_to_one_team_only(cup, rivals, clock, client_of, bob, eve):
     extend(cup, rivals[0], DAY)
-    assert "Your extra time (had flu) ends" in client_of(bob).get("/my-team/").text
-    assert "had flu" not in client_of(eve).get("/my-team/").text
+    assert "Your extra time ends" in client_of(bob).get("/my-team/").text
+    assert "Your extra time" not in client_of(eve).get("/my-team/").text
     clock.shift(2 * HOUR)
     for team in rivals:
         add_agent(team)

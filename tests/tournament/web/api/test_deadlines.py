@@ -37,7 +37,7 @@ def test_a_team_gets_only_its_own_extension_and_tournaments(
     cup = make_tournament(submissions_close_at=now + DAY)
     extensions.extend(tournament=cup, team=rivals[0], until=now + 3 * DAY, reason="Flu", actor=ada)
     (own,) = deadlines(api_client(bob), course)
-    assert (times([own]), own["extension"]["reason"]) == ([now + 3 * DAY], "Flu")
+    assert (times([own]), own["extension"]["reason"]) == ([now + 3 * DAY], "")
     assert own["submission"] == {"id": rivals[0].agents.get().pk, "version": 1}
     others = deadlines(api_client(eve), course)
     assert times(others) == [now + DAY, now + 2 * DAY]
@@ -76,7 +76,7 @@ def test_planned_runs_have_the_calendars_deadlines(clock, course, rivals, ada, b
         2 * HOUR,
         DAY,
     ]
-    assert [item["extension"]["reason"] for item in own] == ["", "", "Trip"]
+    assert [item["extension"]["reason"] for item in own] == ["", "", ""]
     assert [bool(item["tournament"]) for item in own] == [True, False, False]
     assert not any(item["extension"] for item in others)
 

@@ -101,11 +101,12 @@ def test_filters_find_nothing_outside_the_course_and_no_drafts(url, bob, robotic
     assert problem_of(client.get(url, {"team": "a\0"}))[0] == 422
 
 
-def test_a_match_has_its_sides_errors_and_ruling(job, anonymous):
+def test_a_match_has_its_sides_errors_and_ruling(job, bob):
+    member = api_client(bob)
     first, second, _ = job.matches.all()
     job.matches.filter(pk=second.pk).update(ruling="annulled", reason="Broken layout")
     Job.objects.update(one_sided=True)
-    played, annulled = (anonymous.get(f"{API}/matches/{one.pk}").json() for one in (first, second))
+    played, annulled = (member.get(f"{API}/matches/{one.pk}").json() for one in (first, second))
     assert played["red"]["team"]["slug"] == annulled["blue"]["team"]["slug"] == job.first.team.slug
     assert (played["score"], played["winner"], played["ruling"]) == (4, "red", None)
     assert [(one["side"], one["kind"], one["move"]) for one in played["errors"]] == [
@@ -116,7 +117,7 @@ def test_a_match_has_its_sides_errors_and_ruling(job, anonymous):
     assert annulled["ruling"] == {"decision": "annulled", "reason": "Broken layout"}
     assert not annulled["blue"]["counts"]
     job_controls.annul_job(job=job, actor=None, reason="Unfair")
-    played = anonymous.get(f"{API}/matches/{first.pk}").json()
+    played = member.get(f"{API}/matches/{first.pk}").json()
     assert (played["pairing"]["annulled"], played["red"]["counts"]) == ("Unfair", False)
 
 

@@ -42,7 +42,9 @@ def test_a_refused_ruling_returns_to_its_form(job, ada, client_of):
 
 
 def test_a_taken_team_name_is_kept(bobs_team, eves_team, ada, client_of):
-    refused = visit(client_of(ada), bobs_team.get_absolute_url()).press("Rename", name="Early Birds")
+    refused = visit(client_of(ada), bobs_team.get_absolute_url()).press(
+        "Rename", name="Early Birds"
+    )
     assert refused.values("Rename")["name"] == ["Early Birds"]
 
 

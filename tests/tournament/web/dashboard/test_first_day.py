@@ -106,9 +106,9 @@ def test_forms_offer_two_kinds_of_access_and_the_courses_own(staff, access):
 
     Course.objects.update(**access.course_fields())
     usual = {Access.OPEN, Access.ROSTER}
-    for url in ("/instructor/course/", "/new-course/?follows=1"):
-        assert offered(url) == ({*usual, access}, access)
-    assert offered("/new-course/") == (usual, access if access in usual else Access.ROSTER)
+    assert offered("/instructor/course/") == ({*usual, access}, access)
+    for url in ("/new-course/", "/new-course/?follows=1"):
+        assert offered(url) == (usual, Access.ROSTER)
 
 
 def test_a_draft_is_not_ready_before_there_are_teams_to_play(staff):

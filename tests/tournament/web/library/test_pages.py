@@ -45,7 +45,7 @@ def test_an_earlier_library_is_still_sent_compressed_and_cacheable(course, anony
 
 def test_a_library_stays_within_its_course(course, anonymous, ada):
     set_game(course, LIBRARY)
-    create_course(name="Robotics", owner=ada)
+    create_course(name="Robotics", owner=ada, is_private=False)
     Course.objects.filter(pk=course.pk).update(is_private=True)
     url = f"library/{LIBRARY.sha256}.zip"
     assert anonymous.get(f"/courses/robotics/{url}").status_code == 404

@@ -18,6 +18,7 @@ def fill(apps: Any, schema_editor: object) -> None:
             course.enrolments.update(is_admitted=True)
     if not apps.get_model("accounts", "User").objects.exists():
         courses.update(anyone_joins=False, is_private=True)
+    courses.exclude(anyone_joins=False, is_private=True).update(has_unconfirmed_access=True)
 
 
 class Migration(migrations.Migration):
@@ -28,6 +29,11 @@ class Migration(migrations.Migration):
             model_name="course",
             name="join_token",
             field=ExactField(db_default="", default=new_join_token, editable=False, max_length=32),
+        ),
+        migrations.AddField(
+            model_name="course",
+            name="has_unconfirmed_access",
+            field=models.BooleanField(db_default=False, default=False, editable=False),
         ),
         migrations.AddField(
             model_name="enrolment",

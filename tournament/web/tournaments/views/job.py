@@ -11,7 +11,7 @@ from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from pacman_engine.job.documents import MATCHES_PER_JOB
-from tournament.domain.permissions import Resource, allowed, may_read_reason, may_see_classmates
+from tournament.domain.permissions import Resource, allowed, may_read_reason
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.rulings import result_for
@@ -64,7 +64,7 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
     first, second = job.first.team.name, job.second.team.name
     may_manage = may(request, Resource.MANAGE)
     panel = gif_panel(job, may_manage=may_manage)
-    sees_names = may_see_classmates(request.user, current_access(request).course)
+    sees_names = may(request, Resource.STAFF) or not current_access(request).course.hides_names
     shows_reasons = may_read_reason(request.user, job.first.team, job.second.team)
     visitor = Visitor(request.user.pk, may_manage, sees_names)
     logs, own_team = readable_logs(request, job), current_access(request).team
