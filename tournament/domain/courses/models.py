@@ -191,6 +191,12 @@ class Enrolment(models.Model):
         return self.email or self.user.address
 
     @property
+    def shown_address(self) -> str:
+        """The address for staff who must decide who this is. It says if it was only typed."""
+        is_typed = self.address and not (self.email or self.user.proved_address)
+        return f"{self.address} (unconfirmed)" if is_typed else self.address
+
+    @property
     def identifier(self) -> str:
         """A login, student number, email address or username, to tell namesakes apart."""
         username = "" if self.user.is_placeholder else self.user.username

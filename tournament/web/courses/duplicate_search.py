@@ -20,7 +20,8 @@ class Candidate:
     def details(self) -> str:
         user = self.person.user
         account = "not registered" if user.is_placeholder else user.username
-        return " · ".join(filter(None, [account, self.person.address, self.team_name or "no team"]))
+        details = [account, self.person.shown_address, self.team_name or "no team"]
+        return " · ".join(filter(None, details))
 
 
 @dataclass(frozen=True)

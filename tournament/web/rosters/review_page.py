@@ -54,7 +54,7 @@ class Unmatched(NamedTuple):
     def details(self) -> str:
         person = self.person
         account = "not registered" if person.user.is_placeholder else person.user.username
-        return ", ".join(filter(None, [account, person.address, person.number]))
+        return ", ".join(filter(None, [account, person.shown_address, person.number]))
 
 
 @dataclass(frozen=True)

@@ -7,9 +7,12 @@ from django.apps import apps
 from django.db import transaction
 
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tournament.classroom.accounts import change_email
 from tournament.classroom.address_confirmation import confirm_by_password_reset
 from tournament.classroom.courses.members import claim_roster_entry
+from tournament.classroom.grades.models import Grading
 from tournament.classroom.rosters.unproved_links import confirm, unlink, unproved_links
 from tournament.classroom.sso.claims import Claims
 from tournament.classroom.sso.services import sign_in
@@ -81,6 +84,20 @@ def test_unlinking_returns_the_entry_to_a_placeholder(upgraded, ada, settings, c
     client.post(entry.link, {"username": "zg", "email": entry.email, "password": "plum-Tiger-48"})
     assert roster_entry("zoe").user.username == "zg"
     assert listed().keys() == {"tom"}
+
+
+def test_the_entry_keeps_its_tournaments_and_grades(upgraded, ada, rivals):
+    before = listed()["zoe"]
+    ready_agent(team_of(before), before.user)
+    cup = started_tournament([*rivals, team_of(before)])
+    grading = Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
+    before.overrides.create(grading=grading, kind="set", value=7, actor=ada)
+    assert before.user.participations.exists()
+    unlink(person=before, by=ada)
+    entry = roster_entry("zoe")
+    assert entry.user.participations.get().entry.tournament == cup
+    assert entry.overrides.get().value == 7
+    assert not before.user.participations.exists()
 
 
 def test_unlinking_takes_a_staff_role(upgraded, ada):

@@ -52,6 +52,12 @@ def test_a_submitter_is_only_suggested(claimant, submitter):
     assert (match.person, match.candidates) == (None, (claimant,))
 
 
+def test_staff_see_that_an_address_was_only_typed(claimant):
+    assert claimant.shown_address != BEN
+    record_proof(claimant.user, BEN)
+    assert claimant.shown_address == BEN
+
+
 def test_a_proved_address_identifies_the_student(claimant):
     record_proof(claimant.user, BEN)
     assert find_person(PersonIndex([claimant]), ROWS[0])[0] == claimant
