@@ -86,10 +86,12 @@ def test_unlinking_returns_the_entry_to_a_placeholder(upgraded, ada, settings, c
     assert listed().keys() == {"tom"}
 
 
-def test_the_entry_keeps_its_tournaments_and_grades(upgraded, ada, rivals):
+def test_the_entry_keeps_its_tournaments_and_grades(upgraded, ada):
     before = listed()["zoe"]
-    ready_agent(team_of(before), before.user)
-    cup = started_tournament([*rivals, team_of(before)])
+    players = [before, roster_entry("uma")]
+    for one in players:
+        ready_agent(team_of(one), one.user)
+    cup = started_tournament([team_of(one) for one in players])
     grading = Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
     before.overrides.create(grading=grading, kind="set", value=7, actor=ada)
     assert before.user.participations.exists()
