@@ -7,9 +7,11 @@ import "./gif-toggle.js";
 import "./crosstab.js";
 import "./tabs.js";
 import "./local-time.js";
+import { watchAccount } from "./account.js";
 import { watchAll } from "./live.js";
 import { watchFeed } from "./live-feed.js";
 
+watchAccount();
 const { feed, ownTeam } = document.querySelector("main").dataset;
 if (feed) watchFeed(feed, ownTeam);
 else watchAll();

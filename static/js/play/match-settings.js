@@ -1,11 +1,12 @@
 // The settings of a match on the Play page: opponent, layout, side and seed. They are kept in the page's URL
 // and in the browser, and the URL takes precedence.
 import { element } from "../viewer/elements.js";
+import { config } from "./game.js";
 import { viewer } from "./live-viewer.js";
 import { byId, queryParameter, setQuery } from "./page.js";
 import { Remembered } from "./remembered.js";
 
-const stored = new Remembered("play-settings", {});
+const stored = new Remembered(`play-settings of ${config.storage.own.name}`, {});
 const MAX_QUOTED_LENGTH = 60;
 
 // Return the ladder's radio buttons and the options for the other opponents.

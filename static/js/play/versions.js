@@ -2,11 +2,9 @@
 //
 // A draft is immutable once it has been run, or if it was not created in this tab. Editing such a draft
 // creates a new one, so two tabs never overwrite each other's changes.
-import { Store } from "../indexed-db.js";
 
-const FORMAT = "pacman-draft/2", OLD_FORMAT = "pacman-draft/1";
+export const FORMAT = "pacman-draft/2";
 
-const upgrade = (stored) => (stored.format === OLD_FORMAT ? { ...stored, format: FORMAT, edited: stored.at } : stored);
 const minuteOf = (time) => Math.floor(time / 60000);
 
 // Return the properties of a submission that a draft stores to refer to it.
@@ -27,18 +25,17 @@ export class Versions {
   draft = null; // The draft that edits are applied to, or null if the next edit creates a new one.
   unsaved = new Set();
   loaded = new Set();
-  store = new Store("play");
 
   // `onChange()` is called when the list of drafts or the current draft changes. `onSaved(ok)` reports
-  // whether the browser's storage works.
-  constructor(onChange, onSaved) {
-    Object.assign(this, { onChange, onSaved });
+  // whether the browser's storage works. `store` is the user's `DraftStore`.
+  constructor(store, onChange, onSaved) {
+    Object.assign(this, { store, onChange, onSaved });
   }
 
   // Load the stored drafts. Return the most recently used draft, or null if there are none.
   async load() {
     const stored = await this.store.all().catch(() => { this.onSaved(false); return []; });
-    this.all = stored.map(upgrade).filter(({ format }) => format === FORMAT).sort((version, next) => version.number - next.number);
+    this.all = stored.sort((version, next) => version.number - next.number);
     this.loaded = new Set(this.all);
     return latestBy("at", this.all);
   }
@@ -120,7 +117,7 @@ export class Versions {
   // Store a draft. A draft that was loaded from storage keeps its stored files, because the tab that created
   // it may have edited or submitted it since.
   async write(version) {
-    const { files, main, edited, submitted } = upgrade((this.loaded.has(version) && await this.store.get(version.key)) || version);
+    const { files, main, edited, submitted } = (this.loaded.has(version) && await this.store.get(version.key)) || version;
     await this.store.put({ ...version, files, main, edited, submitted: version.submitted ?? submitted });
   }
 

@@ -1,5 +1,6 @@
 // The code pane of the Play page: the editor, the tabs of the files, the selector for the draft or submission,
 // and the menu.
+import { watchAccount } from "../account.js";
 import { element } from "../viewer/elements.js";
 import { DraftNotices } from "./draft-notices.js";
 import { Editor } from "./editor.js";
@@ -8,6 +9,7 @@ import { config, zipOf } from "./game.js";
 import { initialCode } from "./initial-code.js";
 import { nameOf, optionGroups, summaryOf } from "./labels.js";
 import { withModule } from "./lazy-modules.js";
+import { collectDrafts, ownDrafts } from "./own-drafts.js";
 import { byId, queryParameter, setQuery } from "./page.js";
 import { showStatus } from "./status.js";
 import { submissions, withFiles } from "./submissions.js";
@@ -19,7 +21,7 @@ const VALID_PATH = /^(?:[\p{L}\p{N}_][\p{L}\p{M}\p{N}_ .-]*(?:\/(?!$)|$))+$/u;
 
 class Workspace {
   constructor() {
-    this.versions = new Versions(() => this.renderVersions(), (ok) => { byId("unkept").hidden = ok; });
+    this.versions = new Versions(ownDrafts, () => this.renderVersions(), (ok) => { byId("unkept").hidden = ok; });
     this.editor = new Editor(byId("editor"), (text) => {
       this.versions.edit(({ files }) => files.set(this.editor.path, text));
       this.onEdit?.();
@@ -40,12 +42,14 @@ class Workspace {
     document.addEventListener("visibilitychange", () => document.hidden || submissions.refresh());
     this.setUpMenu(byId("menu"));
     window.addEventListener("beforeunload", (event) => { if (!this.versions.isSaved) event.preventDefault(); });
+    watchAccount({ endsWithSession: true });
   }
 
   // Show the code that the page starts with. From then on, the URL names the open code, so that it stays open
   // after a reload.
   async load() {
     byId("editor").inert = true;
+    this.notices.unowned = await collectDrafts();
     const lastUsed = await this.versions.load(), { all, lastEdited } = this.versions;
     const named = all.find(({ key }) => key === queryParameter("draft")) ?? submissions.find(config.submission ?? queryParameter("submission"));
     this.notices.remindOf(lastEdited);
@@ -135,7 +139,7 @@ class Workspace {
       main: () => this.rearrange((version) => { version.main = this.editor.path; }),
       remove: () => this.rearrange(({ files }) => files.delete(this.editor.path)),
       starter: () => this.show(STARTER),
-      prune: () => window.confirm("Delete all drafts in this browser except the one that is open?") && this.versions.prune(),
+      prune: () => window.confirm("Delete all your drafts in this browser except the one that is open?") && this.versions.prune(),
     };
     const close = () => { menu.open = false; menu.querySelector("summary").focus(); };
     menu.addEventListener("keydown", ({ key }) => key === "Escape" && close());

@@ -184,6 +184,9 @@ def test_a_draft_in_the_first_format_opens_and_can_be_compared_across_files(memb
     page.evaluate(STORE_OLD_DRAFT)
     page.on("request", lambda request: loaded.append(request.url))
     play(page)
+    expect(page.locator(".cm-content")).to_contain_text("createTeam")
+    page.once("dialog", lambda dialog: dialog.accept())
+    press(page, "Claim as mine")
     expect(page.locator(".cm-content")).to_have_text("old_work = 1")
     expect(selected(page)).to_have_text(re.compile("Draft 7, 4 Mar 05:06"))
     assert not [url for url in loaded if "diff" in url]

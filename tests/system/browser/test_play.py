@@ -156,8 +156,10 @@ def test_a_second_tab_never_overwrites_edits_made_in_the_first(open_page: OpenPa
     page.goto("/guide/")
     kept = page.evaluate("""async () => {
         const { Versions } = await import("/static/js/play/versions.js");
+        const { DraftStore } = await import("/static/js/play/draft-store.js");
+        const store = () => new DraftStore({ name: "test", key: "ab".repeat(32) });
         let saved;
-        const [first, second] = [1, 2].map(() => new Versions(() => {}, () => saved()));
+        const [first, second] = [1, 2].map(() => new Versions(store(), () => {}, () => saved()));
         const after = (act) => new Promise((done) => { saved = done; act(); });
         first.show({ files: new Map(), main: "a.py" });
         await after(() => first.edit(({ files }) => files.set("a.py", "early")));

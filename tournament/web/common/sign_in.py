@@ -12,14 +12,17 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import reverse
 
 from tournament.domain.permissions import CourseArchived, SignInNeeded
-from tournament.web.common import wanted_page
+from tournament.web.common import browser_data, wanted_page
 from tournament.web.common.current_course import split_course_prefix
 
 MY_TEAM_PATH = "/my-team/"
 
 
 class SignInMiddleware:
-    """Middleware that redirects to the sign-in page when a view raises `SignInNeeded`."""
+    """Middleware that redirects to the sign-in page when a view raises `SignInNeeded`.
+
+    It also keeps what the browser stores in step with who is signed in.
+    """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
@@ -27,6 +30,7 @@ class SignInMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponse:
         response = self.get_response(request)
         wanted_page.update_cookie(request, response)
+        browser_data.protect(request, response)
         return response
 
     def process_exception(self, request: HttpRequest, error: Exception) -> HttpResponse | None:

@@ -34,6 +34,7 @@ from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.match_viewer import FindMatch
 from tournament.web.guide.hint_links import hint_urls
 from tournament.web.play import opponents
+from tournament.web.play.draft_storage import draft_storage
 from tournament.web.play.game_description import GameDescription
 from tournament.web.play.library_details import library_details
 from tournament.web.play.recorded_match import recorded_match
@@ -106,7 +107,7 @@ def team_archive(request: HttpRequest, sha256: str) -> HttpResponse:
 
 def _private_json(document: dict[str, Any]) -> HttpResponse:
     response = JsonResponse(document)
-    patch_cache_control(response, private=True, no_cache=True)
+    patch_cache_control(response, private=True, no_store=True)
     return response
 
 
@@ -135,6 +136,7 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
             "game": game.document(),
             "library": library_details(game.library),
             "team": team_submissions(team),
+            "storage": draft_storage(request),
             "teamUrl": f"{reverse('play:page')}?data",
             "submission": agent.pk if agent else None,
             "fault": check_fault(agent) if agent and not debug_side else None,
@@ -143,7 +145,9 @@ def _page(request: HttpRequest, agent: Agent | None, debug_side: str = "") -> Ht
         },
     }
     context["given_script"] = json_script(context["given"], "play-given", _CompactEncoder)
-    return render(request, "play/page.html", context)
+    response = render(request, "play/page.html", context)
+    patch_cache_control(response, private=True, no_store=True)  # It has the key to the drafts.
+    return response
 
 
 class _CompactEncoder(DjangoJSONEncoder):

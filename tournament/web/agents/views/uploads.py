@@ -171,7 +171,6 @@ def gif(request: HttpRequest, pk: int) -> HttpResponse:
 
 def _file_response(sha256: str, content_type: str, attachment: str = "") -> HttpResponse:
     response = HttpResponse(store.get(sha256), content_type=content_type)
-    response["Cache-Control"] = "private, max-age=3600"
     if attachment:
         response["Content-Disposition"] = content_disposition_header(True, attachment)
     return response
