@@ -91,7 +91,6 @@ def _workunit(number: int) -> Workunit:
         created=now,
         transition_time=now + DAY,
         label=f"load.1.{number}",
-        batch="load",
         excluded=(number % TEAMS + 1, number % (TEAMS - 1) + 2),
         min_quorum=2,
         target_nresults=2,

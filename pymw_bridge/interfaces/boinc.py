@@ -78,7 +78,7 @@ class BoincInterface(RemoteInterface):
             retention=resources.settings.delete_delay,
         )
         self._server_host = _server_host(resources, self._tasks, workers)
-        self._watch = Monitor(resources.store, self._tasks, patience)
+        self._watch = Monitor(resources.store, self._tasks, patience, resources.withheld)
         steps = (
             self._assimilator.end_dropped,
             batch_submitter.submit_new,

@@ -14,9 +14,8 @@ from django.db.models import Q, QuerySet
 from tournament.domain.accounts.models import Role
 from tournament.domain.courses.models import TEACHING, AnyCourse, DeletedTournament, Enrolment
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import LIVE_STATES
 
-from .models import Volunteer
+from .models import Host, Volunteer
 
 
 def admitted(user: str = "") -> Q:
@@ -44,22 +43,14 @@ def visible_to(course: AnyCourse) -> Q:
 
     - The user may compute for this course.
     - The user is enrolled in this course, and the course is not archived.
+    - The user has asked this course for approval.
     - The user is not enrolled in any unarchived course.
     """
     enrolled = Enrolment.objects.filter(has_left=False, course__archived_at=None)
     own = enrolled.filter(course=course).values("user")
-    return admitted_to(course) | Q(user__in=own) | ~Q(user__in=enrolled.values("user"))
-
-
-def batches_for(user: int) -> frozenset[str]:
-    """Return the slugs of the live tournaments that the user's hosts may compute.
-
-    A tournament's slug is the BOINC batch name of its workunits.
-    """
-    teaches = Enrolment.objects.filter(user=user, role__in=TEACHING).values("course")
-    approved = Volunteer.objects.filter(user=user).values("courses")
-    tournaments = Tournament.objects.filter(Q(course__in=teaches) | Q(course__in=approved))
-    return frozenset(tournaments.filter(state__in=LIVE_STATES).values_list("slug", flat=True))
+    offering = Volunteer.objects.filter(offered_to=course).values("user")
+    is_known = admitted_to(course) | Q(user__in=own) | Q(user__in=offering)
+    return is_known | ~Q(user__in=enrolled.values("user"))
 
 
 def other_courses_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
@@ -82,6 +73,12 @@ def is_online(last_rpc: float) -> bool:
 
 def online_filter() -> Q:
     return Q(last_rpc__gt=_online_cutoff())
+
+
+def available_hosts() -> QuerySet[Host]:
+    """Return the approved volunteers' hosts that are online and not blocked."""
+    found = Host.objects.filter(online_filter(), admitted("user"), merged_into=0, distrusted="")
+    return found.filter(user__isnull=False)
 
 
 def _online_cutoff() -> float:

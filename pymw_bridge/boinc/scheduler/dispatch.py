@@ -156,14 +156,14 @@ def _gather(
         return keyed_random(settings.secret, f"pairing|{host.id}|{host.rpc_seqno}|{now}|{subject}")
 
     def fits(each: Assignment) -> bool:
-        in_batch = batches is None or each.workunit.batch in batches
-        return in_batch and eligible(each, host, versions, settings, now)
+        return eligible(each, host, versions, settings, now)
 
     for number in range(_PAGES + _EXTRA_PAGES):
         trusted = host.trusted or settings.believe_all
         page = store.unsent(trusted=trusted, limit=_PAGE_SIZE, after=after)
-        had = _tried_workunits(store, page, host, settings, now)
-        found = choose(page, had, allowance, fits, draw)
+        offered = [each for each in page if batches is None or each.workunit.batch in batches]
+        had = _tried_workunits(store, offered, host, settings, now)
+        found = choose(offered, had, allowance, fits, draw)
         chosen.assignments += found.assignments
         chosen.refusal = found.refusal or chosen.refusal or Refusal.QUEUE_EMPTY
         full = found.refusal is Refusal.FULL or allowance.limit()

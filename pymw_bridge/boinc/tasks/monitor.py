@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from pymw_bridge.boinc.rows import Result
@@ -21,6 +21,7 @@ _WORKUNITS_PER_STEP = 500
 # results at the head of the queue; a result that stays there is being skipped by every host
 _HEAD_SIZE = 50
 _HEAD_CHECK_INTERVAL = 10.0
+_WITHHELD_CHECK_INTERVAL = 5.0
 _MAX_MISSED = 2
 _MAX_CLOCK_SKEW = 60.0  # seconds by which a web server's clock may be ahead
 
@@ -46,10 +47,18 @@ class Monitor:
     Only one thread may update the monitor, but any thread may call `stalled`.
 
     If `patience` is set, the server or a trusted host is asked to compute any workunit that has
-    stalled for that many seconds.
+    stalled for that many seconds, or that `withheld` selects (see `Resources`).
     """
 
-    def __init__(self, store: Store, tasks: OpenTasks, patience: float | None = None) -> None:
+    def __init__(
+        self,
+        store: Store,
+        tasks: OpenTasks,
+        patience: float | None = None,
+        withheld: Callable[[Collection[int]], Collection[int]] | None = None,
+    ) -> None:
+        self._withheld = withheld
+        self._next_withheld = 0.0
         self._store = store
         self._tasks = tasks
         self._patience = patience
@@ -67,6 +76,7 @@ class Monitor:
         """Update the progress of the next group of tasks, and record which are stalled."""
         if now < self._checked - _MAX_CLOCK_SKEW:
             self._started, self._next_heads, self._heads = 0.0, 0.0, {}
+            self._next_withheld = 0.0
         self._started, self._checked = self._started or now, now
         numbers = self._tasks.workunits()
         if not numbers:
@@ -117,6 +127,7 @@ class Monitor:
 
     def _escalate_stalled(self, known: Mapping[int, Task], patience: float, now: float) -> None:
         stalled = {n: why for n, task in known.items() if (why := self.stalled(task, patience))}
+        stalled |= dict.fromkeys(self._find_withheld(now), "no host that is online may have it")
         if not stalled:
             return
 
@@ -134,6 +145,16 @@ class Monitor:
 
         for result in self._store.atomically(write):
             _log.info("the server will also compute %s: %s", result.name, stalled[result.workunit])
+
+    def _find_withheld(self, now: float) -> Collection[int]:
+        """Return the withheld workunits among the oldest that wait, but only every few seconds."""
+        if self._withheld is None or now < self._next_withheld:
+            return ()
+        waiting = sorted(number for number, seen in self._seen.items() if seen.waiting)
+        if not waiting:
+            return ()
+        self._next_withheld = now + _WITHHELD_CHECK_INTERVAL
+        return self._withheld(waiting[:_WORKUNITS_PER_STEP])
 
     def stalled(self, task: Task, patience: float) -> str:
         """Return why the task has made no progress for `patience` seconds, or "".

@@ -33,6 +33,8 @@ class Resources:
     - `judge` checks output files.
     - `function_image` returns the runtime image for functions that are sent as source code.
     - `entries` lists the "module:name" functions that are built into the app `app_name`.
+    - `withheld` selects, from the IDs of waiting workunits, those that the project keeps from every
+      host that could take them. The server computes these without waiting.
     - `close` is called when the master has finished with the project.
 
     `Daemon` documents the remaining fields.
@@ -50,6 +52,7 @@ class Resources:
     on_distrust: OnDistrust | None = None
     admitted: Callable[[Collection[int]], Collection[int]] | None = None
     delete: Callable[[InputFile | Path], None] | None = None
+    withheld: Callable[[Collection[int]], Collection[int]] | None = None
     close: Callable[[], None] = lambda: None
 
     def output(self, result_name: str) -> Path:

@@ -111,6 +111,7 @@ def test_a_boinc_client_runs_the_app_that_the_container_builds(
         assert url.startswith(URL)
         ((person,),) = site.rows("SELECT MAX(id) FROM volunteers_volunteer")
         instructor.post(f"/instructor/volunteers/people/{person}/admit/")
+        instructor.post("/instructor/volunteers/students/", choice="allow")
 
         client = RealClient(tmp_path / "client")
         shutil.copy(site.certificate, client.folder / "ca-bundle.crt")

@@ -86,6 +86,7 @@ class ProjectSite(Site):
         query = "SELECT id FROM accounts_user WHERE username = %s"
         query = f"SELECT id FROM volunteers_volunteer WHERE user_id = ({query})"
         ada.post(f"/instructor/volunteers/people/{self.value(query, name)}/admit/")
+        ada.post("/instructor/volunteers/students/", choice="allow")
         return keys
 
     def host_of(self, key: str) -> int | None:

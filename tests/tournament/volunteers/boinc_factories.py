@@ -8,7 +8,15 @@ from itertools import count
 from tournament.domain.courses.models import FIRST
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.models import AppVersion, Device, Host, Result, Volunteer, Workunit
+from tournament.volunteers.models import (
+    AppVersion,
+    CoursePolicy,
+    Device,
+    Host,
+    Result,
+    Volunteer,
+    Workunit,
+)
 from tournament.volunteers.states import (
     AssimilateState,
     ClientState,
@@ -30,10 +38,16 @@ UBUNTU = {
 }
 
 
+def allow_students(course=FIRST):
+    CoursePolicy.objects.update_or_create(course_id=course, defaults={"allows_students": True})
+
+
 def make_volunteer(user, *, admitted=True, **fields):
     values = {"admitted": admitted, "nonce": new_nonce(), **fields}
     volunteer, _ = Volunteer.objects.update_or_create(user=user, defaults=values)
     volunteer.courses.set([FIRST] if admitted else [])
+    if admitted:
+        allow_students()
     return volunteer
 
 

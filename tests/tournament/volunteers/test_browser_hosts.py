@@ -25,11 +25,19 @@ def attach(client):
     return account["key"]
 
 
-def test_all_tabs_of_a_user_share_one_key_until_it_is_revoked(client_of, bob):
-    key = attach(client_of(bob))
-    assert attach(client_of(bob)) == key
+def test_all_tabs_of_a_browser_share_one_key_until_it_is_revoked(client_of, bob):
+    browser = client_of(bob)
+    key = attach(browser)
+    assert attach(browser) == key
     devices.revoke_device(device=bob.devices.get())
-    assert attach(client_of(bob)) != key
+    assert attach(browser) != key
+
+
+def test_a_new_browser_takes_the_place_of_the_least_recent_one(client_of, bob, monkeypatch):
+    monkeypatch.setattr(devices, "MAX_BROWSERS", 2)
+    for _ in range(3):
+        attach(client_of(bob))
+    assert [one.revoked_at is None for one in bob.devices.all()] == [False, True, True]
 
 
 def test_without_a_published_worker_jobs_need_an_active_admitted_tab(client_of, bob, ada):

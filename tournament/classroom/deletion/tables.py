@@ -103,6 +103,9 @@ TEAMS: Tables = {
     "similarity.ReferenceSource": "course",
     "layouts.CourseLayout": "course",
     "volunteers.Volunteer_courses": "course",
+    "volunteers.Volunteer_offered_to": "course",
+    "volunteers.Volunteer_exempt_in": "course",
+    "volunteers.CoursePolicy": "course",
 }
 """The rows of a course that are deleted last, after its tournaments and practice requests."""
 

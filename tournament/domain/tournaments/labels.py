@@ -24,7 +24,7 @@ COMPUTED_BY_DESCRIPTIONS = {
     " has marked as trusted",
     ComputedBy.VOLUNTEERS: "All volunteers: provides the most computing power. Volunteers can"
     " read the code that their computers run, but are never sent their own"
-    " team's matches",
+    " team's matches. Students take part only if you allow that for the course",
     ComputedBy.PROJECT: "Hosts of another BOINC project: as soon as matches start, that project's"
     " members can read and keep all submitted code. They may also compute"
     " their own team's matches",

@@ -16,7 +16,6 @@ from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.store import Convert, Database, StoreUnavailable, columns
 from tournament.core.database import transactions
 from tournament.domain.accounts.models import Role, User
-from tournament.domain.courses.models import Course
 from tournament.volunteers import models
 
 T = TypeVar("T")
@@ -30,7 +29,6 @@ _MODELS: dict[type, type[fields.Model]] = {
     rows.Result: models.Result,
 }
 _OTHER_MODELS: dict[str, type[fields.Model]] = {
-    "Course": Course,
     "Device": models.Device,
     "Person": models.Volunteer,
     "ProjectEvent": models.ProjectEvent,

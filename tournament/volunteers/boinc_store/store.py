@@ -4,26 +4,46 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import asdict
+from functools import cache
 from typing import Any
 
 from django.db import connection
+from django.db.models import Subquery
 from django.utils import timezone
 
 from pymw_bridge.boinc.rows import AppVersion, Device, Host
 from pymw_bridge.boinc.store import Store, Tables
+from tournament.domain.accounts.models import User
 from tournament.domain.files.references import release
 from tournament.volunteers import account_keys, models
-from tournament.volunteers.selectors import batches_for
+from tournament.volunteers.code_access import tournaments_of
 
 from .database import ADMITTED, SiteDatabase, translate_errors
 
 _TABLES = Tables(SiteDatabase())
 _LAST_SEEN_INTERVAL = 60  # seconds
-_DEVICE_QUERY = f"""
-    SELECT d.nonce, d.last_seen, d.created_at, d.user_id, username, email, {ADMITTED}, v.credit,
-        (SELECT COUNT(*) FROM Course)
-    FROM Device AS d JOIN User AS u ON u.id = d.user_id LEFT JOIN Person AS v ON v.user_id = u.id
-    WHERE d.id = ? AND d.revoked_at IS NULL AND is_active = 1"""  # noqa: S608 - ours
+_DEVICE = -1
+"""Stands for the device's primary key in `_device_query`."""
+
+
+@cache
+def _device_query() -> tuple[str, tuple[Any, ...]]:
+    """Return the SQL for a device and its owner, with a row for each batch that it may compute.
+
+    A tournament's slug is the batch name of its workunits. Every scheduler request runs this query,
+    so it is compiled only once.
+    """
+    owner = Subquery(models.Device.objects.filter(pk=_DEVICE).order_by().values("user"))
+    batches, parameters = tournaments_of(owner).order_by().values("slug").query.sql_with_params()
+    sql = f"""
+        SELECT d.nonce, d.last_seen, d.created_at, d.user_id, username, email, {ADMITTED},
+            v.credit, b.slug
+        FROM {models.Device._meta.db_table} AS d
+        JOIN {User._meta.db_table} AS u ON u.id = d.user_id
+        LEFT JOIN {models.Volunteer._meta.db_table} AS v ON v.user_id = u.id
+        LEFT JOIN ({batches}) AS b ON 1 = 1
+        WHERE d.id = %s AND d.revoked_at IS NULL AND is_active = 1"""  # noqa: S608 - ours
+    return sql, (*parameters, _DEVICE)
 
 
 class DjangoStore(Store):
@@ -44,12 +64,15 @@ class DjangoStore(Store):
         number = account_keys.device_id_from_key(key)
         if number is None:
             return None
-        found = self._db.rows(_DEVICE_QUERY, [number])
-        for nonce, seen, created, owner, name, email, admitted, credit, courses in found:
+        sql, parameters = _device_query()
+        with self._db.cursor() as cursor:
+            cursor.execute(sql, [number if one == _DEVICE else one for one in parameters])
+            found = cursor.fetchall()
+        for nonce, seen, created, owner, name, email, admitted, credit, _ in found[:1]:
             if account_keys.verify_key(key, number=number, nonce=nonce):
                 _update_last_seen(number, _timestamp(seen))
                 fields = (owner, name, email, bool(admitted))
-                batches = batches_for(owner) if courses > 1 else None
+                batches = frozenset({"", *(row[-1] or "" for row in found)})  # "" has no course
                 return Device(number, *fields, _timestamp(created), credit or 0.0, batches)
         return None
 

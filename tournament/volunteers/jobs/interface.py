@@ -28,6 +28,7 @@ from tournament.volunteers.services.workunits import cancel_orphaned_workunits
 from tournament.volunteers.states import ValidateState
 
 from .validator import MatchJudge
+from .withheld_work import withheld_workunits
 from .workunit_terms import terms_of
 
 ENTRIES = ("pacman_engine.job:play_job",)
@@ -41,6 +42,7 @@ def volunteer_interface(name: str, *, workers: int, checker: Validator) -> Boinc
 
     - Jobs that must stay on this server.
     - Jobs that no published version of the volunteer app can play.
+    - Jobs that only students' computers could take, if those may not have them.
     - Jobs on which hosts have failed or timed out too often.
     - Jobs that no host accepts within `VOLUNTEER_PATIENCE` seconds. This applies if `name` is
       "fallback", but not if it is "boinc".
@@ -71,6 +73,7 @@ def resources(judge: MatchJudge) -> Resources:
         on_distrust=_on_distrust,
         admitted=_admitted,
         delete=_delete,
+        withheld=withheld_workunits,
     )
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from .events import ProjectEvent
 from .fields import MAX_PROBLEM
 from .hosts import Host
-from .people import BY_EMAIL, FOR_TABS, MAX_DEVICE_NAME, NONCE, Device, Volunteer
+from .people import BY_EMAIL, FOR_TABS, MAX_DEVICE_NAME, NONCE, CoursePolicy, Device, Volunteer
 from .releases import TAB, AppFile, AppVersion
 from .workunits import Result, Workunit, WorkunitFile
 
@@ -23,6 +23,7 @@ __all__ = [
     "TAB",
     "AppFile",
     "AppVersion",
+    "CoursePolicy",
     "Device",
     "Host",
     "ProjectEvent",

@@ -19,6 +19,10 @@ class Volunteer(models.Model):
     `courses` are those that have admitted the user as a volunteer, and `admitted` is true if there
     are any. Instructors need no admission to their own courses. `account_keys` derives the user's
     BOINC password from `nonce`.
+
+    `offered_to` are the courses that the user has asked for approval while taking another course.
+    `exempt_in` are the courses that approved this student before they had a `CoursePolicy` to
+    choose. Only a migration adds to it.
     """
 
     user = models.OneToOneField(
@@ -27,6 +31,8 @@ class Volunteer(models.Model):
     admitted = models.BooleanField(default=False)
     # There is no foreign key constraint, so that inserting a row does not lock the course.
     courses = models.ManyToManyField("courses.Course", related_name="+", db_constraint=False)
+    offered_to = models.ManyToManyField("courses.Course", related_name="+", db_constraint=False)
+    exempt_in = models.ManyToManyField("courses.Course", related_name="+", db_constraint=False)
     admitted_by = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.PROTECT, null=True, related_name="+"
     )
@@ -47,6 +53,19 @@ class Volunteer(models.Model):
     def is_admitted(self) -> bool:
         """True if this volunteer's hosts may receive work. Loads `user`, which may be a query."""
         return self.admitted or self.user.is_instructor
+
+
+class CoursePolicy(models.Model):
+    """An instructor's choice of whether the course's students may compute its jobs.
+
+    A course has no row until an instructor has decided. Read it through `code_access`.
+    """
+
+    course = models.OneToOneField("courses.Course", on_delete=models.PROTECT, related_name="+")
+    allows_students = models.BooleanField()
+
+    def __str__(self) -> str:
+        return f"policy of {self.course}"
 
 
 class Device(models.Model):

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
+from django.conf import settings
 from django.db import transaction
+from django.db.models.functions import Coalesce
 from django.utils import timezone
 
 from tournament.core.database.transactions import atomically
@@ -15,6 +19,8 @@ from .abandoned_results import abandon_results, lock_hosts
 from .people import volunteer_of
 
 MAX_DEVICES = 20
+MAX_BROWSERS = 100
+"""The most browsers with a key for their tabs. One person may sign in to a whole lab."""
 
 
 class TooManyDevices(Exception):
@@ -28,9 +34,12 @@ def create_device(*, user: User, name: str) -> Device:
     limit.
     """
     name = clean_title(name, max_length=MAX_DEVICE_NAME)
+    if name == FOR_TABS:
+        _revoke_old_tab_keys(user)
     with transaction.atomic():
         User.objects.select_for_update().get(pk=user.pk)
-        if user.devices.filter(revoked_at=None).count() >= MAX_DEVICES:
+        others = user.devices.filter(revoked_at=None).exclude(name=FOR_TABS)
+        if name != FOR_TABS and others.count() >= MAX_DEVICES:
             raise TooManyDevices(
                 f"You can have at most {MAX_DEVICES} keys. Revoke one that you no longer use."
             )
@@ -52,14 +61,15 @@ def revoke_device(*, device: Device) -> None:
 
 
 def device_for_email(*, user: User) -> Device:
-    return _get_or_create_device(user, BY_EMAIL)
+    device = user.devices.filter(revoked_at=None, name=BY_EMAIL).order_by("pk").first()
+    return device or create_device(user=user, name=BY_EMAIL)
 
 
-def device_for_tabs(*, user: User) -> Device:
-    """Get or create the device that all of the user's browser tabs share."""
-    return _get_or_create_device(user, FOR_TABS)
-
-
-def _get_or_create_device(user: User, name: str) -> Device:
-    device = user.devices.filter(revoked_at=None, name=name).order_by("pk").first()
-    return device or create_device(user=user, name=name)
+def _revoke_old_tab_keys(user: User) -> None:
+    """Make room for one more browser, and revoke the keys that expired sessions left behind."""
+    expired = timezone.now() - timedelta(seconds=settings.SESSION_COOKIE_AGE)
+    keys = user.devices.filter(revoked_at=None, name=FOR_TABS)
+    latest_first = keys.annotate(used=Coalesce("last_seen", "created_at")).order_by("-used")
+    for place, device in enumerate(latest_first, start=1):
+        if place >= MAX_BROWSERS or device.used < expired:
+            revoke_device(device=device)

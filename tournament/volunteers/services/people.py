@@ -9,29 +9,47 @@ from django.utils import timezone
 
 from tournament.core.database.transactions import atomically
 from tournament.domain.accounts.models import User
-from tournament.domain.courses.models import AnyCourse, key_of
+from tournament.domain.courses.models import TEACHING, AnyCourse, key_of
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Volunteer, Workunit
-from tournament.volunteers.selectors import admitted_to, other_courses_batches
+from tournament.volunteers.selectors import admitted_to, other_courses_batches, visible_to
 
 from .abandoned_results import abandon_results, lock_hosts
 from .conflicts_of_interest import exclude_from_workunits
 
 
 def volunteer_of(*, user: User) -> Volunteer:
-    """Get or create the user's volunteer profile.
-
-    A user who signed up with an invitation code is admitted automatically.
-    """
-    volunteer, is_new = Volunteer.objects.get_or_create(
-        user=user, defaults={"nonce": new_nonce(), **_initial_admission(user)}
-    )
-    if is_new and volunteer.admitted:
-        volunteer.courses.set(
-            user.enrolments.filter(has_left=False).values_list("course", flat=True)
+    """Get or create the user's volunteer profile, admitted to its `automatic_courses`."""
+    with transaction.atomic():
+        if volunteer := Volunteer.objects.filter(user=user).first():
+            return volunteer
+        courses = automatic_courses(user)
+        admission = {"admitted": True, "admitted_at": timezone.now()} if courses else {}
+        volunteer, is_new = Volunteer.objects.get_or_create(
+            user=user, defaults={"nonce": new_nonce(), **admission}
         )
-    return volunteer
+        if is_new:
+            volunteer.courses.add(*courses)
+        return volunteer
+
+
+def automatic_courses(user: User) -> list[int]:
+    """Return the courses that admit the user as a new volunteer without an instructor's approval.
+
+    These are the user's own courses, if joining took an invitation: the course's or the site's
+    code. That shows only that the user is no stranger. `code_access` decides what a student gets.
+    """
+    own = user.enrolments.filter(has_left=False).exclude(role__in=TEACHING)
+    known = own if user.invited else own.filter(course__anyone_joins=False)
+    return list(known.values_list("course", flat=True))
+
+
+def offer(*, user: User, course: AnyCourse) -> None:
+    """List the user for the course's instructors, even if the user is in another course."""
+    volunteer = volunteer_of(user=user)
+    if not Volunteer.objects.filter(visible_to(course), pk=volunteer.pk).exists():
+        volunteer.offered_to.add(key_of(course))
 
 
 def admit(*, user: User, actor: User, course: AnyCourse) -> None:
@@ -55,6 +73,7 @@ def revoke_admission(*, user: User, actor: User, course: AnyCourse) -> None:
         volunteer = _locked(user)
         if volunteer.admitted:
             volunteer.courses.remove(key_of(course))
+            volunteer.exempt_in.remove(key_of(course))
             if not volunteer.courses.exists():
                 _save(volunteer, admitted=False, admitted_by=None, admitted_at=None)
             if not volunteer.is_admitted:
@@ -88,10 +107,6 @@ def set_name_visibility(*, user: User, shows_name: bool) -> None:
 def reset_password(*, user: User) -> None:
     """Generate a new password for attaching by email. Computers already attached are unaffected."""
     _save(volunteer_of(user=user), nonce=new_nonce())
-
-
-def _initial_admission(user: User) -> dict[str, Any]:
-    return {"admitted": True, "admitted_at": timezone.now()} if user.invited else {}
 
 
 def _locked(user: User) -> Volunteer:

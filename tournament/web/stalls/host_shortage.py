@@ -11,7 +11,7 @@ from django.utils import timezone
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.web.volunteers.queries.availability import shortage_of
+from tournament.web.volunteers.queries.availability import has_waiting_students, shortage_of
 from tournament.web.volunteers.wait_reasons import Shortage
 
 from .stall import Stall
@@ -53,11 +53,16 @@ def host_shortage_stall(tournament: Tournament, *, only_urgent: bool = False) ->
     if shortage is None:
         return None
     is_running = tournament.state == TournamentState.RUNNING
+    if shortage == Shortage.ONLY_STUDENTS:
+        return None if only_urgent else _students_stall(tournament, is_running=is_running)
     if only_urgent and shortage != Shortage.NO_TRUSTED_HOST and not _is_imminent(tournament):
         return None
     reason, remedy = _EXPLANATIONS[shortage]
     advice = f"{remedy}, or play the tournament on this server."
     takes_over = ""
+    offers_students = shortage != Shortage.NO_APP and has_waiting_students(tournament)
+    if offers_students:
+        advice += " Students' computers take part only if you allow that for the course."
     if shortage == Shortage.NO_APP and not is_running:
         if only_urgent:
             return None
@@ -65,15 +70,41 @@ def host_shortage_stall(tournament: Tournament, *, only_urgent: bool = False) ->
     elif settings.PYMW_INTERFACE == "fallback":
         wait = format_duration(settings.VOLUNTEER_PATIENCE)
         takes_over = f" Otherwise this server will take over after {wait}."
-    page = "tournaments:settings" if is_running else "tournaments:detail"
     return Stall(
         f"No host can play this tournament, because {reason}.",
-        f"{reverse(page, args=[tournament.slug])}#hosts",
+        _hosts_url(tournament, is_running=is_running),
         advice=advice + takes_over,
         link="Change where matches may run",
         hint=f"An instructor can fix this on the tournament's page. {advice}{takes_over}",
         is_error=is_running and not takes_over,
+        offers_students=offers_students,
     )
+
+
+def _students_stall(tournament: Tournament, *, is_running: bool) -> Stall:
+    """Explain that the server plays in place of the students' hosts. This is never an error."""
+    offers_students = has_waiting_students(tournament)
+    url, link = _hosts_url(tournament, is_running=is_running), "Change where matches may run"
+    if not offers_students:
+        reason = "its pairings would show students its hidden results"
+        remedy = "Approve volunteers who are not in the course"
+    else:
+        reason = "students' computers may not receive their classmates' code"
+        remedy = "Allow students' computers, or approve other volunteers"
+        url, link = f"{reverse('volunteers:people')}#students", "Decide about students' computers"
+    return Stall(
+        f"The hosts that are online cannot play this tournament, because {reason}.",
+        url,
+        advice=f"{remedy}. Until then, this server plays the pairings.",
+        link=link,
+        is_error=False,
+        offers_students=offers_students,
+    )
+
+
+def _hosts_url(tournament: Tournament, *, is_running: bool) -> str:
+    page = "tournaments:settings" if is_running else "tournaments:detail"
+    return f"{reverse(page, args=[tournament.slug])}#hosts"
 
 
 def _is_imminent(tournament: Tournament) -> bool:

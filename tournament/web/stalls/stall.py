@@ -26,11 +26,12 @@ class Stall(TodoItem):
 
     `advice` tells instructors what to do, and `hint` tells the site's operator. `is_error` is False
     for a mere warning, for example if the work will resume automatically or the affected tournament
-    has not started yet.
+    has not started yet. `offers_students` is True if allowing students' computers would help.
     """
 
     hint: str = ""
     is_error: bool = True
+    offers_students: bool = False
 
 
 def elapsed(moment: datetime) -> str:

@@ -21,8 +21,10 @@ class PersonRow:
 
     @property
     def approval_note(self) -> str:
-        """Why the volunteer is approved: "instructor", "by NAME", or ""."""
+        """Why the volunteer is approved, such as "by NAME", or why that brings them no work."""
         volunteer = self.volunteer
+        if volunteer.is_barred:
+            return "student, receives no work"
         if not volunteer.is_in:
             return ""
         if volunteer.teaches:

@@ -63,7 +63,7 @@ def _failure_reason(result: Result) -> str:
     return "The volunteer app stopped with an error."
 
 
-def explain_trust(host: Host, *, admitted: bool) -> str:
+def explain_trust(host: Host, *, admitted: bool, is_student: bool = False) -> str:
     """Explain whether and when the host's results are accepted."""
     if host.is_server:
         return "Results computed by this server are accepted without confirmation."
@@ -72,6 +72,8 @@ def explain_trust(host: Host, *, admitted: bool) -> str:
             "This computer is blocked, so it receives no work and its results no longer count. "
             f"Reason: {host.distrusted}"
         )
+    if not admitted and is_student:
+        return "This computer will receive work if an instructor allows students' computers."
     if not admitted:
         return "This computer will receive work once an instructor has approved its owner."
     if not host.trusted:

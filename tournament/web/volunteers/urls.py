@@ -9,7 +9,7 @@ _STAFF = "instructor/volunteers/"
 
 urlpatterns = [
     path("volunteer/", volunteer.start, name="start"),
-    path("volunteer/approval/", volunteer.live_approval, name="live_approval"),
+    path("volunteer/approval/", volunteer.approval, name="live_approval"),
     path("volunteer/tab/", volunteer.attach_tab, name="attach_tab"),
     path("volunteer/keys/", volunteer.add_device, name="add_device"),
     path("volunteer/keys/<int:pk>/revoke/", volunteer.revoke_device, name="revoke_device"),
@@ -31,6 +31,7 @@ urlpatterns = [
     path(f"{_STAFF}queue/", staff.queue, name="queue"),
     path(f"{_STAFF}results/", staff.results, name="results"),
     path(f"{_STAFF}log/", staff.log, name="log"),
+    path(f"{_STAFF}students/", staff.choose_for_students, name="students"),
     path(f"{_STAFF}people/admit/", staff.admit_all, name="admit_all"),
     path(f"{_STAFF}people/<int:pk>/admit/", staff.admit, name="admit"),
     path(f"{_STAFF}people/<int:pk>/dismiss/", staff.revoke_admission, name="dismiss"),

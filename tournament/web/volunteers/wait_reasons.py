@@ -5,6 +5,7 @@ They mirror the scheduler's rules:
 - Each volunteer gets one attempt at a workunit. If that attempt fails, the volunteer may get
   another after a delay.
 - A host never gets a workunit in which its owner's team plays.
+- A student's host gets only what `volunteers.code_access` allows.
 - Work that is reserved for trusted hosts is not sent to other hosts.
 """
 
@@ -66,15 +67,20 @@ class Shortage(Enum):
     NO_TRUSTED_HOST = auto()
     CONFLICT_OF_INTEREST = auto()
     NO_SECOND_OWNER = auto()
+    ONLY_STUDENTS = auto()
 
 
 @dataclass(frozen=True)
 class OnlineHost:
-    """A host that has contacted the server recently, is allowed to compute, and is not blocked."""
+    """A host that has contacted the server recently, has an approved owner, and is not blocked.
+
+    `is_barred` is True if the owner may not have the jobs in question, as a student of the course.
+    """
 
     owner: int
     trusted: bool = False
     busy: bool = False
+    is_barred: bool = False
 
 
 def explain_wait(workunit: WaitingWorkunit, present: Sequence[OnlineHost], *, master: bool) -> str:
@@ -123,7 +129,7 @@ def _in_progress_reason(workunit: WaitingWorkunit) -> str:
 def _trusted_host_reason(present: Sequence[OnlineHost], master: bool) -> str:
     if master:
         return "Waiting for confirmation by this server or a trusted host"
-    if any(host.trusted for host in present):
+    if any(host.trusted and not host.is_barred for host in present):
         return (
             "Waiting for confirmation by a trusted host, because the site's master process is not"
             " running"
@@ -136,6 +142,11 @@ def _trusted_host_reason(present: Sequence[OnlineHost], master: bool) -> str:
 
 def shortage(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> Shortage | None:
     """Return why none of the `present` hosts may take the workunit, or None if one may."""
+    found = _shortage(workunit, [host for host in present if not host.is_barred])
+    return Shortage.ONLY_STUDENTS if found and not _shortage(workunit, present) else found
+
+
+def _shortage(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> Shortage | None:
     if not workunit.has_program:
         return Shortage.NO_APP
     if not present:
@@ -160,7 +171,11 @@ def _untried_hosts(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> 
 
 def _unsent_reason(workunit: WaitingWorkunit, present: Sequence[OnlineHost]) -> str:
     """Explain why a workunit that is open to volunteers' hosts has not been sent to one yet."""
-    match shortage(workunit, present):
+    found = shortage(workunit, present)
+    present = [host for host in present if not host.is_barred]
+    match found:
+        case Shortage.ONLY_STUDENTS:
+            return "Only students' hosts are available, and they may not have this job"
         case Shortage.NO_APP:
             return "Waiting for a version of the volunteer app that can run this job"
         case Shortage.NO_HOST | Shortage.NO_TRUSTED_HOST:

@@ -14,6 +14,7 @@ from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
 from tests.pymw_bridge.boinc.in_process_server import InProcessServer
 from tests.pymw_bridge.boinc.scripted_hosts import LINUX, ScriptedHost
+from tests.tournament.volunteers.boinc_factories import make_volunteer
 from tournament.domain.accounts.models import User
 from tournament.domain.tournaments import master_lease
 from tournament.pipeline.dispatch.dispatcher import Dispatcher
@@ -23,7 +24,6 @@ from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.jobs.interface import computed_by, volunteer_interface
 from tournament.volunteers.jobs.official_project import official_interface
 from tournament.volunteers.models import Device
-from tournament.volunteers.services.people import volunteer_of
 
 STEP_TIMEOUT = 90.0
 
@@ -52,9 +52,7 @@ class SiteProject(InProcessServer):
             username=name, defaults={"email": f"{name}@example.org"}
         )
         if made:
-            volunteer = volunteer_of(user=user)
-            volunteer.admitted = True
-            volunteer.save()
+            make_volunteer(user)
         device = Device.objects.create(user=user, name="pc", nonce=account_keys.new_nonce())
         return ScriptedHost(self, name, account_keys.device_key(device), **behaviour)
 

@@ -19,7 +19,7 @@ from tournament.domain.tournaments.models import AuditEvent, Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls, job_controls
 from tournament.volunteers.jobs import interface
-from tournament.volunteers.models import Host, Result, Workunit
+from tournament.volunteers.models import CoursePolicy, Host, Result, Workunit
 from tournament.volunteers.services.hosts import distrust, trust
 from tournament.volunteers.services.releases import deprecate
 from tournament.volunteers.states import ServerState
@@ -250,3 +250,11 @@ def test_a_user_who_joins_a_team_during_job_submission_gets_none_of_its_jobs(pro
         assert not player.jobs
     finally:
         master.leave()
+
+
+def test_the_server_plays_what_only_students_computers_could(project, master):
+    hosts = [project.host("vera"), project.host("viktor")]
+    CoursePolicy.objects.all().delete()
+    cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
+    master.until(finished(cup), *hosts)
+    assert not Result.objects.filter(user__isnull=False).exists()

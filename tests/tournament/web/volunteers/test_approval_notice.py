@@ -4,11 +4,12 @@ import re
 
 import pytest
 
-from tests.tournament.volunteers.boinc_factories import make_volunteer
+from tests.tournament.volunteers.boinc_factories import allow_students, make_volunteer
 
 
 @pytest.mark.parametrize("page", ["/volunteer/", "/volunteer/hosts/"])
 def test_the_notice_is_polled_until_the_volunteer_is_approved(page, client_of, ada, vic):
+    allow_students()
     volunteer, client = make_volunteer(vic, admitted=False), client_of(vic)
     (url,) = re.findall(r'"not-admitted" data-live="([^"]+)"', client.get(page).text)
     assert f'data-live="{url}"' in client.get(url).text

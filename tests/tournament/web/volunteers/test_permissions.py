@@ -50,6 +50,7 @@ WALK = [
     Endpoint(f"{STAFF}queue/", allow(I)),
     Endpoint(f"{STAFF}results/", allow(I)),
     Endpoint(f"{STAFF}log/", allow(I)),
+    Endpoint(f"{STAFF}students/", allow(I), "post"),
     Endpoint(f"{STAFF}people/admit/", allow(I), "post"),
     Endpoint(f"{STAFF}people/{{volunteer}}/admit/", allow(I), "post"),
     Endpoint(f"{STAFF}people/{{volunteer}}/dismiss/", allow(I), "post"),

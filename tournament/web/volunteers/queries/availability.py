@@ -15,8 +15,10 @@ from tournament.domain.tournaments.labels import (
 )
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.volunteers.code_access import waiting_students
 from tournament.volunteers.models import Result, Workunit
 from tournament.volunteers.project import APPS, playable_apps
+from tournament.volunteers.selectors import available_hosts
 from tournament.volunteers.states import Reach, ServerState
 from tournament.web.volunteers.wait_reasons import Shortage, WaitingWorkunit, shortage
 
@@ -33,10 +35,15 @@ def shortage_of(tournament: Tournament) -> Shortage | None:
     if tournament.state != TournamentState.RUNNING:
         return _predicted_shortage(tournament)
     if Workunit.objects.filter(batch=tournament.slug).exists():
-        return _observed_shortage(tournament)
+        return _observed_shortage(tournament) or _students_shortage(tournament)
     expected = _predicted_shortage(tournament)
     # the server plays if no app is published
     return None if expected == Shortage.NO_APP else expected
+
+
+def has_waiting_students(tournament: Tournament) -> bool:
+    """Return True if hosts are online that wait for the course to allow students' computers."""
+    return available_hosts().filter(user__in=waiting_students(tournament.course_id)).exists()
 
 
 def count_working_hosts(tournament: Tournament) -> int:
@@ -51,12 +58,20 @@ def _predicted_shortage(tournament: Tournament) -> Shortage | None:
     """Before the workunits exist, predict why no host could take them. Return None if one could."""
     app = APPS.get(tournament.engine_version or ENGINE_VERSION)
     workunit = WaitingWorkunit(_reach(tournament), has_program=app in playable_apps())
-    present = online_hosts(tournament.course_id)
+    present = online_hosts(tournament.course_id, tournament)
     found = shortage(workunit, present)
-    if found or any(host.trusted for host in present):
+    allowed = [host for host in present if not host.is_barred]
+    if found or any(host.trusted for host in allowed):
         return found
-    owners = {host.owner for host in present}
-    return Shortage.NO_SECOND_OWNER if len(owners) < settings.VOLUNTEER_QUORUM else None
+    if len({host.owner for host in allowed}) >= settings.VOLUNTEER_QUORUM:
+        return None
+    return Shortage.NO_SECOND_OWNER if allowed == present else Shortage.ONLY_STUDENTS
+
+
+def _students_shortage(tournament: Tournament) -> Shortage | None:
+    """Return `ONLY_STUDENTS` if it applies. No workunit shows it once the server has taken over."""
+    found = _predicted_shortage(tournament)
+    return found if found == Shortage.ONLY_STUDENTS else None
 
 
 def _reach(tournament: Tournament) -> Reach:
@@ -83,7 +98,7 @@ def _observed_shortage(tournament: Tournament) -> Shortage | None:
     if results.filter(server_state=ServerState.IN_PROGRESS).exists():
         return None
     workunits = open_workunits(tournament.course_id).filter(batch=tournament.slug)[:SAMPLE_SIZE]
-    present = online_hosts(tournament.course_id)
+    present = online_hosts(tournament.course_id, tournament)
     found = Counter(
         shortage(state, present) if state.needs_a_host else None
         for state in waiting_states(list(workunits))

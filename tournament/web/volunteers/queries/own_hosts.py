@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -11,12 +10,12 @@ from django.utils.text import Truncator
 
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
-from tournament.domain.courses.models import AnyCourse
 from tournament.volunteers.models import Device, Host, Result, Volunteer
-from tournament.volunteers.selectors import admitted_to, is_online
+from tournament.volunteers.selectors import is_online
 from tournament.volunteers.states import ServerState, ValidateState
 from tournament.web.common.templatetags.components import moment
 from tournament.web.volunteers.result_phases import Phase, in_phase
+from tournament.web.volunteers.standing import Standing
 from tournament.web.volunteers.status_text import explain_trust
 
 from .result_rows import ResultRow, build_result_rows
@@ -91,17 +90,6 @@ def volunteer_of(user: User) -> Volunteer | None:
     return Volunteer.objects.filter(user=user).select_related("user").first()
 
 
-def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse) -> bool:
-    """Return True if the user's hosts are approved to get work from the course.
-
-    For a user who has not volunteered yet, return True if the approval will be automatic.
-    """
-    if volunteer is None:
-        own = user.enrolments.filter(course=course, has_left=False)
-        return (own if user.invited else own.filter(admitted_to(course))).exists()
-    return Volunteer.objects.filter(admitted_to(course), pk=volunteer.pk).exists()
-
-
 def contribution_of(user: User) -> Contribution:
     """Return the total contribution of the user's hosts, including former ones."""
     own = Host.objects.filter(user=user)
@@ -120,29 +108,28 @@ def hosts_of(user: User) -> QuerySet[Host]:
     return found.select_related("device", "user").order_by("-last_rpc", "-pk")
 
 
-def build_host_rows(
-    hosts: list[Host], hidden_courses: Collection[int], *, admitted: bool
-) -> list[HostRow]:
+def build_host_rows(hosts: list[Host], viewer: User, standing: Standing) -> list[HostRow]:
     """Return a display row for each host, with its results in progress."""
     running: dict[int, list[ResultRow]] = {host.pk: [] for host in hosts}
-    for line in running_on(hosts, hidden_courses):
+    for line in running_on(hosts, viewer):
         running[line.result.host_id or 0].append(line)
-    return [build_host_row(host, running[host.pk], admitted=admitted) for host in hosts]
+    return [build_host_row(host, running[host.pk], standing) for host in hosts]
 
 
-def running_on(hosts: list[Host], hidden_courses: Collection[int]) -> list[ResultRow]:
+def running_on(hosts: list[Host], viewer: User) -> list[ResultRow]:
     """Return the results that the hosts are computing, in the order they were sent."""
     rows = Result.objects.filter(host__in=hosts, server_state=ServerState.IN_PROGRESS)
     rows = rows.select_related("workunit").defer("stderr").order_by("sent", "pk")
-    return build_result_rows(rows, hidden_courses)
+    return build_result_rows(rows, viewer)
 
 
-def build_host_row(host: Host, running: list[ResultRow], *, admitted: bool) -> HostRow:
+def build_host_row(host: Host, running: list[ResultRow], standing: Standing) -> HostRow:
+    admitted = standing.gets_work or standing.works_elsewhere
     return HostRow(
         host=host,
         state="here" if is_online(host.last_rpc) else "away",
         trust=trust_of(host),
-        trust_explanation=explain_trust(host, admitted=admitted),
+        trust_explanation=explain_trust(host, admitted=admitted, is_student=standing.is_barred),
         admitted=admitted,
         running=running,
     )

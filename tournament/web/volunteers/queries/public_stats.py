@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from django.db.models import Count, F, Q, QuerySet, Sum
 
 from tournament.volunteers.models import AppVersion, Host, Volunteer
-from tournament.volunteers.selectors import admitted, online_filter
+from tournament.volunteers.selectors import available_hosts
 from tournament.web.volunteers.setup_instructions import Platform
 
 
@@ -32,12 +32,6 @@ class Totals:
 def online_capacity() -> OnlineCapacity:
     sums = available_hosts().aggregate(hosts=Count("pk"), cores=Sum("ncpus"))
     return OnlineCapacity(hosts=sums["hosts"], cores=sums["cores"] or 0)
-
-
-def available_hosts() -> QuerySet[Host]:
-    """Return the volunteers' hosts that are online and may get work."""
-    found = Host.objects.filter(online_filter(), admitted("user"), merged_into=0, distrusted="")
-    return found.filter(user__isnull=False)
 
 
 def totals() -> Totals:

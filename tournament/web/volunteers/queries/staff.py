@@ -6,6 +6,7 @@ import time
 from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
+from functools import cache, partial
 from typing import Any
 
 from django.db.models import Case, Count, Exists, Max, OuterRef, Q, QuerySet, When
@@ -13,12 +14,27 @@ from django.urls import reverse
 
 from tournament.domain.courses.models import TEACHING, AnyCourse, Enrolment
 from tournament.domain.tournaments.labels import uses_volunteers
-from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.selectors import TodoItem
-from tournament.volunteers.models import Device, Host, ProjectEvent, Result, Volunteer, Workunit
+from tournament.volunteers.code_access import (
+    barred_students,
+    has_secret_pairings,
+    students_choice,
+    waiting_students,
+)
+from tournament.volunteers.models import (
+    FOR_TABS,
+    Device,
+    Host,
+    ProjectEvent,
+    Result,
+    Volunteer,
+    Workunit,
+)
 from tournament.volunteers.project import playable_apps
 from tournament.volunteers.selectors import (
     admitted_to,
+    available_hosts,
     online_filter,
     other_courses_batches,
     visible_to,
@@ -26,6 +42,7 @@ from tournament.volunteers.selectors import (
 from tournament.volunteers.states import AssimilateState, Reach, ServerState
 from tournament.web.common.templatetags.components import moment
 from tournament.web.volunteers.result_phases import Phase, in_phase, phase_of
+from tournament.web.volunteers.standing import Standing
 from tournament.web.volunteers.wait_reasons import (
     Attempt,
     OnlineHost,
@@ -34,7 +51,6 @@ from tournament.web.volunteers.wait_reasons import (
 )
 
 from .own_hosts import HostRow, build_host_row
-from .public_stats import available_hosts
 from .result_rows import ResultRow, build_result_row, job_key, jobs_by_key
 
 # --- People ------------------------------------------------------------------------------------
@@ -50,6 +66,7 @@ def people(*, show: str = "", course: AnyCourse) -> QuerySet[Volunteer]:
         host_count=Count("user__hosts", filter=Q(user__hosts__merged_into=0)),
         last_rpc=Max("user__hosts__last_rpc"),
         is_in=Case(When(admitted_to(course), then=True), default=False),
+        is_barred=Case(When(user__in=waiting_students(course), then=True), default=False),
         teaches=Exists(
             Enrolment.objects.filter(course=course, user=OuterRef("user"), role__in=TEACHING)
         ),
@@ -63,18 +80,24 @@ def people(*, show: str = "", course: AnyCourse) -> QuerySet[Volunteer]:
 
 
 def waiting_people(course: AnyCourse) -> int:
-    """Count the volunteers who have an account key but are not yet approved."""
-    has_device = Exists(Device.objects.filter(user=OuterRef("user"), revoked_at=None))
-    return people(show="waiting", course=course).filter(has_device).count()
+    """Count the volunteers who are not yet approved, except those who have revoked every key."""
+    keys = Device.objects.filter(user=OuterRef("user"))
+    is_offering = Exists(keys.filter(revoked_at=None)) | ~Exists(keys.exclude(name=FOR_TABS))
+    return people(show="waiting", course=course).filter(is_offering).count()
 
 
 def todo_items(course: AnyCourse) -> list[TodoItem]:
-    """Return an instructor's to-do item if volunteers are waiting for approval."""
-    waiting = waiting_people(course) if uses_volunteers() else 0
-    if not waiting:
+    """Return an instructor's to-do items for volunteers who wait for an approval or a decision."""
+    if not uses_volunteers():
         return []
-    subject = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
-    return [TodoItem(f"{subject} waiting for approval", reverse("volunteers:people"))]
+    items, url = [], reverse("volunteers:people")
+    if waiting := waiting_people(course):
+        subject = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
+        items.append(TodoItem(f"{subject} waiting for approval", url))
+    offers = Volunteer.objects.filter(user__in=waiting_students(course), user__is_active=True)
+    if offers.exists() and students_choice(course) is None:
+        items.append(TodoItem("Decide whether students may lend their computers", url))
+    return items
 
 
 # --- Hosts -------------------------------------------------------------------------------------
@@ -99,11 +122,13 @@ def all_hosts(*, show: str = "", course: AnyCourse) -> QuerySet[Host]:
     elif show == "distrusted":
         found = found.exclude(distrusted="")
     is_in = Case(When(admitted_to(course), then=True), default=False)
-    return found.annotate(is_in=is_in).select_related("user").order_by("-last_rpc", "-pk")
+    is_barred = Case(When(user__in=waiting_students(course), then=True), default=False)
+    found = found.annotate(is_in=is_in, is_barred=is_barred)
+    return found.select_related("user").order_by("-last_rpc", "-pk")
 
 
 def host_rows(hosts: list[Any]) -> list[HostRow]:
-    return [build_host_row(host, [], admitted=host.is_in) for host in hosts]
+    return [build_host_row(host, [], Standing(host.is_in, host.is_barred)) for host in hosts]
 
 
 # --- The queue ---------------------------------------------------------------------------------
@@ -158,12 +183,14 @@ def result_counts(course: AnyCourse) -> dict[Phase, int]:
 def queue_rows(workunits: list[Workunit], course: AnyCourse, *, master: bool) -> list[QueueRow]:
     results = _result_lines(workunits)
     jobs = jobs_by_key(workunit.key for workunit in workunits)
-    present, apps = online_hosts(course), playable_apps()
+    apps = playable_apps()
+    hosts_for = cache(partial(online_hosts, course))
     lines = []
     for workunit in workunits:
-        attempts = results[workunit.pk]
+        attempts, job = results[workunit.pk], jobs.get(job_key(workunit.key))
+        present = hosts_for(job.tournament if job and has_secret_pairings(job.tournament) else None)
         reason = explain_wait(_waiting(workunit, attempts, apps), present, master=master)
-        lines.append(QueueRow(workunit, attempts, reason, jobs.get(job_key(workunit.key))))
+        lines.append(QueueRow(workunit, attempts, reason, job))
     return lines
 
 
@@ -195,15 +222,18 @@ def _waiting(workunit: Workunit, lines: list[ResultRow], apps: set[str]) -> Wait
     )
 
 
-def online_hosts(course: AnyCourse) -> list[OnlineHost]:
-    """Return the online hosts that may get work from the course.
+def online_hosts(course: AnyCourse, tournament: Tournament | None = None) -> list[OnlineHost]:
+    """Return the online hosts of the course's volunteers, as candidates for the tournament's jobs.
 
     A host counts as busy if it has a job for each of its cores.
     """
     in_progress = Count("results", filter=Q(results__server_state=ServerState.IN_PROGRESS))
+    barred = barred_students(tournament) if tournament else waiting_students(course)
+    is_barred = Case(When(user__in=barred, then=True), default=False)
+    hosts = available_hosts().filter(admitted_to(course))
     return [
-        OnlineHost(host.user_id or 0, host.trusted, host.under_way >= host.ncpus)
-        for host in available_hosts().filter(admitted_to(course)).annotate(under_way=in_progress)
+        OnlineHost(host.user_id or 0, host.trusted, host.under_way >= host.ncpus, host.is_barred)
+        for host in hosts.annotate(under_way=in_progress, is_barred=is_barred)
     ]
 
 

@@ -7,12 +7,12 @@ from typing import Any
 from django.conf import settings
 from django.core.exceptions import PermissionDenied
 from django.core.paginator import Paginator
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from tournament.core.plurals import counted
-from tournament.domain.permissions import Resource, hidden_courses
+from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.labels import format_duration
 from tournament.volunteers.models import Host
 from tournament.volunteers.selectors import visible_to
@@ -21,6 +21,7 @@ from tournament.web.common.current_course import course_of
 from tournament.web.volunteers.host_details import HostDetails
 from tournament.web.volunteers.queries import own_hosts
 from tournament.web.volunteers.queries.result_rows import build_result_rows
+from tournament.web.volunteers.standing import Standing, standing_of
 
 from .volunteer import ACCOUNT_REQUIRED, tabs
 
@@ -51,13 +52,13 @@ def live_hosts(request: SignedInRequest) -> HttpResponse:
 
 @require_safe
 @requires(Resource.ACCOUNT, ACCOUNT_REQUIRED)
-def host(request: HttpRequest, pk: int) -> HttpResponse:
+def host(request: SignedInRequest, pk: int) -> HttpResponse:
     return render(request, "volunteers/host.html", _host_context(request, pk))
 
 
 @require_safe
 @requires(Resource.ACCOUNT)
-def live_host(request: HttpRequest, pk: int) -> HttpResponse:
+def live_host(request: SignedInRequest, pk: int) -> HttpResponse:
     return render(request, "volunteers/_host.html", _host_context(request, pk))
 
 
@@ -77,25 +78,21 @@ def _list_context(request: SignedInRequest) -> dict[str, Any]:
     page = Paginator(own_hosts.hosts_of(request.user), HOSTS_PER_PAGE).get_page(
         request.GET.get("page")
     )
-    is_admitted = own_hosts.is_admitted(
-        request.user, own_hosts.volunteer_of(request.user), course_of(request)
-    )
-    found = own_hosts.build_host_rows(
-        list(page), hidden_courses(request.user), admitted=is_admitted
-    )
+    standing = standing_of(request.user, course_of(request))
+    found = own_hosts.build_host_rows(list(page), request.user, standing)
     devices = [] if found else own_hosts.devices_of(request.user)
     return {
         "page": page,
         "lines": found,
         "is_live": any(line.state == "here" for line in found),
         "given": own_hosts.contribution_of(request.user),
-        "admitted": is_admitted,
+        "standing": standing,
         "devices": devices,
         "not_connected": NOT_CONNECTED if devices else "",
     }
 
 
-def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
+def _host_context(request: SignedInRequest, pk: int) -> dict[str, Any]:
     found = Host.objects.select_related("user", "device").filter(pk=pk, merged_into=0).first()
     if found is None:
         raise Http404("This computer was not found.")
@@ -107,16 +104,12 @@ def _host_context(request: HttpRequest, pk: int) -> dict[str, Any]:
     page = Paginator(own_hosts.last_results(found), RESULTS_PER_PAGE).get_page(
         request.GET.get("page")
     )
-    hidden = hidden_courses(request.user)
-    results = build_result_rows(page, hidden)
-    running = own_hosts.running_on([found], hidden)
-    owner = found.user
-    admitted = owner is None or own_hosts.is_admitted(
-        owner, own_hosts.volunteer_of(owner), course_of(request)
-    )
+    results = build_result_rows(page, request.user)
+    running = own_hosts.running_on([found], request.user)
+    standing = standing_of(found.user, course_of(request)) if found.user else Standing()
     return {
         "host": found,
-        "line": own_hosts.build_host_row(found, running, admitted=admitted),
+        "line": own_hosts.build_host_row(found, running, standing),
         "page": page,
         "results": results,
         "lead": _host_summary(found),

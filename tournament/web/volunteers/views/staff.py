@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from django.conf import settings
@@ -16,16 +16,19 @@ from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.core.plurals import counted
-from tournament.domain.permissions import Resource, hidden_courses
+from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.master_lease import current_master
+from tournament.volunteers.code_access import students_choice, waiting_students
 from tournament.volunteers.models import Host, Volunteer
 from tournament.volunteers.selectors import visible_to
 from tournament.volunteers.services import hosts as trusting
 from tournament.volunteers.services import people as admitting
 from tournament.volunteers.services import workunits
+from tournament.volunteers.services.students import set_students_choice
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.flash_messages import flash_result
 from tournament.web.volunteers.forms import ReasonForm
 from tournament.web.volunteers.people_rows import PersonRow
 from tournament.web.volunteers.queries import staff
@@ -42,6 +45,11 @@ TABS = {
     "log": "Activity log",
 }
 APPROVAL_NOTE = "Their hosts can receive work within a few minutes."
+STUDENTS_NOTE = "Students' hosts receive no work until you allow students' computers."
+STUDENTS_CHOSEN = {
+    True: "Students' computers can now receive this course's jobs.",
+    False: "Students' computers receive none of this course's jobs.",
+}
 PEOPLE_FILTERS = {"": "All", "waiting": "Waiting", "admitted": "Approved"}
 HOST_FILTERS = {"": "All", **staff.HOST_FILTERS}
 
@@ -58,6 +66,7 @@ def people(request: HttpRequest) -> HttpResponse:
         "show": show,
         "waiting": ",".join(waiting),
         "count": len(waiting),
+        "students_choice": students_choice(course_of(request)),
     }
     return _render_tab(request, "people", filters=_filters(PEOPLE_FILTERS, show), **context)
 
@@ -93,7 +102,7 @@ def queue(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 @requires(Resource.MANAGE)
-def results(request: HttpRequest) -> HttpResponse:
+def results(request: SignedInRequest) -> HttpResponse:
     labels = {"": "All", **dict(Phase.choices)}
     show = _choice(request, labels)
     page = _paginate(request, staff.results_in(Phase(show) if show else None, course_of(request)))
@@ -101,7 +110,7 @@ def results(request: HttpRequest) -> HttpResponse:
     counts[""] = sum(counts.values())
     shown = {value: label for value, label in labels.items() if counts.get(value) or value == show}
     keep_days = settings.VOLUNTEER_KEEP_DAYS
-    lines = build_result_rows(page, hidden_courses(request.user))
+    lines = build_result_rows(page, request.user)
     context = {"page": page, "lines": lines, "show": show, "keep_days": keep_days}
     return _render_tab(request, "results", filters=_filters(shown, show, counts), **context)
 
@@ -117,10 +126,7 @@ def log(request: HttpRequest) -> HttpResponse:
 def admit(request: SignedInRequest, pk: int) -> HttpResponse:
     volunteer = _volunteer(request, pk)
     admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
-    messages.success(
-        request,
-        f"Approved {volunteer}. {APPROVAL_NOTE}",
-    )
+    messages.success(request, f"Approved {volunteer}. {_approval_note(request, [volunteer])}")
     return redirect("volunteers:people")
 
 
@@ -137,7 +143,24 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
     for volunteer in waiting:
         admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     count = len(waiting)
-    messages.success(request, f"Approved {counted(count, 'volunteer')}. {APPROVAL_NOTE}")
+    note = _approval_note(request, waiting)
+    messages.success(request, f"Approved {counted(count, 'volunteer')}. {note}")
+    return redirect("volunteers:people")
+
+
+def _approval_note(request: HttpRequest, approved: Iterable[Volunteer]) -> str:
+    students = waiting_students(course_of(request))
+    has_students = students.filter(user__in=[one.user_id for one in approved]).exists()
+    return STUDENTS_NOTE if has_students else APPROVAL_NOTE
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def choose_for_students(request: SignedInRequest) -> HttpResponse:
+    """Decide whether the course's students may compute its jobs."""
+    is_allowed = request.POST.get("choice") == "allow"
+    with flash_result(request, STUDENTS_CHOSEN[is_allowed]):
+        set_students_choice(course=course_of(request), actor=request.user, is_allowed=is_allowed)
     return redirect("volunteers:people")
 
 

@@ -14,7 +14,7 @@ from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
-from django.views.decorators.http import require_POST, require_safe
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from pymw_bridge.interpreter.constants import MEMORY
 from tournament.core.http.csp import with_sandbox
@@ -24,11 +24,13 @@ from tournament.volunteers.account_keys import device_key, email_password
 from tournament.volunteers.models import TAB, Device
 from tournament.volunteers.project import master_url
 from tournament.volunteers.services import devices, people, releases
+from tournament.volunteers.tab_keys import device_for_tabs
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.volunteers import setup_instructions
 from tournament.web.volunteers.forms import DeviceForm
 from tournament.web.volunteers.queries import own_hosts, public_stats
+from tournament.web.volunteers.standing import standing_of
 
 PER_PAGE = 50
 ACCOUNT_REQUIRED = "You need an account to attach your computers and see your contribution."
@@ -44,15 +46,17 @@ def start(request: SignedInRequest) -> HttpResponse:
 
 
 @never_cache
-@require_safe
+@require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.ACCOUNT)
-def live_approval(request: SignedInRequest) -> HttpResponse:
-    """Render the notice that the user awaits approval as a fragment, empty once approved."""
-    volunteer = own_hosts.volunteer_of(request.user)
-    if own_hosts.is_admitted(request.user, volunteer, course_of(request)):
+def approval(request: SignedInRequest) -> HttpResponse:
+    """Render the notice that the user awaits approval, empty once approved. POST asks for it."""
+    if request.method == "POST":
+        people.offer(user=request.user, course=course_of(request))
+        return redirect("volunteers:start")
+    standing = standing_of(request.user, course_of(request))
+    if standing.gets_work:
         return HttpResponse("")
-    context = {"devices": own_hosts.devices_of(request.user)}
-    return render(request, "volunteers/_awaiting_approval.html", context)
+    return render(request, "volunteers/_awaiting_approval.html", {"standing": standing})
 
 
 @with_sandbox
@@ -68,6 +72,7 @@ def add_device(request: SignedInRequest) -> HttpResponse:
     except devices.TooManyDevices as error:
         form.add_error("name", str(error))
         return _page(request, form, status=422)
+    people.offer(user=request.user, course=course_of(request))
     return redirect(f"{reverse('volunteers:start')}?device={device.pk}#attach")
 
 
@@ -77,10 +82,8 @@ def attach_tab(request: SignedInRequest) -> HttpResponse:
     """Return, as JSON, the account key and scheduler URL that let a browser tab act as a BOINC
     client.
     """
-    try:
-        device = devices.device_for_tabs(user=request.user)
-    except devices.TooManyDevices as error:
-        return JsonResponse({"error": str(error)}, status=422)
+    device = device_for_tabs(user=request.user, session=request.session)
+    people.offer(user=request.user, course=course_of(request))
     releases.register_tab_version()
     account = {"key": device_key(device), "person": request.user.pk}
     return JsonResponse({**account, "platform": TAB, "scheduler": reverse("boinc:scheduler")})
@@ -101,6 +104,7 @@ def revoke_device(request: SignedInRequest, pk: int) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 def new_password(request: SignedInRequest) -> HttpResponse:
     people.reset_password(user=request.user)
+    people.offer(user=request.user, course=course_of(request))
     messages.success(request, "Your new BOINC password is shown below.")
     return redirect(f"{reverse('volunteers:start')}?password=shown#by-mail")
 
@@ -165,7 +169,7 @@ def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
     device = _selected_device(request, keys)
     return {
         "volunteer": volunteer,
-        "admitted": own_hosts.is_admitted(request.user, volunteer, course_of(request)),
+        "standing": standing_of(request.user, course_of(request)),
         "devices": keys,
         "device": device,
         "key": device_key(device) if device else "",
