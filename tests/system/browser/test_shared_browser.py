@@ -96,6 +96,20 @@ def test_a_draft_is_only_for_the_account_that_wrote_it(page, ending):
     expect(page.locator(".cm-content")).to_have_text("secret = 1")
 
 
+def test_a_binary_file_survives_encryption_and_no_other_key_opens_it(page):
+    page.goto("/guide/")
+    found = page.evaluate("""async () => {
+        const { DraftStore } = await import("/static/js/play/draft-store.js");
+        const store = (digits) => new DraftStore({ name: "test", key: digits.repeat(32) });
+        const files = new Map([["a.py", "é"], ["w.bin", new Blob([new Uint8Array([0, 255])])]]);
+        await store("ab").put({ key: "k", files });
+        const [foreign, own] = [await store("cd").all(), (await store("ab").get("k")).files];
+        const bytes = new Uint8Array(await own.get("w.bin").arrayBuffer());
+        return [foreign, own.get("a.py"), [...bytes]];
+    }""")
+    assert found == [[], "é", [0, 255]]
+
+
 def test_a_visitors_draft_follows_them_through_sign_up_and_no_further(page):
     write_secret(page)
     page.goto("/accounts/sign-up/")

@@ -24,7 +24,12 @@ from tests.tournament.pipeline.submissions.upload_factories import (
 )
 from tests.tournament.queries import playing_agents
 from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
-from tests.tournament.volunteers.boinc_factories import make_host, make_volunteer, make_workunit
+from tests.tournament.volunteers.boinc_factories import (
+    allow_students,
+    make_host,
+    make_volunteer,
+    make_workunit,
+)
 from tests.tournament.web.layouts.sample_layout import make_layout
 from tournament.classroom.courses.lifecycle import archive
 from tournament.domain.agents.models import Agent, Team
@@ -207,6 +212,7 @@ def test_hosts_compute_only_for_courses_that_admitted_their_owner(ada, vic, cour
         return set(results.values_list("workunit__batch", flat=True))
 
     publish_app()
+    allow_students()
     for one in (course, robotics):
         submit_workunits(batch=make_tournament(one.slug, course=one, state="running").slug)
     host = BoincClient.of(vic, admitted=False)

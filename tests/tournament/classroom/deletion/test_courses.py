@@ -58,6 +58,9 @@ def samples(course, oda, ida, job, bob, eve, vic, make_user):
     """Put a row of the default course in every table, archive it, and return its URL samples."""
     found = fill_course(course, job, member=bob, rival=eve, invitee=make_user("ivy"), volunteer=vic)
     fill_remaining_tables(course, job, bob)
+    volunteer = Volunteer.objects.get(user=vic)
+    volunteer.offered_to.add(course)
+    volunteer.exempt_in.add(course)
     Tournament.objects.filter(state="running").update(state="cancelled")
     Course.objects.update(archived_at=job.finished_at)
     return found
