@@ -53,6 +53,8 @@ ENDPOINTS = [
     Endpoint("/accounts/", allow(S, M, I)),
     Endpoint("/accounts/name/", allow(S, M, I)),
     Endpoint("/accounts/email/", allow(S, M, I)),
+    Endpoint("/accounts/email/send/", allow(S, M, I), "post"),
+    Endpoint("/accounts/sign-up/sent/", allow(A, S, M, I)),
     Endpoint("/accounts/password/", allow(S, M, I)),
     *(Endpoint("/accounts/tokens/", allow(S, M, I), method) for method in ("get", "post")),
     Endpoint("/accounts/tokens/revoke/", allow(S, M, I), "post"),
@@ -287,6 +289,7 @@ def test_owning_another_course_grants_no_access(names, robotics, ida, client_of)
 def test_the_permission_matrix_covers_every_url() -> None:
     elsewhere = ["/accounts/sign-out/", "/accounts/reset/MQ/token/", "/invitations/1/answer/"]
     elsewhere += [f"/images/{'0' * 64}.wasm", "/favicon.ico", "/kit/a.whl"]
+    elsewhere += ["/accounts/confirm/x/", "/accounts/existing/"]
     names = {"slug": "owls", "agent": 1, "membership": 1, "invitation": 1, "token": "x"}
     names["secret"] = "x"
     apps = ("", "accounts", "agents", "play", "courses", "course", "rosters", "api_reference")

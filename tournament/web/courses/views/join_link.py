@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_POST
 
+from tournament.classroom.addresses import claim_own_entries
 from tournament.classroom.courses import join_link
 from tournament.core.errors import Refusal
 from tournament.domain.courses import enrolment
@@ -56,6 +57,7 @@ def open_link(request: HttpRequest, token: str) -> HttpResponse:
 
 def _join(request: HttpRequest, course: Course, form: SignUpForm) -> None:
     if request.user.is_authenticated:
+        claim_own_entries(request.user)
         return join_link.join(course=course, user=request.user)
     with transaction.atomic():
         enrolment.lock(course)
