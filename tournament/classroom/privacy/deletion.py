@@ -328,6 +328,7 @@ def _baseline_copies(user: User) -> QuerySet[Agent]:
 def _anonymise_account(user: User) -> None:
     user.username, user.email = f"deleted-{secrets.token_hex(6)}", no_address()
     user.first_name = user.last_name = ""
+    user.email_is_proved = False
     user.role, user.last_login = Role.STUDENT, None
     _close_account(user)
 
@@ -340,3 +341,4 @@ def _close_account(user: User) -> None:
     user.identities.all().delete()
     user.access_tokens.all().delete()
     user.password_reset_mails.all().delete()
+    user.confirmation_mails.all().delete()

@@ -11,6 +11,7 @@ import pytest
 from pacman_engine.match.replay import verify
 from tests.pacman_engine.match.playback import scripted_replays
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
+from tests.tournament.web.api.clients import API, token_for
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.teams import join_links, membership, personal_names
 from tournament.core.files import store
@@ -123,6 +124,17 @@ def test_an_old_url_redirects_only_for_members_and_staff(team, ada, eve, vic, cl
             assert client_of(user).get(f"/teams/{old}/?page=2").url == "/teams/hawks/?page=2"
         for client in (client_of(vic), anonymous):
             assert client.get(f"/teams/{old}/").status_code == 404
+
+
+def test_a_script_is_redirected_only_with_a_token_of_the_team_or_staff(team, ada, eve, vic, client):
+    membership.rename(team=team, name="Owls")
+
+    def get(user):
+        headers = {"Authorization": f"Bearer {token_for(user)}"}
+        return client.get(f"{API}/teams/robert-quill", headers=headers)
+
+    assert get(ada).url == get(eve).url == f"{API}/teams/owls"
+    assert get(vic).status_code == 404
 
 
 def test_a_join_link_survives_a_rename(team, anonymous):
