@@ -133,7 +133,7 @@ def _add_files(job, agent, member):
     """Store code, a GIF, and the replay and log of a tournament, trial and practice match."""
     picture = store.put(PICTURE.encode())
     code = store.put(TeamArchive({"myTeam.py": f"# {CODE}".encode()}, "myTeam.py").to_zip())
-    replay = _store_json(scripted_replays.match({0: "EEE"}) | {"red": REPLAY})
+    replay = _store_json(scripted_replays.match({0: "EEE"}) | {"layout_name": REPLAY})
     call = {"call": "act", "move": 0, "stdout": LOG, "stderr": "", "drawn": "", "truncated": False}
     log = TeamLog().document() | {"calls": [call | {"agent": n} for n in (0, 1)]}
     logs, match = _store_json([log] * 3), job.matches.get(number=1)

@@ -76,7 +76,7 @@ def test_bad_submissions_are_listed_and_private_data_stays_out_of_the_report(thr
         "VAR_DIR": f"{workspace.path}/var",
     }
     workspace.environment |= site
-    printed = workspace.run("--length", "200", "--gifs").stdout
+    printed = workspace.run("--length", "200", "--gifs", "--team-names", "download").stdout
 
     assert workspace.teams() == {"Owls", "Foxes", "Żółwie", "<b>=Crash"}
     assert {one.name for one in workspace.path.iterdir()} == {"teams", "results", "results-private"}

@@ -7,6 +7,7 @@ import pytest
 from tests.tournament.classroom.marks.real_schemes import EXAMPLES
 from tests.tournament.classroom.submission_downloads.downloads import agent, write
 from tests.tournament.processes.run.without_playing import run_without_playing
+from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Job
 from tournament.processes.run.errors import RunError
 
@@ -39,7 +40,7 @@ def rows_of(path):
 def test_every_submitter_has_a_row(run, tmp_path, capsys, rule, absent):
     download = write(tmp_path / "submissions.zip", CANVAS)
     rows = rows_of(run(f"{rule}\n{PRIZE}", download, "--exclude", "hale", failing=["fry"]).marks)
-    winner = Job.objects.get().first.team
+    winner = Team.objects.filter(private_name__in=["alt", "eng"]).earliest("name")
     first, second = ("101", "102") if winner.private_name == "alt" else ("102", "101")
     marks = {first: "2.00", second: "0.00", "103": absent, "104": absent, "105": absent}
     assert (rows[0]["team"], rows[0]["public_name"]) == (winner.private_name, winner.name)

@@ -8,6 +8,8 @@ import shutil
 
 import pytest
 
+from tests.tournament.processes.run.test_command import CRASHES_IN_MATCHES
+
 PEOPLE = re.compile(rb"marsh|thorn|quill", re.IGNORECASE)
 
 
@@ -44,6 +46,13 @@ def test_people_get_neutral_names_that_last(students):
     students.add("Abe Quill")
     students.run()
     assert public_names(students)["Ben Marsh"] == names["Ben Marsh"]
+    assert leaks(students) == []
+
+
+def test_an_error_in_a_match_does_not_publish_a_files_name(students):
+    students.write("teams/Ada Quill/ada_quill.py", CRASHES_IN_MATCHES + "# by Ada Quill\n")
+    students.run("--length", "200")
+    assert any(row["faults"] for row in students.export("standings"))
     assert leaks(students) == []
 
 
