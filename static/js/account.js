@@ -6,9 +6,10 @@ const ACCOUNT_CHECK_MS = 1000,
 // Return a name for the account, "none" after signing out, or undefined if the session has merely expired.
 const currentAccount = () => document.cookie.match(/(?:^|; )account=(\w+)/)?.[1];
 
-// An expired session leaves an open page alone, because it may hold a half-written form, unless `endsWithSession`
-// is set. A page that returns from the browser's history never outlives its session.
-export function watchAccount({ endsWithSession = false } = {}) {
+// An expired session leaves an open page alone, because it may hold a half-written form, unless the page has
+// `data-ends-with-session`. A page that returns from the browser's history never outlives its session.
+export function watchAccount() {
+  const endsWithSession = document.querySelector("[data-ends-with-session]");
   const owner = currentAccount();
   if (!owner || owner === "none") return;
   // The page that signs out sees the cookie change while it follows the redirect, which a reload would cancel.

@@ -1,6 +1,6 @@
 // Passes values between JavaScript and the memory of a sandboxed guest, following the canonical ABI of the
 // WebAssembly component model. An invalid pointer or string from the guest causes a trap.
-import { hasStacks } from "./rewrite/stacks.js";
+import { hasStacks } from "./features.js";
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();

@@ -1,6 +1,6 @@
 // Errors that prevent this browser from running the sandbox or finishing a job. The sandboxed code is never
 // at fault for these errors. Each message includes advice for the user.
-import { hasStacks } from "./rewrite/stacks.js";
+import { hasStacks } from "./features.js";
 
 const MESSAGES = {
   old: "This browser cannot run the sandbox because it is too old or WebAssembly is turned off. Use Chrome, Edge or Firefox 114 or later, or Safari 17.4 or later.",

@@ -6,13 +6,13 @@
 import { Store } from "../indexed-db.js";
 import { hex } from "./bytes.js";
 import { unpackImage } from "./rewrite/image.js";
-import { hasStacks } from "./rewrite/stacks.js";
+import { hasStacks } from "./features.js";
 import { exhaustedResource } from "./traps.js";
 import { SandboxError } from "./errors.js";
 
 // Digest of bytes.js and rewrite/, which a test checks. The digest is part of the cache key, so images that
 // another version of the rewriter produced are not used.
-const MAKE = "b5827dfd";
+const MAKE = "623151f9";
 const MAX_CACHED_IMAGES = 3;
 const STALL_TIMEOUT_MS = 60000; // Abort a download after this many milliseconds without data.
 const ERROR_KINDS = { 404: "replaced", 503: "crowded" };

@@ -1,6 +1,5 @@
 // The code pane of the Play page: the editor, the tabs of the files, the selector for the draft or submission,
 // and the menu.
-import { watchAccount } from "../account.js";
 import { element } from "../viewer/elements.js";
 import { DraftNotices } from "./draft-notices.js";
 import { Editor } from "./editor.js";
@@ -42,7 +41,6 @@ class Workspace {
     document.addEventListener("visibilitychange", () => document.hidden || submissions.refresh());
     this.setUpMenu(byId("menu"));
     window.addEventListener("beforeunload", (event) => { if (!this.versions.isSaved) event.preventDefault(); });
-    watchAccount({ endsWithSession: true });
   }
 
   // Show the code that the page starts with. From then on, the URL names the open code, so that it stays open

@@ -2,7 +2,7 @@
 // the component, which describes how to link them.
 import { latin, unsupportedImage, sections, withSections } from "../bytes.js";
 import { rewritten } from "./module.js";
-import { hasStacks } from "./stacks.js";
+import { hasStacks } from "../features.js";
 
 const COMPONENT_HEADER = "0,97,115,109,13,0,1,0";
 const MODULE_SECTION = 1;

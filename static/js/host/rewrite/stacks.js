@@ -16,8 +16,6 @@ const RECURSIVE_FUNCTIONS = {
 const MAX_STACKS = 128;
 const GLOBAL = 3, FUNCTION_NAMES = 1;
 
-export const hasStacks = Boolean(globalThis.WebAssembly?.promising);
-
 const tableIndexExport = (name) => `stacks:${name}`;
 const pushArguments = (takes) => Array.from({ length: takes }, (_, local) => [op.localGet, local]).flat();
 
