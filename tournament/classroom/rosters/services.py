@@ -9,7 +9,7 @@ from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
 
 from tournament.classroom.courses import invitations, members
 from tournament.classroom.tables.import_questions import PREVIEW_OUTDATED
-from tournament.classroom.teams import assignment, membership
+from tournament.classroom.teams import assignment, personal_names
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User, no_address
@@ -56,9 +56,8 @@ def import_roster(
 
 def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -> list[User]:
     """Save the planned changes, and return the user accounts of everyone in the roster."""
-    known = plan.teams | {
-        team.name_key: team for team in membership.create_empty_teams(course, plan.new_teams)
-    }
+    listed = (Enrolment(**step.changes) for step in plan.steps)
+    known = plan.teams | personal_names.create_roster_teams(course, plan.new_teams, listed)
     new = list(zip(create_placeholders(len(plan.new)), plan.new, strict=True))
     everybody = [*new, *((step.person.user, step) for step in plan.steps if step.person)]
     moves: dict[User, Team | None] = {

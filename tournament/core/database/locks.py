@@ -88,6 +88,7 @@ GUARDED = {
     "agents.CourseEvent": "courses.Course",
     "agents.ImportedSubmitter": "courses.Course",
     "agents.MergedAccount": "courses.Course",
+    "agents.PendingDeletion": "courses.Course",
     "notices.Announcement": "courses.Course",
     "notices.StaffMessage": "courses.Course",
     "games.CourseGame": "courses.Course",

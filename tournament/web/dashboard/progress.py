@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, When
+from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models.functions import Concat
 
 from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.accounts.names import natural_sort_key
@@ -99,7 +100,11 @@ def _team_rows(course: int, is_native: bool) -> QuerySet[Team, Any]:
         active=Subquery(by_priority(ready).values("pk")[:1]),
         is_checking=Exists(own.filter(state=AgentState.CHECKING)),
         plays=Case(When(competes, then=1), default=0),
-    ).values_list("pk", "name", "slug", "active", "is_checking", "plays")
+        both_names=Case(
+            When(private_name="", then="name"),
+            default=Concat("name", Value(" ("), "private_name", Value(")")),
+        ),
+    ).values_list("pk", "both_names", "slug", "active", "is_checking", "plays")
 
 
 def _extensions(course: Course) -> Mapping[int, datetime]:

@@ -33,7 +33,7 @@ OF_THE_ACCOUNT = """
     accounts.User_user_permissions.user agents.MergedAccount.user courses.Enrolment.user
     volunteers.Device.user volunteers.Host.user volunteers.ProjectEvent.user volunteers.Result.user
     volunteers.Volunteer.user courses.DeletedCourse_instructors.user accounts.AccessToken.user
-    accounts.ConfirmationMail.user
+    accounts.ConfirmationMail.user agents.PendingDeletion.user
 """
 AUTHORS_OF_ACTIONS = """
     agents.Agent.added_by agents.CourseEvent.actor courses.Enrolment.invited_by

@@ -55,5 +55,5 @@ def teams():
     found = {}
     for one in Membership.objects.all():
         name = one.user.enrolments.get(course=one.course).first_name or one.user.username
-        found.setdefault(one.team.name, set()).add(name)
+        found.setdefault(one.team.known_as, set()).add(name)
     return found

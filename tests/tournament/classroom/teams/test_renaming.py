@@ -10,6 +10,7 @@ import pytest
 
 from pacman_engine.match.replay import verify
 from tests.pacman_engine.match.playback import scripted_replays
+from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
 from tests.tournament.web.api.clients import API, token_for
 from tournament.classroom.privacy.deletion import delete_person
@@ -172,6 +173,14 @@ def test_staff_confirm_or_replace_the_names_of_people(
     assert set(personal_names.named_after_people(course)) == set(others[1:])
     assert team.private_name == "Robert Quill"
     assert "quill" not in (team.name + team.slug).lower()
+
+
+def test_a_roster_import_finds_a_neutral_team_again(course, ada, client_of):
+    for _ in range(2):
+        import_roster(client_of(ada), "Name,Email,Team\nBen Marsh,ben@uni.example,Ben Marsh")
+    team = course.teams.get()
+    assert (team.private_name, team.members.count()) == ("Ben Marsh", 1)
+    assert "marsh" not in team.slug
 
 
 def test_a_rosters_team_that_is_named_after_a_person_gets_a_neutral_name(course):

@@ -39,7 +39,7 @@ def add_member(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.TEAMS)
 def rename(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug)
-    with flash_result(request, "Team renamed. Its URL has not changed."):
+    with flash_result(request, "Team renamed. Its URL, replays and GIFs change too."):
         membership.rename(team=team, **validated_data(TeamForm(request.POST)))
     return redirect(team)
 
