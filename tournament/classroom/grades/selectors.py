@@ -17,6 +17,7 @@ from django.db.models.functions import Cast
 from tournament.classroom.disputes.selectors import open_disputes
 from tournament.core.database.folding import fold
 from tournament.core.plurals import counted
+from tournament.domain.agents.enrolled_people import borrowed_addresses
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.actions import Action
@@ -242,11 +243,12 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
     preview = preview_of(grading, calculated.read(grading))
     kept = {row.person.pk for row in preview.kept}
     disqualified = disqualifications.of_course(grading.course_id)
+    borrowed = borrowed_addresses(grading.course_id)
     grades = published(grading) if grading.published_at else preview.grades
     return [
         {
             "full_name": str(one.person),
-            "email": one.person.address,
+            "email": "" if one.person_id in borrowed else one.person.address,
             "login": one.person.login,
             "number": one.person.number,
             "team": one.entry.team.name if one.entry else one.team.name if one.team else "",

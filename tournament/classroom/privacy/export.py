@@ -95,19 +95,19 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
             StaffMessage.objects.filter(Q(sender=user) | Q(mails__enrolment__user=user)).distinct(),
             "sent_at subject text",
         ),
+        # The reason for a team's extra time may be about a teammate.
         "extensions": (
             Extension.objects.filter(team__members=user),
-            "tournament__name until reason is_penalised",
+            "tournament__name until is_penalised",
         ),
         "planned_extensions": (
             PlannedExtension.objects.filter(team__members=user),
-            "series__name day until reason is_penalised",
+            "series__name day until is_penalised",
         ),
         "accommodations": (
             Accommodation.objects.filter(person__user=user),
             "course__name hours reason created_at",
         ),
-        # The reason for a team's accommodation may be about a teammate.
         "team_accommodations": (
             Accommodation.objects.filter(team__members=user),
             "team__name hours created_at",

@@ -91,6 +91,7 @@ GUARDED = {
     "agents.PendingDeletion": "courses.Course",
     "notices.Announcement": "courses.Course",
     "notices.StaffMessage": "courses.Course",
+    "volunteers.CoursePolicy": "courses.Course",
     "games.CourseGame": "courses.Course",
     "games.CourseLibrary": "courses.Course",
     "series.Series": "courses.Course",

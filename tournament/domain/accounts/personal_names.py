@@ -19,19 +19,19 @@ TEAM_WORDS = frozenset(
     | {"groep", "grupp", "grupa", "equipe", "equipo", "группа", "команда"}
 )
 """Words that mean "team", as `name_words` spells them."""
-# Words that teams like, and that hardly anybody has as a name.
+# Words that teams like, and that hardly anybody has as a name. "Deep" and "Ai" are names.
 _GROUP_WORDS = TEAM_WORDS | frozenset(
     re.findall(
         r"\w+",
-        """the and agent agents ai algorithm algorithms alpha ants attack avengers baseline bears
-        bees beta blinky bot bots capture cats champions chasers club coders crows defenders delta
-        dogs dolphins dots dragons ducks eagles eaters falcons flag food force foxes gamma gang
-        geese ghost ghostbusters ghosts greedy hackers hawks heroes hunters inky invaders legends
-        lions machine machines maze minimax monkeys munchers ninjas omega otters owls pac pacman
-        pacmen pandas panthers pellet pellets penguins pinky pirates python pythons rabbits raiders
-        random rangers ravens robot robots rockets runners search sharks snakes spiders stars tigers
-        titans turtles united waka warriors wizards wolves bits brain brains byte bytes code data
-        deep heuristic heuristics hungry lazy logic matrix mighty neural night quantum super""",
+        """and agent agents algorithm algorithms ants attack avengers baseline bears blinky bots
+        capture cats champions chasers club coders crows defenders dogs dolphins dots dragons ducks
+        eagles eaters falcons flag food foxes geese ghost ghostbusters ghosts greedy hackers hawks
+        heroes hunters invaders legends lions machine machines maze minimax monkeys munchers ninjas
+        otters owls pacman pacmen pandas panthers pellet pellets penguins pirates python pythons
+        rabbits raiders random rangers ravens robot robots rockets runners search sharks snakes
+        spiders stars tigers titans turtles united waka warriors wizards wolves bits brain brains
+        byte bytes code data heuristic heuristics hungry lazy logic matrix mighty neural quantum
+        super""",
     )
 )
 _TEAM = "|".join(sorted(TEAM_WORDS))

@@ -64,6 +64,17 @@ def unclaimed_entries_for(user: User) -> QuerySet[Enrolment]:
     return unclaimed_entries().filter(email=user.email)
 
 
+def borrowed_addresses(course: AnyCourse) -> set[int]:
+    """Return the IDs of the enrolments whose account has an address that the roster gives another.
+
+    A file of grades must omit it, or a learning platform would give their grade to its owner.
+    """
+    enrolled = Enrolment.objects.filter(course=course)
+    listed = set(enrolled.exclude(email="").values_list("email", flat=True))
+    typed = enrolled.filter(email="", user__email_is_proved=False).values_list("pk", "user__email")
+    return {key for key, address in typed if address in listed}
+
+
 def team_of(person: Enrolment) -> Team | None:
     return Team.objects.filter(course=person.course_id, members=person.user_id).first()
 

@@ -31,7 +31,7 @@ def of_the_class() -> Q:
     It includes teams without members, because they play only if staff provided or selected them.
     """
     counts = Q(Exists(_enrolment().filter(_IS_LISTED))) | ~Exists(_roster(OuterRef("course")))
-    return ~Q(Exists(_members())) | Exists(_students().filter(counts))
+    return ~Q(Exists(_members())) | Q(Exists(_students().filter(counts)))
 
 
 def has_student() -> Q:

@@ -52,7 +52,7 @@ def ensure_accounts(students: int, volunteers: Sequence[str] = ()) -> list[Login
                 "Run the demo with a separate data directory: VAR_DIR=/path/to/demo make demo"
             )
     if not User.objects.exists():  # A site with real accounts keeps its course's access.
-        change_course(course=Course(pk=FIRST), **Access.OPEN.course_fields())
+        change_course(course=Course(pk=FIRST), by=None, **Access.OPEN.course_fields())
     created = [_create_account(name) for name in names if name not in existing]
     return [
         replace(one, role="volunteer") if one.username in volunteers else one for one in created

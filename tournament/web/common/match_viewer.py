@@ -165,7 +165,7 @@ def debug_log(
 
     name = f"{match.cache_key}-{stored.cache_key}-{side}-{DEBUG_LOG_FORMAT}"
     response = _send_document(request, name, build)
-    patch_cache_control(response, private=True)
+    patch_cache_control(response, private=True, no_store=True)
     return response
 
 

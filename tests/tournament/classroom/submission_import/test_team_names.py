@@ -13,6 +13,7 @@ from tests.tournament.classroom.submission_import.import_helpers import (
     moodle,
 )
 from tournament.classroom.teams import personal_names
+from tournament.domain.accounts.personal_names import looks_personal
 from tournament.domain.agents.models import Agent, Team
 
 pytestmark = pytest.mark.database
@@ -91,3 +92,8 @@ def test_an_earlier_releases_import_is_listed_without_a_roster(staff, course, do
     assert len(personal_names.named_after_people(course)) == 1
     Team.objects.update(name="Owls", former_key=Team.objects.get().name_key)  # The URL remains.
     assert len(personal_names.named_after_people(course)) == 1
+
+
+@pytest.mark.parametrize("name", ["Deep Patel", "Ai Tanaka", "Alpha Diallo", "Gang Li"])
+def test_a_given_name_that_teams_like_too_is_a_persons(name):
+    assert looks_personal(name)

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tournament.classroom.grades.gradebook.exports import table_rows
 from tournament.classroom.grades.manual.students import StudentFinder
 from tournament.classroom.grades.platform_export.matching import find_person
 from tournament.classroom.submission_downloads.contents import Person
@@ -10,7 +11,7 @@ from tournament.classroom.tables.headings import Meaning
 from tournament.classroom.tables.import_questions import Questions
 from tournament.classroom.tables.person_index import PersonIndex
 from tournament.domain.accounts.addresses import record_proof
-from tournament.domain.courses.models import FIRST
+from tournament.domain.courses.models import FIRST, Enrolment
 
 pytestmark = pytest.mark.django_db
 BEN = "ben@uni.example"
@@ -63,3 +64,14 @@ def test_a_proved_address_identifies_the_student(claimant):
     assert find_person(PersonIndex([claimant]), ROWS[0])[0] == claimant
     assert marks_go_to(ROWS[0]) == (claimant, [])
     assert SubmitterMatcher([claimant])._match(Person(email=BEN), True).person == claimant
+
+
+def test_a_file_of_grades_omits_a_typed_address_that_is_a_listed_students(course, make_user):
+    make_user("impostor", email="ben@uni.example", email_is_proved=False)
+    make_user("honest", email="own@uni.example", email_is_proved=False)
+    Enrolment.objects.filter(user=make_user("listed")).update(email="ben@uni.example")
+    assert {row["full_name"]: row["email"] for row in table_rows(course)} == {
+        "impostor": "",
+        "honest": "own@uni.example",
+        "listed": "ben@uni.example",
+    }

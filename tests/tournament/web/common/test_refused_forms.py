@@ -52,7 +52,8 @@ PAGE = """<!doctype html><html><body>
 <form method="post" action="/save/"><input type="hidden" name="row" value="1">
   <input name="note" value="first"></form>
 <form method="post" action="/save/"><input type="hidden" name="row" value="2">
-  <input type="hidden" name="seen" value="today"><input name="note"><textarea name="text"></textarea>
+  <input type="hidden" name="seen" value="today"><input name="note">
+  <textarea name="text"></textarea>
   <input type="password" name="proof"><input type="checkbox" name="box" checked>
   <input type="checkbox" name="day" value="1"><input type="checkbox" name="day" value="2">
   <select name="team"><option value="a" selected>A</option><option value="b">B</option></select>

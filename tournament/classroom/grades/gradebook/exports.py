@@ -13,6 +13,7 @@ from tournament.classroom.grades.selectors import grade_warnings
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
 from tournament.core.plurals import counted, listed
+from tournament.domain.agents.enrolled_people import borrowed_addresses
 from tournament.domain.courses.models import Course, Enrolment
 
 from .cells import Cell, Columns
@@ -31,6 +32,7 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
     """
     book, rows = load_gradebook(course)
     headings, stale = _headings(book.gradings), _stale_gradings(book, rows)
+    borrowed = borrowed_addresses(course)
     for row in rows:
         person, total = row.person, row.total
         grades = {heading: _exported(row.cells.get(pk)) for pk, heading in headings.items()}
@@ -40,7 +42,7 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
             totals["total_out_of"] = float(total.most)
         yield {
             "full_name": str(person),
-            "email": person.address,
+            "email": "" if person.pk in borrowed else person.address,
             "login": person.login,
             "number": person.number,
             "team": row.team,

@@ -17,7 +17,7 @@ from django.core.management.base import CommandError
 from pymw_bridge.interpreter.images import Image
 from tournament.core.cpu_affinity import core_count
 from tournament.domain.accounts.models import User
-from tournament.domain.courses.models import FIRST
+from tournament.domain.courses.models import FIRST, Course
 from tournament.processes import boinc_client, subprocesses
 from tournament.processes.child_process import describe_exit
 from tournament.processes.demo.site_process import SiteProcess
@@ -26,6 +26,7 @@ from tournament.volunteers.models import Host
 from tournament.volunteers.project import master_url
 from tournament.volunteers.services import devices, hosts
 from tournament.volunteers.services.people import admit
+from tournament.volunteers.services.students import set_students_choice
 
 COMPUTERS = {"vera": "vera-laptop", "walt": "walt-desktop"}
 """The name of each volunteer's computer, by username."""
@@ -54,6 +55,8 @@ def running_clients(program: str, site: SiteProcess, instructor: User) -> Iterat
 
     If a client exits, the next call of `site.pause` raises CommandError.
     """
+    # The demo's course is open, so its volunteers are enrolled like everyone else.
+    set_students_choice(course=Course.objects.get(pk=FIRST), actor=instructor, is_allowed=True)
     with ExitStack() as stack:
         for username, computer in COMPUTERS.items():
             user = User.objects.get(username=username, is_demo=True)
