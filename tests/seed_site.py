@@ -7,7 +7,8 @@
     python -m tests.seed_site add-grading NAME
     python -m tests.seed_site remove-grading NAME
 
-- `people` creates the users ada (an instructor), bob, eve and kim, all with `PASSWORD`.
+- `people` opens the course, and creates the users ada (an instructor), bob, eve and kim, all with
+  `PASSWORD`.
 - `teams` creates the team NAME for USER and uploads TEAM, a sample team or a folder. With the
   prefix `slow-`, the sample takes seconds to play. The prefix `pensive-` gives a shorter delay.
 - `upload` uploads TEAM as a new submission of USER's team.
@@ -56,12 +57,21 @@ def slowed(choose):
 """
 
 
+def open_course() -> None:
+    """Let anyone see the site's course, and enrol each user who is created from now on."""
+    from tournament.classroom.courses.access import Access
+    from tournament.domain.courses.models import Course
+
+    Course.objects.update(**Access.OPEN.course_fields())
+
+
 def people() -> None:
     from django.contrib.auth.hashers import PBKDF2PasswordHasher
 
     from tournament.classroom import accounts
 
     PBKDF2PasswordHasher.iterations = 1  # real hashing takes seconds; these are test passwords
+    open_course()
     for name in ("ada", "bob", "eve", "kim"):
         accounts.sign_up(username=name, email=f"{name}@uni.example", password=PASSWORD)
     accounts.make_instructor(name="ada")
@@ -73,11 +83,14 @@ def teams(*arguments: str) -> None:
 
 
 def team(user: str, name: str, sample: str) -> None:
-    from tournament.classroom.teams import membership
+    from tournament.classroom.teams import membership, ranking
     from tournament.domain.accounts.models import User
     from tournament.domain.courses.models import FIRST
 
-    membership.create_team(user=User.objects.get(username=user), name=name, course=FIRST)
+    member = User.objects.get(username=user)
+    created = membership.create_team(user=member, name=name, course=FIRST)
+    if member.is_instructor:
+        ranking.set_ranking(team=created, ranks=True, by=member)
     upload(user, sample)
 
 

@@ -51,6 +51,7 @@ def _own_code() -> Iterator[str]:
 def prepare() -> Step:
     from tournament.domain.accounts.models import User
     from tournament.domain.agents.models import Team
+    from tournament.domain.courses.models import FIRST, Enrolment
     from tournament.domain.tournaments.models import Entry, Tournament
     from tournament.pipeline.submissions.uploads import upload
 
@@ -61,6 +62,7 @@ def prepare() -> Step:
     references = [one for one in own if one not in teams]
     teams[0] = "\n\n".join(map(ast.unparse, reversed(ast.parse(references[500]).body)))
     owner = User.objects.create(username="owner", role="instructor")
+    Enrolment.objects.create(course_id=FIRST, user=owner, role="instructor")
     cup = Tournament.objects.create(name="Cup", slug="cup", layouts=["meadow"], backend="wasm")
     for number, code in enumerate(teams, 1):
         team = Team.objects.create(name=f"Team {number}", slug=f"team-{number}")

@@ -101,12 +101,14 @@ def _waits(teams: list[Team], seconds: float, grace: float) -> dict[str, list[fl
 
 def make_team(number: int, code: TeamArchive) -> Team:
     """Create a team with an accepted submission for the tournament, which has no trial."""
+    from tests import seed_site
     from tournament.classroom.teams.membership import create_team
     from tournament.core.files import store
     from tournament.domain.accounts.models import User
     from tournament.domain.agents.models import Agent, Check
     from tournament.domain.courses.models import FIRST
 
+    seed_site.open_course()
     user = User.objects.create(username=f"s{number}", email=f"s{number}@example.org")
     team = create_team(user=user, name=f"Team {number}", course=FIRST)
     data = code.to_zip()

@@ -15,6 +15,7 @@ from django.db import connection, transaction
 from django.db.models import F, Model
 from django.utils import timezone
 
+from tests import seed_site
 from tests.tournament import factories
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tournament.classroom.grades.models import Grading
@@ -49,6 +50,7 @@ def create_teams_and_users(teams: int) -> None:
 
     The first team's user is named `PLAYER`.
     """
+    seed_site.open_course()
     created = factories.make_teams(teams)
     Check.objects.bulk_create(Check(agent=agent, state="done") for agent in Agent.objects.all())
     player = User.objects.create_user(PLAYER, "player@example.org", "!")

@@ -145,6 +145,7 @@ class Installation:
 
     def enter_teams(self) -> None:
         """Have each student sign up and upload a team, and wait until the checks have passed."""
+        self.instructor().post("/instructor/course/access/", name="Pacman", access="open")
         for name, sample in TEAMS.items():
             student = self.visitor()
             student.sign_up(name)

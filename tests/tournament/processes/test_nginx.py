@@ -22,7 +22,7 @@ import pytest
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pymw_bridge.boinc.protocol.account_rpc import passwd_hash
 from tests.live_site import ROOT, free_port, is_listening
-from tests.migrated_db import copy_migrated_db
+from tests.migrated_db import copy_migrated_db, open_first_course
 from tests.nginx import Proxy, nginx
 from tests.seed_site import PASSWORD
 from tests.subprocesses import Program, await_true
@@ -57,6 +57,7 @@ def web(folder: Path) -> Iterator[tuple[int, int]]:
     }
     settings = {**os.environ, **environment}
     copy_migrated_db(folder / "var")
+    open_first_course(folder / "var")
     subprocess.run([sys.executable, "-m", "tests.seed_site", "people"], env=settings, check=True)
     with Program([*MANAGE, "web", "--skip-checks"], environment) as program:
         await_true(lambda: is_listening(port), "the site answers", program.process, log=str)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from pacman_engine.runtime import images_folder
 from tests.live_site import ROOT
-from tests.migrated_db import copy_migrated_db
+from tests.migrated_db import copy_migrated_db, open_first_course
 
 Step = Callable[[str], None]
 
@@ -20,6 +20,7 @@ Step = Callable[[str], None]
 def running_site(folder: Path, port: int, module: str = "site") -> Iterator[Step]:
     """Yield a function that runs a method of the module's `Term` in the site's process."""
     copy_migrated_db(folder / "var")
+    open_first_course(folder / "var")
     environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
     environment |= {"VAR_DIR": str(folder / "var"), "WEB_PORT": str(port), "TIME_ZONE": "UTC"}
     environment["IMAGES_DIR"] = str(images_folder())
