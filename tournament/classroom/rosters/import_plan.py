@@ -6,11 +6,13 @@ import hashlib
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import chain
 
 from tournament.classroom.tables.headings import Meaning
 from tournament.classroom.tables.identifiers import IDENTIFIERS, without_leading_zeros
-from tournament.classroom.tables.import_questions import Question, Questions
+from tournament.classroom.tables.import_questions import Question, Questions, examples
 from tournament.classroom.tables.person_index import PersonIndex, people_of
+from tournament.classroom.teams.personal_names import People, is_named_after
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.agents.models import Agent, Membership, Team
@@ -101,6 +103,8 @@ class Plan:
     questions: list[Question]
     abandoned: list[Team]  # teams with submissions that would lose all their members
     unmatched: Sequence[Enrolment] = ()
+    personal: Sequence[str] = ()  # the new teams that are named after people
+    shows_personal: bool = False  # staff have chosen not to give those neutral names
 
     @property
     def new(self) -> list[Step]:
@@ -121,7 +125,9 @@ class Plan:
         # Ticking a box for an assistant is a confirmation, so it needs no second preview.
         previewed = [*(step for step in self.steps if not step.makes_assistant), *self.staff]
         steps = [(step.line.id, step.description, step.changes) for step in previewed]
-        summary = repr((steps, [one.pk for one in self.missing], self.new_teams))
+        summary = repr(
+            (steps, [one.pk for one in self.missing], self.new_teams, self.shows_personal)
+        )
         return hashlib.sha256(summary.encode()).hexdigest()
 
     @property
@@ -176,7 +182,10 @@ def plan_import(
     students = (one for one in state.people if one.role == CourseRole.STUDENT)
     absent = [one for one in students if not one.has_left and one not in listed]
     _note_duplicates(known, index, listed)
+    personal = _named_after_people(state, steps)
     return Plan(
+        personal=personal,
+        shows_personal=bool(personal) and _shows_names(personal, questions),
         lines=lines,
         steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
         missing=[one for one in absent if _has_dropped_out(one, sync)],
@@ -186,6 +195,36 @@ def plan_import(
         abandoned=_abandoned(state, steps),
         unmatched=[one for one in absent if sync and not one.lti_id],
     )
+
+
+def _named_after_people(state: CourseState, steps: Sequence[Step]) -> list[str]:
+    members: dict[str, list[Enrolment]] = defaultdict(list)
+    names = {}
+    for step in steps:
+        key = same_name_key(step.team)
+        if "roster_team" in step.changes and key not in state.teams:
+            names[key] = step.team
+            members[key] += filter(None, [Enrolment(**step.changes), step.person])
+    people = People([*state.people, *chain(*members.values())] if names else [])
+    return [
+        name
+        for key, name in names.items()
+        if people.are_in(name) or is_named_after(name, members[key])
+    ]
+
+
+def _shows_names(found: Sequence[str], questions: Questions) -> bool:
+    answer = questions.ask(
+        "team-names",
+        "the teams that are named after people",
+        f"Some teams are named after people: {examples(found)}.",
+        {
+            "neutral": "Give them neutral names, such as Team K7P2. Staff see both names",
+            "keep": "Show these names to everyone who sees the results",
+        },
+        "neutral",
+    )
+    return answer == "keep"
 
 
 def _has_dropped_out(absent: Enrolment, sync: Sync | None) -> bool:

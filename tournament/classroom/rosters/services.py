@@ -56,8 +56,9 @@ def import_roster(
 
 def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -> list[User]:
     """Save the planned changes, and return the user accounts of everyone in the roster."""
-    listed = (Enrolment(**step.changes) for step in plan.steps)
-    known = plan.teams | personal_names.create_roster_teams(course, plan.new_teams, listed)
+    known = plan.teams | personal_names.create_roster_teams(
+        course, plan.new_teams, plan.personal, is_shown=plan.shows_personal
+    )
     new = list(zip(create_placeholders(len(plan.new)), plan.new, strict=True))
     everybody = [*new, *((step.person.user, step) for step in plan.steps if step.person)]
     moves: dict[User, Team | None] = {

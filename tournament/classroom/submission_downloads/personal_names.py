@@ -2,15 +2,32 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from tournament.classroom.submission_downloads.contents import FoundTeam
 from tournament.classroom.submission_downloads.formats import moodle
 from tournament.domain.accounts.personal_names import is_numbered_group, looks_personal
 
 
-def is_named_after_person(found: FoundTeam) -> bool:
-    """Return True if the name is, or probably is, a person's name, login, address or number."""
-    if is_certainly_a_group(found):
-        return False
+def personal_names_in(download: Sequence[FoundTeam]) -> set[str]:
+    """Return the names that are, or probably are, a person's name, login, address or number.
+
+    A word in lower case can be a login or a team's name. It counts as a login if at least two
+    names, and a third of all, are people's, because a course names its submissions in one way.
+    """
+    doubtful = [one for one in download if not is_certainly_a_group(one)]
+    found = {one.name for one in doubtful if _is_named_after_person(one)}
+    if len(found) >= max(2, len(doubtful) / 3):
+        found |= {one.name for one in doubtful if _may_be_a_login(one)}
+    return found
+
+
+def _may_be_a_login(found: FoundTeam) -> bool:
+    is_plain = found.name.islower() and not found.people
+    return is_plain and looks_personal(found.name, single_words_too=True)
+
+
+def _is_named_after_person(found: FoundTeam) -> bool:
     has_details = any(one.email or one.student_id for one in found.people)
     if has_details or found.key.startswith("gradescope:") or f"{found.name}@" in found.path:
         return bool(found.people) or looks_personal(found.name, single_words_too=True)

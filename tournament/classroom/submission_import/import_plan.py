@@ -14,7 +14,7 @@ from django.db.models import Model
 from django.utils.crypto import salted_hmac
 
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam
-from tournament.classroom.submission_downloads.personal_names import is_named_after_person
+from tournament.classroom.submission_downloads.personal_names import personal_names_in
 from tournament.classroom.tables.import_questions import Question, Questions, examples, field_name
 from tournament.classroom.tables.team_cells import with_suffix
 from tournament.classroom.teams.personal_names import People, is_named_after
@@ -310,10 +310,11 @@ def _name_new_teams(plan: Plan) -> None:
     teams = plan.state.teams.values()
     taken = {key for team in teams for key in (team.name_key, team.former_key)}
     people = People(plan.state.people)
+    personal = personal_names_in([step.found for step in plan.steps])
     for step in plan.steps:
         if step.outcome != Outcome.NEW_TEAM:
             continue
-        if _needs_neutral_name(step, plan.team_names, people):
+        if _needs_neutral_name(step, plan.team_names, people, personal):
             # The site's secret key gives the preview and the import the same unguessable name.
             secret = salted_hmac(_NAME_SALT, f"{plan.state.course.pk} {key_digest(step.found)}")
             step.new_name, step.is_neutral = neutral_name(secret.hexdigest(), taken), True
@@ -324,7 +325,7 @@ def _name_new_teams(plan: Plan) -> None:
         taken.add(same_name_key(step.new_name))
 
 
-def _needs_neutral_name(step: Step, choice: TeamNames, people: People) -> bool:
+def _needs_neutral_name(step: Step, choice: TeamNames, people: People, personal: set[str]) -> bool:
     if step.destination.is_new_baseline or choice == TeamNames.DOWNLOAD:
         return False
     name = step.found.name
@@ -332,7 +333,7 @@ def _needs_neutral_name(step: Step, choice: TeamNames, people: People) -> bool:
     matched = [one for match in step.matches for one in match.candidates]
     return (
         choice == TeamNames.NEUTRAL
-        or is_named_after_person(step.found)
+        or name in personal
         or people.are_in(name)
         or is_named_after(name, [*matched, *step.destination.joining])
         or (bool(matched) and not step.found.people and not is_numbered_group(name))

@@ -31,6 +31,7 @@ from . import membership, stored_names
 
 _FILLERS = TEAM_WORDS | {"and", "s", "the"}
 _MIN_NUMBER_LENGTH = 4  # A shorter number is more likely a team's.
+_MIN_WORD_LENGTH = 3  # A shorter part of a name, such as "de", identifies nobody.
 
 
 class People:
@@ -51,6 +52,7 @@ class People:
         values += [value.partition("@")[0] for value in values]
         for words in filter(None, map(name_words, names)):
             values += ["".join(words[at:] + words[:at]) for at in range(len(words))]
+            values += [words[0][0] + words[-1]] if len(words) > 1 else []  # a login, as in "bmarsh"
             for word in words if len(words) > 1 else ():
                 self._names[word].append(set(words))
         joined = ("".join(name_words(value)) for value in values)
@@ -73,12 +75,19 @@ class People:
 
 
 def is_named_after(name: str, members: Sequence[Enrolment]) -> bool:
-    """Return True if a team's name identifies one of its members, as "Ben's team" does."""
-    own = {word for one in members for word in name_words(one.full_name)}
+    """Return True if a team's name identifies one of its members, as "Marsh & Quill" does."""
+    own = {word for one in members for word in name_words(_full_name(one))}
     own |= {f"{word}s" for word in own}
     words = set(name_words(name)) - _FILLERS
-    is_made_of_names = bool(words) and words <= own and not is_numbered_group(name)
-    return is_made_of_names or People(members).are_in(name)
+    has_a_name = any(len(word) >= _MIN_WORD_LENGTH for word in words & own)
+    is_made_of_names = bool(words) and words <= own
+    is_personal = (has_a_name or is_made_of_names) and not is_numbered_group(name)
+    return is_personal or People(members).are_in(name)
+
+
+def _full_name(person: Enrolment) -> str:
+    """An enrolment that an import has only planned has no user yet."""
+    return person.full_name if person.user_id else f"{person.first_name} {person.last_name}"
 
 
 def shown_names(team: Team) -> list[str]:
@@ -103,7 +112,7 @@ def named_after_people(course: Course) -> list[Team]:
     return [
         team
         for team in course.teams.filter(is_baseline=False, is_name_confirmed=False)
-        if _has_submitters_name(team, submitters[team.pk])
+        if _has_submitters_name(team, submitters[team.pk], has_members=bool(members[team.pk]))
         or any(
             people.are_in(name) or is_named_after(name, members[team.pk])
             for name in shown_names(team)
@@ -111,7 +120,9 @@ def named_after_people(course: Course) -> list[Team]:
     ]
 
 
-def _has_submitters_name(team: Team, rows: Sequence[ImportedSubmitter]) -> bool:
+def _has_submitters_name(
+    team: Team, rows: Sequence[ImportedSubmitter], *, has_members: bool
+) -> bool:
     """Return True if an import named the team, or its URL, after somebody who submitted for it."""
     if not rows:
         return False
@@ -123,7 +134,8 @@ def _has_submitters_name(team: Team, rows: Sequence[ImportedSubmitter]) -> bool:
         is_shortened = re.search(r" \+\d+$", name)  # as in Gradescope's "Ada Quill +2"
         is_submitter = is_shortened or any(one.name == listed for one in rows)
         is_folder = any(one.key == folder for one in rows)
-        if (is_submitter or is_folder) and looks_personal(name, single_words_too=not is_folder):
+        is_word_enough = not (is_folder or has_members)  # Members' names are compared anyway.
+        if (is_submitter or is_folder) and looks_personal(name, single_words_too=is_word_enough):
             return True
     return False
 
@@ -159,23 +171,26 @@ def keep_name(*, team: Team, by: User) -> None:
 
 
 def create_roster_teams(
-    course: Course, names: Sequence[str], listed: Iterable[Enrolment]
+    course: Course, names: Sequence[str], personal: Collection[str], *, is_shown: bool
 ) -> dict[str, Team]:
     """Create the teams that a roster names, and return them by the `same_name_key` of that name.
 
-    A team that is named after somebody in the course, or in `listed`, gets a neutral name. The
+    Those in `personal` get neutral names, unless staff have chosen that such a name `is_shown`. The
     caller must hold the lock on the course.
     """
     if not names:
         return {}
-    people = People([*course.enrolments.select_related("user"), *listed])
     taken = taken_names(course.teams.all()) | set(map(same_name_key, names))
     public = {
-        neutral_name(secrets.token_hex(), taken) if people.are_in(name) else name: name
+        neutral_name(secrets.token_hex(), taken)
+        if name in personal and not is_shown
+        else name: name
         for name in names
     }
     private = {name: given for name, given in public.items() if name != given}
     made = membership.create_empty_teams(course, list(public), private_names=private)
+    chosen = [team.pk for team in made if team.name in personal]
+    Team.objects.filter(pk__in=chosen).update(is_name_confirmed=True)
     return dict(zip(map(same_name_key, names), made, strict=True))
 
 

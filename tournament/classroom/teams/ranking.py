@@ -45,15 +45,19 @@ def unranked_reason(team: Team) -> str:
 
 
 def undecided_teams(course: AnyCourse) -> QuerySet[Team]:
-    """Return the teams whose ranking needs a decision.
+    """Return the teams that have no student of the class, and about which staff have not decided.
 
-    A team of staff is not among them, because it is unranked unless they ask. A team whose student
-    has been listed since is among them only if it has missed a tournament.
+    A new team of staff is not among them, because it is unranked unless they ask.
     """
+    is_open = (Q(ranking=Ranking.BY_MEMBERS) & has_student()) | Q(ranking=Ranking.UNCONFIRMED)
+    return Team.objects.filter(is_open & ~of_the_class(), course=course)
+
+
+def listed_too_late(course: AnyCourse) -> QuerySet[Team]:
+    """Return the teams that missed a tournament, and have had a student of the class only since."""
     has_missed = Exists(_MISSED.filter(team=OuterRef("pk")))
-    waits = Q(ranking=Ranking.BY_MEMBERS) & has_student() & (~of_the_class() | has_missed)
-    is_unconfirmed = Q(ranking=Ranking.UNCONFIRMED) & ~of_the_class()
-    return Team.objects.filter(waits | is_unconfirmed, course=course)
+    teams = Team.objects.filter(course=course, ranking=Ranking.BY_MEMBERS)
+    return teams.filter(has_missed, has_student(), of_the_class())
 
 
 @transaction.atomic

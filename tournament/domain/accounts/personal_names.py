@@ -23,7 +23,7 @@ TEAM_WORDS = frozenset(
 _GROUP_WORDS = TEAM_WORDS | frozenset(
     re.findall(
         r"\w+",
-        """and agent agents algorithm algorithms ants attack avengers baseline bears blinky bots
+        """agent agents algorithm algorithms ants attack avengers baseline bears blinky bots
         capture cats champions chasers club coders crows defenders dogs dolphins dots dragons ducks
         eagles eaters falcons flag food foxes geese ghost ghostbusters ghosts greedy hackers hawks
         heroes hunters invaders legends lions machine machines maze minimax monkeys munchers ninjas
@@ -38,6 +38,11 @@ _TEAM = "|".join(sorted(TEAM_WORDS))
 _NUMBERED = re.compile(rf"(?:{_TEAM}) ?(?:[a-z]|[a-z]? ?\d{{1,4}}(?: \d{{1,3}}| ?[a-z])?)")
 _LONG_NUMBER = re.compile(r"\d{5}")
 _LOGIN = re.compile(r"[a-z]{2,}\d{2,}[a-z]?|[a-z]\d{4,}[a-z]?")
+# An initial before a surname often gives two consonants with which no word begins, as in "jsmith".
+_INITIAL_AND_SURNAME = re.compile(
+    r"(?![bcfgkp][lr]|[cgprstw]h|[dt][rw]|[gk]n|p[fs]|s[cklmnpqtvw]|wr|zw)"
+    r"[^\Waeiouyq\d][^\Waeiouy\d][a-z]{3,}"
+)
 _LABELLED = re.compile(r"(?P<name>.+) \((?P<label>[^()]+)\)")
 _CAMEL_CASE = re.compile(r"(?<=[a-z]{2})(?=[A-Z][a-z])")
 _SYMBOLS = ("ACDEFHJKLMNPRTUVWXYZ", "23456789") * 2  # alternating, so that they spell no word
@@ -59,7 +64,7 @@ def is_numbered_group(name: str) -> bool:
 def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
     """Return True for a name such as "Ben Marsh", "bm42" or "s1234567", but not "Night Owls".
 
-    A single word, such as "Alder" or "bmarsh", counts only with `single_words_too`.
+    A single word, such as "Alder" or "aquill", counts only with `single_words_too`.
     """
     if labelled := _LABELLED.fullmatch(name):
         name = labelled["name"]
@@ -75,7 +80,8 @@ def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
         return len(others) > 1 and not TEAM_WORDS.isdisjoint(words)
     # In Chinese, Japanese and Korean, a full name is one word.
     is_full_name = len(words) > 1 or any(word.upper() == word for word in words)
-    return is_full_name or bool(_LOGIN.fullmatch(text) or (words and single_words_too))
+    is_login = _LOGIN.fullmatch(text) or _INITIAL_AND_SURNAME.fullmatch(text)
+    return is_full_name or bool(is_login or (words and single_words_too))
 
 
 def neutral_name(secret: str, taken: set[str]) -> str:

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from tournament.classroom.submission_downloads.contents import FoundTeam
 from tournament.classroom.submission_downloads.personal_names import (
     is_certainly_a_group,
-    is_named_after_person,
+    personal_names_in,
 )
 from tournament.classroom.teams import membership
 from tournament.classroom.teams.personal_names import taken_names
@@ -37,10 +37,11 @@ def teams_for(found: Sequence[FoundTeam], options: Options) -> list[Team]:
     teams = {same_name_key(team.known_as): team for team in Team.objects.all()}
     taken = taken_names(Team.objects.all()) | {same_name_key(one.name) for one in found}
     secret, new, renamed = _secret(found, options.seed), {}, {}
+    personal = personal_names_in(found)
     for one in found:
         team = teams.get(same_name_key(one.name))
         name = one.name
-        if _is_neutral(one, team, options.team_names):
+        if _is_neutral(one, team, options.team_names, personal):
             has_one = team and team.private_name
             name = team.name if team and has_one else neutral_name(secret + one.name, taken)
         if team is None:
@@ -57,12 +58,12 @@ def teams_for(found: Sequence[FoundTeam], options: Options) -> list[Team]:
     return [teams[same_name_key(one.name)] for one in found]
 
 
-def _is_neutral(found: FoundTeam, team: Team | None, choice: str) -> bool:
+def _is_neutral(found: FoundTeam, team: Team | None, choice: str, personal: set[str]) -> bool:
     if found.baseline or choice == TeamNames.DOWNLOAD:
         return False
     if team and not choice:
         return bool(team.private_name)
-    return choice == TeamNames.NEUTRAL or is_named_after_person(found)
+    return choice == TeamNames.NEUTRAL or found.name in personal
 
 
 def _secret(found: Sequence[FoundTeam], seed: str) -> str:
@@ -96,7 +97,8 @@ def report_lines(path: str, found: Sequence[FoundTeam], tournament: Tournament) 
     """Return the report's location. It is called safe only if no name in it can be a person's."""
     shown = set(tournament.entries.values_list("team__name", flat=True))
     kept = [one for one in found if one.name in shown and not is_certainly_a_group(one)]
-    if people := [one.name for one in kept if is_named_after_person(one)]:
+    personal = personal_names_in(found)
+    if people := [one.name for one in kept if one.name in personal]:
         return [
             f"Report (shows people's names): {path}",
             f"  To replace {listed(people)} with neutral names, use --team-names groups.",

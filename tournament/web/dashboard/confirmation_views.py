@@ -9,7 +9,7 @@ from django.views.decorators.http import require_http_methods
 
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
-from tournament.domain.permissions import Resource
+from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 
@@ -17,12 +17,13 @@ from .confirmations import find_choice, open_sections
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
+@requires(Resource.STAFF)
 def confirm(request: SignedInRequest) -> HttpResponse:
     """List the open cases, or apply a choice to those posted ones that are still open."""
     course = course_of(request)
     if request.method != "POST":
         return render(request, "dashboard/confirm.html", {"sections": open_sections(course)})
+    require(request.user, Resource.MANAGE, course)
     if pressed := find_choice(request.POST.get("choice", "")):
         (section, choice), done = pressed, 0
         chosen = set(request.POST.get("cases", "").split())

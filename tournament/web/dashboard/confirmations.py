@@ -134,6 +134,22 @@ SECTIONS = (
         ),
     ),
     Section(
+        "missed",
+        "Teams that missed a tournament",
+        "These teams are ranked now, but had no listed student when a tournament started. They can"
+        " still play it, with the code that they had entered.",
+        lambda course: list(ranking.listed_too_late(course)),
+        _team_rows,
+        (
+            Choice("play", "Play missed tournaments", _rank),
+            Choice(
+                "skip",
+                "Leave results as they are",
+                lambda team, by: ranking.set_ranking(team=team, ranks=True, by=by),
+            ),
+        ),
+    ),
+    Section(
         "links",
         "People linked by an unconfirmed address",
         "These accounts may have got a roster entry or a role only by typing an address. Unlinking"
@@ -179,13 +195,13 @@ def find_choice(value: str) -> tuple[Section, Choice] | None:
 
 def todo_items(course: Course) -> list[TodoItem]:
     """Return an item for each section with cases. Only ranks cannot wait, as they change marks."""
-    counts = [] if course.archived_at else [(one, len(one.find(course))) for one in SECTIONS]
+    counts = [(one, len(one.find(course))) for one in SECTIONS]
     return [
         TodoItem(
             section.title,
             f"{reverse('dashboard:confirm')}#{section.key}",
             link=f"Review {counted(count, 'case')}",
-            can_wait=section.key != "ranking",
+            can_wait=bool(course.archived_at) or section.key not in ("ranking", "missed"),
         )
         for section, count in counts
         if count

@@ -113,7 +113,8 @@ def _attention_context(request: HttpRequest) -> dict[str, Any]:
     has_failed_checks = any(one.kind == checks.KIND for one in failing)
     agenda = Agenda(request) if may(request, Resource.MANAGE) else None
     needs = agenda.todo_items(queues) if agenda else course_stalls(course, queues)
-    needs = [*confirmations.todo_items(course), *needs] if agenda else needs
+    if may(request, Resource.CREATE_COURSE):  # instructors, even if the course is archived
+        needs = [*confirmations.todo_items(course), *needs]
     step = first_step(needs)
     idle_step = agenda.idle_step if agenda and not step else None
     return {

@@ -36,9 +36,23 @@ def choose(review, names):
         (canvas("marshben", "group3", "owls"), {"marshben"}),
         (gradescope(("Ben", "7", "b@uni.example")), {"Ben"}),
         (folders({"Ben Marsh": 1, "s1234567": 2, "Alder": 3}), {"Ben Marsh", "s1234567"}),
+        (
+            folders({"jsmith": 1, "pmoreau": 2, "aquill": 3, "owls": 4}),
+            {"jsmith", "pmoreau", "aquill"},
+        ),
+        (folders({"anna_and_tom": 1, "greedy": 2, "alder": 3}), {"anna_and_tom"}),
         (folders({"ben@uni.example": 1, "bm42": 2, "team12": 3}), {"ben", "bm42"}),
     ],
-    ids=["Moodle", "old Moodle", "Canvas", "Gradescope", "folders", "logins"],
+    ids=[
+        "Moodle",
+        "old Moodle",
+        "Canvas",
+        "Gradescope",
+        "folders",
+        "logins",
+        "first names",
+        "logins",
+    ],
 )
 def test_only_teams_named_after_people_get_neutral_names(staff, course, download, people):
     Review(staff, download).confirm()

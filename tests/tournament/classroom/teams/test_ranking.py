@@ -195,7 +195,8 @@ def test_staff_are_asked_about_students_teams_only(stranger, listed, team_of):
 def test_staff_are_asked_about_a_team_that_was_listed_too_late(stranger, listed):
     played([stranger, *listed])
     Enrolment.objects.update(on_roster=True)
-    assert list(ranking.undecided_teams(FIRST)) == [stranger]
+    assert list(ranking.listed_too_late(FIRST)) == [stranger]
+    assert not ranking.undecided_teams(FIRST)
 
 
 def test_a_team_is_told_that_it_is_not_ranked(stranger, listed, client_of):

@@ -10,13 +10,12 @@ import pytest
 
 from pacman_engine.match.replay import verify
 from tests.pacman_engine.match.playback import scripted_replays
-from tests.tournament.classroom.rosters.import_helpers import import_roster
+from tests.tournament.classroom.rosters.import_helpers import change, confirm, import_roster, review
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
 from tests.tournament.web.api.clients import API, token_for
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.teams import join_links, membership, personal_names
 from tournament.core.files import store
-from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.progress import cache_version
 from tournament.results.replays import gif_rendering
@@ -183,10 +182,38 @@ def test_a_roster_import_finds_a_neutral_team_again(course, ada, client_of):
     assert "marsh" not in team.slug
 
 
-def test_a_rosters_team_that_is_named_after_a_person_gets_a_neutral_name(course):
-    ben = Enrolment(first_name="Ben", last_name="Marsh")
-    teams = personal_names.create_roster_teams(course, ["Marsh, Ben", "Deep Blue"], [ben])
-    assert {key: one.private_name for key, one in teams.items()} == {
-        "marsh, ben": "Marsh, Ben",
-        "deep blue": "",
-    }
+def roster_with(team):
+    return f"Name,Email,Team\nBen Marsh,b1@uni.example,{team}\nAda Quill,a1@uni.example,{team}"
+
+
+@pytest.mark.parametrize(
+    ("name", "is_personal"),
+    [
+        *(
+            (name, True)
+            for name in ("Marsh", "Marsh & Quill", "Ada's team", "Team Quill", "BMarsh")
+        ),
+        *((name, False) for name in ("Deep Blue", "Group 3", "Marshmallows")),
+    ],
+)
+def test_a_rosters_team_that_is_named_after_a_person_gets_a_neutral_name(
+    course, ada, client_of, name, is_personal
+):
+    import_roster(client_of(ada), roster_with(name))
+    team = course.teams.get()
+    assert (team.known_as, team.name != name) == (name, is_personal)
+    assert not personal_names.named_after_people(course)
+
+
+def test_staff_can_choose_a_rosters_names_in_the_preview(course, ada, client_of):
+    client = client_of(ada)
+    confirm(client, change(client, review(client, roster_with("Marsh")), **{"team-names": "keep"}))
+    assert course.teams.get().name == "Marsh"
+    assert not personal_names.named_after_people(course)
+
+
+def test_deleting_an_account_renames_a_team_that_has_one_of_its_names(make_user, make_team, eve):
+    team = make_team("Zwirn & Quandt", emil := make_user("emil", last_name="Zwirn"), eve)
+    delete_person(user=emil)
+    team.refresh_from_db()
+    assert "zwirn" not in (team.name + team.slug).lower()
