@@ -70,7 +70,8 @@ def test_membership_applies_neither_to_another_team_nor_to_a_course_with_the_sam
 @pytest.mark.parametrize(
     ("role", "team", "is_private", "hides_names", "sees"),
     [
-        (None, None, False, False, True),
+        (None, None, False, False, False),
+        ("", None, False, False, False),
         ("", None, True, False, False),
         ("student", None, True, False, True),
         ("student", OTHER_TEAM, False, True, False),

@@ -120,8 +120,6 @@ ENDPOINTS = [
     Endpoint("/instructor/baselines/", allow(I), "post"),
     Endpoint("/instructor/baselines/ladder/", allow(I), "post"),
     Endpoint("/instructor/course/access/", allow(I), "post"),
-    Endpoint("/instructor/confirm/", allow(T, I)),
-    Endpoint("/instructor/confirm/", allow(I), "post"),
     Endpoint("/instructor/course/link/", allow(I), "post"),
     Endpoint("/teams/{slug}/ranking/", allow(I), "post"),
     Endpoint("/instructor/course/", allow(T, I)),

@@ -140,7 +140,11 @@ def test_a_pattern_without_a_sample_fails():
 
 def test_the_walk_finds_every_name_in_a_public_course(samples, visitor, client_of):
     found = leaks(client_of(visitor), every_path(samples), COURSE)
-    assert {one.partition(": ")[2] for one in found} == set(COURSE) - {REAL_NAME, *RESTRICTED}
+    assert {one.partition(": ")[2] for one in found} == set(COURSE) - {
+        *MEMBER,
+        "axolotl",
+        *RESTRICTED,
+    }
 
 
 def test_the_walk_finds_every_name_for_the_owner_of_a_private_course(samples, insiders):

@@ -5,6 +5,9 @@ from __future__ import annotations
 import time
 from itertools import count
 
+from django.db import transaction
+
+from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.boinc_store import DjangoStore
@@ -39,7 +42,9 @@ UBUNTU = {
 
 
 def allow_students(course=FIRST):
-    CoursePolicy.objects.update_or_create(course_id=course, defaults={"allows_students": True})
+    with transaction.atomic():
+        row = lock(course, even_archived=True)
+        CoursePolicy.objects.update_or_create(course=row, defaults={"allows_students": True})
 
 
 def make_volunteer(user, *, admitted=True, **fields):

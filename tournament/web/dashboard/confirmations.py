@@ -11,12 +11,14 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, NamedTuple
 
+from django.db.models import Count
 from django.urls import reverse
 
 from tournament.classroom.courses import lifecycle
 from tournament.classroom.courses.access import Access
 from tournament.classroom.rosters import unproved_links
 from tournament.classroom.teams import personal_names, ranking
+from tournament.core.cache import cached
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Ranking, Team
@@ -193,9 +195,18 @@ def find_choice(value: str) -> tuple[Section, Choice] | None:
     return buttons.get(value)
 
 
+def _count(section: Section, course: Course) -> int:
+    """Comparing a large class's names takes longer than the whole dashboard, so it is cached."""
+    if section.key != "names":
+        return len(section.find(course))
+    teams = course.teams.filter(is_baseline=False, is_name_confirmed=False).order_by("pk")
+    version = list(teams.values_list("slug", "name").annotate(Count("memberships")))
+    return cached(f"personal-names-{course.pk}", version, lambda: len(section.find(course)))
+
+
 def todo_items(course: Course) -> list[TodoItem]:
     """Return an item for each section with cases. Only ranks cannot wait, as they change marks."""
-    counts = [(one, len(one.find(course))) for one in SECTIONS]
+    counts = [(one, _count(one, course)) for one in SECTIONS]
     return [
         TodoItem(
             section.title,

@@ -163,7 +163,7 @@ def test_the_next_course_begins_with_the_best_published_agents(cup, owner, cours
     make_layout()
     Agent.objects.filter(team__slug__in=published.split()).update(published=True)
     archive(course=course)
-    owner.post("/new-course/", {"name": "Next", "follows": course.pk, "best": 1})
+    owner.post("/new-course/", {"name": "Next", "access": "open", "follows": course.pk, "best": 1})
     new = Course.objects.get(name="Next")
     found = new.teams.filter(is_baseline=True).values_list("name", "agents__published")
     assert dict(found) == {"Boss": False, f"{best} (Pacman)": True}
@@ -179,7 +179,7 @@ def test_publishing_a_tournament_keeps_its_baselines_private(cup, owner):
 
 def test_a_baseline_from_a_deleted_user_is_renamed_and_unpublished(cup, owner, course):
     Agent.objects.filter(team__slug="night-owls").update(published=True)
-    owner.post("/new-course/", {"name": "Next", "follows": course.pk, "best": 1})
+    owner.post("/new-course/", {"name": "Next", "access": "open", "follows": course.pk, "best": 1})
     call_command("delete_person", "bob")
     assert not Agent.objects.filter(published=True).exists()
     assert not Team.objects.filter(slug__contains="owls").exists()

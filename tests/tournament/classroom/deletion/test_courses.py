@@ -91,7 +91,7 @@ def test_all_rows_of_the_course_go_and_those_of_another_stay(
     monkeypatch.setattr(tables, "BATCH_SIZE", 4)
     own = all_rows()
     assert [label for label in LABELS if not own[label]] == []
-    robotics = create_course(name="Robotics", owner=ida)
+    robotics = create_course(name="Robotics", owner=ida, anyone_joins=True)
     play_in(robotics, bob)
     both, hosts = all_rows(), list(Host.objects.values())
     courses.delete_course(course=course, actor=oda)

@@ -142,6 +142,8 @@ def test_an_excuse_is_never_exported_or_charted_as_zero(staff, cup, report, eve,
     assert [one.value for one in totals] == [75, 100]
     for key, lowest in ((cup.pk, 100), ("total", 75)):
         assert staff.get(BOOK, {"chart": key}).context["chart"].histogram.lowest == lowest
+    for name in ("bob", "eve"):
+        course.enrolments.filter(user__username=name).update(login=name)
     url, text = f"/gradings/{cup.pk}/fill/", "Student ID,Student Name,Cup [100]\nbob,B,\neve,E,\n"
     page = staff.post(url, {"file": SimpleUploadedFile("a", text.encode())})
     assert [row.value for row in page.context["export"].rows] == [100, None]

@@ -164,7 +164,8 @@ def test_an_anonymous_group_worksheet_is_matched_by_group_name(staff, has_roster
     if has_roster:
         import_roster(staff, (MOODLE / "worksheet_group.csv").read_bytes())
     grading = graded_download(staff, "Ghost Busters_3", "Pac, Man amp; Co._4", "Équipe 34_55")
-    override(staff, grading, Team.objects.get(name__startswith="Pac", agents__isnull=False), 5)
+    (pac_man,) = (one for one in Team.objects.exclude(agents=None) if one.known_as[:3] == "Pac")
+    override(staff, grading, pac_man, 5)
     expected = {61: 100, 57: 100, 56: 25, 63: 25, 53: 100, 59: 100}
     found = exported(staff, grading, "worksheet_anongroup.csv")
     assert {number: grade for number, grade in found.items() if grade} == expected

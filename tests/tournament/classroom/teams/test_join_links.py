@@ -203,5 +203,5 @@ def test_a_link_does_not_replace_the_invite_code(link, anonymous, settings):
 def test_a_new_user_who_may_not_join_keeps_the_account_and_sees_why(link, anonymous):
     Course.objects.update(anyone_joins=False)
     response = anonymous.post("/accounts/sign-up/", {**NEW, "next": link, "join": ""}, follow=True)
-    assert "roster" in response.text
+    assert "Only invited people" in response.text
     assert team_of(User.objects.get(username="new")) is None

@@ -74,7 +74,6 @@ def test_the_latest_deadline_counts(terms, closes, own, extra):
     found = deadline(**terms)
     assert (found.closes, found.own_until, found.extra_until) == (at(closes), at(own), at(extra))
     assert found.is_late_window is ("window" in terms)
-    assert found.reason == "flu"
 
 
 @pytest.mark.parametrize(
@@ -112,7 +111,7 @@ def test_the_penalty_starts_after_all_free_time(terms, free_until, late_after):
 def test_by_default_only_the_window_has_a_penalty():
     common, grant = CommonDeadline(DUE), Grant(at(1))
     found = team_deadline(common, grant, None, None)
-    assert (found.has_penalty, found.reason) == (False, "")
+    assert not found.has_penalty
     assert team_deadline(common, grant, None, Window(at(2))).has_penalty
 
 

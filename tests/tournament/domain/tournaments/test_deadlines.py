@@ -41,7 +41,7 @@ def test_every_column_of_an_extension_reaches_the_rule(fields, free_until):
     cup = Tournament(submissions_close_at=DUE)
     row = Extension(tournament=cup, until=at(9), reason="flu", **fields)
     found = deadlines.deadline_of(row)
-    assert (found.closes, found.free_until, found.reason) == (at(9), at(free_until), "flu")
+    assert (found.closes, found.free_until) == (at(9), at(free_until))
     assert deadlines.deadline_of(row, at(10)).closes == at(10)
 
 

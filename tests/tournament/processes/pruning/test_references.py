@@ -37,9 +37,12 @@ from tournament.processes.pruning.sweep import prune
 NOT_REFERENCES = {
     "accounts.AccessToken": "sha256",
     "accounts.Attempts": "key",
+    "accounts.ConfirmationMail": "sign_up",
     "agents.Check": "report",
     "agents.CourseEvent": "parts",
     "agents.ImportedSubmitter": "key name people sha256",  # only compared with the next import
+    "agents.PendingDeletion": "courses",
+    "agents.Team": "former_slugs",
     "agents.Trial": "level",
     "agents.UploadKey": "digest",
     "contests.Contest": "evidence_digest",

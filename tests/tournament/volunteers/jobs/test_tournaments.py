@@ -15,6 +15,8 @@ from tests.tournament.volunteers.jobs.site_project import DrivenMaster
 from tournament.classroom.teams.membership import join
 from tournament.domain.accounts.models import Role, User
 from tournament.domain.agents.models import Membership
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import AuditEvent, Job, Match
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.pipeline import controls, job_controls
@@ -254,7 +256,8 @@ def test_a_user_who_joins_a_team_during_job_submission_gets_none_of_its_jobs(pro
 
 def test_the_server_plays_what_only_students_computers_could(project, master):
     hosts = [project.host("vera"), project.host("viktor")]
-    CoursePolicy.objects.all().delete()
+    with transaction.atomic():
+        CoursePolicy.objects.filter(course=lock(FIRST)).delete()
     cup = started_tournament(make_builtin_teams("baseline", "greedy"), computed_by="volunteers")
     master.until(finished(cup), *hosts)
     assert not Result.objects.filter(user__isnull=False).exists()

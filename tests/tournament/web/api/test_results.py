@@ -113,7 +113,7 @@ def test_no_response_to_a_student_depends_on_withheld_results(
     assert cup.secret not in str(students)
 
 
-def test_groups_baselines_and_removed_teams_are_as_on_the_page(rivals, anonymous):
+def test_groups_baselines_and_removed_teams_are_as_on_the_page(rivals, ada):
     teams = [*rivals, *make_teams(3), *make_baselines(1)]
     cup = started_tournament(teams, system="groups", group_size=3)
     play_to_completion()
@@ -122,7 +122,8 @@ def test_groups_baselines_and_removed_teams_are_as_on_the_page(rivals, anonymous
         entry=removed, state=EntryState.DISQUALIFIED, reason="Copied", actor=None
     )
     cup.refresh_from_db()
-    rows = {row["team"]["slug"]: row for row in anonymous.get(f"{CUP}/standings").json()["items"]}
+    items = api_client(ada).get(f"{CUP}/standings").json()["items"]
+    rows = {row["team"]["slug"]: row for row in items}
     page = tables(cup)
     (baseline,), (out,) = (
         [rows[line.entry.team.slug] for line in page.pop(title)]

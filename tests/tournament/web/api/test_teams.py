@@ -89,7 +89,8 @@ def test_students_list_their_own_submissions_and_staff_list_all(rivals, bob, ada
 
 def test_a_team_reveals_names_and_submissions_as_its_page_does(rivals, bob, eve, ada, anonymous):
     Enrolment.objects.filter(user=bob).update(first_name="Robert", last_name="Quill")
-    public = anonymous.get(OWLS).json()
+    assert anonymous.get(OWLS).json()["members"] is None
+    public = api_client(eve).get(OWLS).json()
     assert [(one["name"], one["username"]) for one in public["members"]] == [(str(bob), None)]
     assert (public["active_version"], public["latest_submission"]) == (1, None)
 
@@ -113,7 +114,9 @@ def test_teams_are_listed_in_natural_order_without_baselines(make_team, anonymou
 
 @pytest.mark.database
 @pytest.mark.parametrize("rest", ["teams", "submissions"])
-def test_a_list_makes_no_more_queries_as_it_grows(rest, ada, bob, bobs_team, make_user, make_team):
+def test_a_list_makes_no_more_queries_as_it_grows(
+    rest, ada, bob, bobs_team, eves_team, make_user, make_team
+):
     def count_queries(client):
         client.get(course_path(rest))
         with CaptureQueriesContext(connection) as queries:

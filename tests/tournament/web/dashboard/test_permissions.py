@@ -23,6 +23,8 @@ pytestmark = pytest.mark.django_db
 
 FORMS = ("/instructor/message/", "/announcements/new/", "/announcements/{announcement}/edit/")
 ENDPOINTS = [
+    Endpoint("/instructor/confirm/", allow(T, I)),
+    Endpoint("/instructor/confirm/", allow(I), "post"),
     Endpoint("/announcements/", allow(S, M, I)),
     Endpoint("/announcements/{announcement}/", allow(S, M, I)),
     *(Endpoint(path, allow(T, I), method) for path in FORMS for method in ("get", "post")),

@@ -1,13 +1,13 @@
 """Tests that a term with every default shows nobody what is not theirs."""
 
-import re
+import logging
 
 import pytest
 from django.utils import timezone
 
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Team
-from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.models import Entry
 
 from . import term as marks
 from .crawler import api_paths, crawl, emails_to, guessable
@@ -29,9 +29,10 @@ OPEN = {"access": "open"}
 
 
 @pytest.fixture
-def start(time_machine, make_user, client_of, settings):
+def start(time_machine, make_user, client_of, settings, caplog):
     """The clock keeps today's date, because an import's files expire by the file system's time."""
     settings.EMAIL_HOST = "mail.uni.example"
+    caplog.set_level(logging.ERROR, "django.request")  # Thousands of requests are refused.
     time_machine.move_to(timezone.now(), tick=False)
     return lambda **access: Term(time_machine, make_user, client_of, **access)
 
@@ -47,25 +48,29 @@ def forbidden(role, *, is_open):
     if User.objects.filter(username=role, email=address("ben")).exists():
         secret -= {address("ben")}  # They typed it themselves.
     if not is_open and role != "ada":
-        secret |= {"Contest", *Team.objects.values_list("name", flat=True)}
+        secret |= set(Team.objects.values_list("name", flat=True))
     return secret
 
 
+def hidden_finalists():
+    entries = Entry.objects.filter(tournament__slug="final").exclude(team__name="Alder")
+    return set(entries.values_list("team__name", flat=True))
+
+
 def leaks(term, *, is_open, roles=tuple(OWN)):
-    """Describe each marker that somebody finds although it is not theirs."""
-    paths, found = guessable(crawl(term.staff, ["/instructor/"])), []
-    finalists = set(Job.objects.filter(tournament__slug="final").values_list("first__team__name"))
+    """Describe each marker that somebody finds although it is not theirs.
+
+    Case is ignored, so that slugs count. A response may repeat what its own path says.
+    """
+    paths, finalists, found = guessable(crawl(term.staff, ["/instructor/"])), hidden_finalists(), []
     for role in set(roles) & term.clients.keys():
         secret = forbidden(role, is_open=is_open)
         for path, text in read_by(role, term, paths).items():
-            is_about_hosts = "/volunteer/" in path
-            hidden = {name for (name,) in finalists if is_about_hosts and name != "Alder"}
+            read = text.lower()
             found += [
                 f"{role} finds {one} at {path}"
-                for one in secret | hidden
-                if re.search(rf"(?i)(?<![a-z]){re.escape(one)}", text)
-                and one.lower() not in path.lower()
-                and (one in text or one not in ("Contest", "Alder", "Birch"))
+                for one in (secret | finalists if "/volunteer/" in path else secret)
+                if one.lower() in read and one.lower() not in path.lower()
             ]
     return sorted(found)
 

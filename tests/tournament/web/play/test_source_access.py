@@ -59,7 +59,7 @@ def test_students_cannot_download_another_teams_unpublished_code(
         assert plan(client, match)["archives"] == []
         assert client.get(PUBLIC_URLS[1]).status_code == 404
         assert "Early Birds" not in client.get("/play/").text
-    assert plan(client_of(bob), match)["reason"] == "The code of Birds is not published."
+    assert plan(client_of(bob), match)["reason"] == "The code of Early Birds is not published."
     assert len(plan(client_of(ada), match)["archives"]) == 2
 
 

@@ -63,8 +63,8 @@ def test_the_site_and_the_report_pick_their_columns():
     }
 
 
-@pytest.mark.parametrize(("render", "gives_reason"), [(on_site, True), (in_report, False)])
-def test_a_removed_team_has_no_figures(render, gives_reason):
+@pytest.mark.parametrize("render", [on_site, in_report])
+def test_a_removed_team_has_no_figures_and_no_reason(render):
     _, team, *figures = cells_by_heading(render(line(state="withdrawn", reason="Left"))).values()
     assert set(figures) == {"\N{EN DASH}"}
-    assert team.endswith("do not count: Left") == gives_reason
+    assert "Left" not in team

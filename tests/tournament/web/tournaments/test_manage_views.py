@@ -189,7 +189,7 @@ def test_a_team_can_be_removed_and_reinstated(tournament, client_of, ada):
     browser.post(out, {"state": "disqualified", "reason": "copied"})
     entry.refresh_from_db()
     assert (entry.state, entry.reason) == (EntryState.DISQUALIFIED, "copied")
-    assert "copied" in browser.get(tournament.get_absolute_url()).content.decode()
+    assert "copied" in browser.get(f"{tournament.get_absolute_url()}teams/").content.decode()
     browser.post(reverse("tournaments:reinstate", args=[tournament.slug, entry.number]))
     entry.refresh_from_db()
     assert entry.is_active

@@ -111,7 +111,7 @@ class StudentFinder:
         """The teams by (kind, key). Kind 0 is the name, 1 the former name, 2 the `team_key`."""
         found: defaultdict[tuple[int, str], list[Team]] = defaultdict(list)
         for team in Team.objects.filter(course=self._course_id, is_baseline=False):
-            for key in enumerate([team.name_key, team.former_key, team_key(team.name)]):
+            for key in enumerate([team.name_key, team.former_key, team_key(team.known_as)]):
                 found[key] += [team] if key[1] else []
         return dict(found)
 

@@ -96,9 +96,13 @@ class ParticipantIndex:
             found = {one.team_id for one in self._submitters.values() if one.name in names}
         teams = self._teams.values()
         if len(found) != 1:
-            found = {one.pk for one in teams if one.name_key == same_name_key(group)}
+            found = {
+                one.pk
+                for one in teams
+                if same_name_key(group) in (one.name_key, same_name_key(one.known_as))
+            }
         if not found and is_distinct:
-            found = {one.pk for one in teams if _loose_key(one.name) == _loose_key(group)}
+            found = {one.pk for one in teams if _loose_key(one.known_as) == _loose_key(group)}
         return found.pop() if len(found) == 1 else None
 
     def _match(self, team_id: int, people: Sequence[str] = ()) -> Match:
