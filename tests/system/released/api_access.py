@@ -21,6 +21,7 @@ from django.test import Client
 
 from pacman_engine import cli
 from tests.system.released.comparison import HOST, applies_today, difference
+from tests.system.released.private_reasons import as_text, for_outsiders, lost_reasons
 
 
 def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
@@ -32,7 +33,12 @@ def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
             response = _send(request, expected["tokens"])
         found = {"status": response.status_code, "body": json.loads(response.getvalue())}
         where = f"{request['address']} with the token {request['token'] or 'missing'}"
-        yield from difference(where, found, {name: request[name] for name in found})
+        old = as_text({name: request[name] for name in found})
+        if not request["token"] and for_outsiders(old) != old:
+            for_staff = _send(request | {"token": "ada"}, expected["tokens"]).json()
+            yield from lost_reasons(where, as_text(for_staff), old)
+        is_staff = request["token"] == "ada"
+        yield from difference(where, found, json.loads(old if is_staff else for_outsiders(old)))
 
 
 def api_client(token: str | None, headers: dict[str, str] | None = None) -> Client:
@@ -72,7 +78,8 @@ def saved_login(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
         with _served_site():
             for command, old in expected["login"]["commands"].items():
                 new = json.loads(_engine(*command.split(), "--json"))
-                yield from difference(f"pacman-engine {command}", new, old)
+                as_student = json.loads(for_outsiders(as_text(old)))
+                yield from difference(f"pacman-engine {command}", new, as_student)
 
 
 def _engine(*words: str) -> str:

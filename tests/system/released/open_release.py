@@ -73,6 +73,7 @@ from tests.system.released.course_game import course_file, default_games, librar
 from tests.system.released.dump import load_dump
 from tests.system.released.nightly import nightly_backups
 from tests.system.released.passwords import remember_password_hashes
+from tests.system.released.private_reasons import as_text, for_outsiders, lost_reasons
 from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
 from tournament.core.frame_stack import call_in_one_block
@@ -262,15 +263,25 @@ def rows(expected: dict[str, Any]) -> Iterator[str]:
 def exports(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
     public = {f"exports/{name}": ("", url) for name, url in expected["exports"].items()}
     for name, (user, url) in (public | expected.get("private", {})).items():
-        new, old = client_of(user).get(url).getvalue(), (folder / name).read_bytes()
+        new, old = client_of(user).get(url).getvalue(), _text((folder / name).read_bytes(), name)
+        if not user and for_outsiders(old) != old:
+            yield from lost_reasons(url, _text(client_of("ada").get(url).getvalue(), name), old)
+            old = for_outsiders(old)
         if name.endswith(".csv"):
-            yield from csv_difference(url, new, old)
+            yield from csv_difference(url, new, old.encode())
         else:
             yield from difference(url, json.loads(new), json.loads(old))
 
 
+def _text(export: bytes, name: str) -> str:
+    return export.decode() if name.endswith(".csv") else as_text(json.loads(export))
+
+
 def credential(held: dict[str, Any]) -> Iterator[str]:
     """Yield a message for each way in which a stored cookie, link or key gives different access."""
+    if held["what"] == "the reason of a ruling" and "user" not in held:
+        yield from credential(held | {"user": "", "has": [], "lacks": held["has"]})
+        held = held | {"user": "ada"}
     client = client_of(held["user"]) if "user" in held else Client(headers=HOST)
     client.cookies.load(held.get("cookies", {}))
     if "post" in held:
