@@ -63,6 +63,7 @@ PAGES = {
     "upload-for-team": ("ada", "/teams/night-owls/upload/"),
     "student-view": ("ada", "/view-as-student/"),
     "course": ("ada", "/instructor/course/"),
+    "to-confirm": ("ada", "/instructor/confirm/"),
     "course-rules": ("ada", "/rules/"),
     "edit-course-rules": ("ada", "/instructor/course/rules/"),
     "similar": ("ada", f"{CUP}similar/"),
