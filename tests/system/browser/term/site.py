@@ -140,6 +140,7 @@ class Term:
         from tournament.classroom import accounts
         from tournament.classroom.courses.members import claim_roster_entry
         from tournament.classroom.teams.membership import create_team
+        from tournament.classroom.teams.ranking import set_ranking
         from tournament.domain.courses.models import FIRST, Enrolment
         from tournament.pipeline.planning.drafts import create_tournament
 
@@ -148,7 +149,8 @@ class Term:
             for name in ("ada", "ana", "ana2", "ed", "flo", "cy", "di")
         }
         ada, staff = accounts.make_instructor(name="ada"), Client()
-        create_team(user=users["ana"], name="Owls", course=FIRST)
+        owls = create_team(user=users["ana"], name="Owls", course=FIRST)
+        set_ranking(team=owls, ranks=True, by=ada)  # Ana's first account is not on the roster.
         staff.force_login(ada)
         import_roster(staff, ROSTER)
         for number, name in enumerate(("ana2", "ed", "flo", "cy", "di"), 1):

@@ -102,6 +102,11 @@ def test_a_new_course_is_private_even_after_an_open_one(course, owner, client_of
     assert created.join_token not in ("", course.join_token)
 
 
+def test_a_new_course_without_a_choice_of_access_is_private(owner, client_of):
+    client_of(owner).post("/new-course/", {"name": "Next", "best": 0})
+    assert Access.of(Course.objects.get(name="Next")) == Access.ROSTER
+
+
 def test_a_public_contest_is_one_choice(owner, client_of, vic):
     visit(client_of(owner), "/instructor/").press("^Save$", access="open")
     assert Client().get("/tournaments/").status_code == 200
