@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.tournament.classroom.rosters.import_helpers import import_roster
+from tests.tournament.classroom.rosters.import_helpers import change, confirm, review
 from tournament.classroom.grades.models import Grading
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.agents.selectors import teams_matching
@@ -15,7 +15,8 @@ NAMES = ["abel", "Álvarez", "Łukasz", "Müller", "Özdemir", "Weiß", "Young",
 def staff(client_of, ada):
     rows = [f"A,{name},s{n}@uni.example,{name} team" for n, name in enumerate(reversed(NAMES))]
     client = client_of(ada)
-    import_roster(client, "\n".join(["First name,Last name,Email,Team", *rows]))
+    preview = review(client, "\n".join(["First name,Last name,Email,Team", *rows]))
+    confirm(client, change(client, preview, **{"team-names": "keep"}))
     return client
 
 

@@ -163,7 +163,7 @@ class NewCourseForm(CourseForm, PlanFields):
         self.plan: TermPlan | None = None
         # Until a course to copy from is chosen, default to the strictest setting of all candidates.
         models = followed or courses
-        access = self.fields["access"]
+        access: Any = self.fields["access"]
         access.initial, access.empty_value, access.required = Access.ROSTER, Access.ROSTER, False
         self.fields["time_zone"].help_text = (
             "For deadlines: a zone or city, such as Europe/Berlin or New York. The default is the"
