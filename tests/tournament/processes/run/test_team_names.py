@@ -68,7 +68,7 @@ def test_real_names_stay_until_staff_replace_them_and_are_never_called_safe(stud
 
 
 def test_a_name_that_could_be_a_login_is_not_called_safe(students):
-    students.add("aquill")
+    students.add("Aquill")  # In lower case, it would count as a login beside the other names.
     assert "safe to publish" not in students.run().stdout
     assert "safe to publish" in students.run("--team-names", "neutral").stdout
     assert leaks(students) == []
