@@ -24,6 +24,7 @@ from tournament.classroom.privacy.deletion import delete_person
 from tournament.classroom.privacy.export import write_personal_data
 from tournament.classroom.series import services as series_services
 from tournament.classroom.series.calendar_feed import render_calendar
+from tournament.core import cache
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
 from tournament.domain.courses.models import FIRST, CourseRole
@@ -246,6 +247,7 @@ def test_the_queries_of_the_list_do_not_grow(cup, series, rivals, staff, bob, ev
     def queries(team, user):
         accommodate(staff, user)
         plan(staff, series, team)
+        cache.clear_all()  # Otherwise only the first request would compare names.
         with CaptureQueriesContext(connection) as captured:
             assert staff.get("/instructor/?show=extended").status_code == 200
         return len(captured)
