@@ -1,4 +1,4 @@
-"""Who belongs to the class, and which teams are ranked.
+"""The rules for membership of the class, and for whether a team is ranked.
 
 Only a ranked team plays in a tournament, so only its results reach standings, seeds, ratings, marks
 and the similarity check. The start of a tournament records the answer in each entry's state, so
