@@ -6,18 +6,22 @@ import re
 import secrets
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
+from typing import Any
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, QuerySet, Subquery
 from django.utils.text import slugify
 
 from tournament.classroom.tables.headings import normalise
+from tournament.core.cache import cached
+from tournament.core.database.counts import count_of
 from tournament.core.sentences import mention
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.name_search import name_words
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.accounts.personal_names import (
     TEAM_WORDS,
+    are_team_names,
     is_numbered_group,
     looks_personal,
     neutral_name,
@@ -97,31 +101,51 @@ def shown_names(team: Team) -> list[str]:
 
 
 def named_after_people(course: Course) -> list[Team]:
-    """Return the teams whose name or URL identifies a person, unless staff have confirmed it.
+    """Return the teams whose name or URL identifies a person, unless staff have confirmed it."""
+    return _named_after_people(course, _teams_to_compare(course))
 
-    Takes four queries.
-    """
-    enrolled = {one.user_id: one for one in course.enrolments.select_related("user")}
-    people = People(enrolled.values())
+
+def count_named_after_people(course: Course) -> int:
+    """Comparing a large class's names takes longer than the whole dashboard, so it is cached."""
+    teams = _teams_to_compare(course)
+    version = [(one.slug, one.name, one.is_name_confirmed, one.member_count) for one in teams]
+    return cached(
+        f"personal-names-{course.pk}", version, lambda: len(_named_after_people(course, teams))
+    )
+
+
+def _teams_to_compare(course: Course) -> list[Any]:
+    submitters = ImportedSubmitter.objects.filter(team=OuterRef("pk"))
+    members = Membership.objects.filter(team=OuterRef("pk"))
+    teams = course.teams.filter(is_baseline=False)
+    return list(teams.annotate(member_count=count_of(members), is_imported=Exists(submitters)))
+
+
+def _named_after_people(course: Course, teams: Sequence[Any]) -> list[Team]:
+    """`teams` is the result of `_teams_to_compare`."""
+    own_team = Membership.objects.filter(course=course, user=OuterRef("user")).values("team")
+    enrolled = course.enrolments.select_related("user").annotate(team_pk=Subquery(own_team))
     members: dict[int, list[Enrolment]] = defaultdict(list)
-    for team, user in Membership.objects.filter(course=course).values_list("team", "user"):
-        members[team] += [enrolled[user]] if user in enrolled else []
-    submitters = defaultdict(list)
-    for row in ImportedSubmitter.objects.filter(course=course).only("team", "key", "name"):
+    for person in enrolled:
+        members[person.team_pk].append(person)
+    people, submitters = People(enrolled), defaultdict(list)
+    imported = [one.private_name or one.former_key or one.name for one in teams if one.is_imported]
+    rows = ImportedSubmitter.objects.filter(course=course).only("team", "key", "name")
+    for row in rows if imported else ():
         submitters[row.team_id].append(row)
-    return [
-        team
-        for team in course.teams.filter(is_baseline=False, is_name_confirmed=False)
-        if _has_submitters_name(team, submitters[team.pk], has_members=bool(members[team.pk]))
-        or any(
-            people.are_in(name) or is_named_after(name, members[team.pk])
-            for name in shown_names(team)
-        )
-    ]
+    has_team_names = are_team_names(imported)
+
+    def is_personal(team: Team) -> bool:
+        own = members[team.pk]
+        return _has_submitters_name(
+            team, submitters[team.pk], has_members=bool(own), has_team_names=has_team_names
+        ) or any(people.are_in(name) or is_named_after(name, own) for name in shown_names(team))
+
+    return [team for team in teams if not team.is_name_confirmed and is_personal(team)]
 
 
 def _has_submitters_name(
-    team: Team, rows: Sequence[ImportedSubmitter], *, has_members: bool
+    team: Team, rows: Sequence[ImportedSubmitter], *, has_members: bool, has_team_names: bool
 ) -> bool:
     """Return True if an import named the team, or its URL, after somebody who submitted for it."""
     if not rows:
@@ -134,7 +158,8 @@ def _has_submitters_name(
         is_shortened = re.search(r" \+\d+$", name)  # as in Gradescope's "Ada Quill +2"
         is_submitter = is_shortened or any(one.name == listed for one in rows)
         is_folder = any(one.key == folder for one in rows)
-        is_word_enough = not (is_folder or has_members)  # Members' names are compared anyway.
+        # Members' names are compared anyway.
+        is_word_enough = not (has_members or (is_folder and has_team_names))
         if (is_submitter or is_folder) and looks_personal(name, single_words_too=is_word_enough):
             return True
     return False

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Iterable
 from enum import StrEnum
 from itertools import count
 
@@ -82,6 +83,18 @@ def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
     is_full_name = len(words) > 1 or any(word.upper() == word for word in words)
     is_login = _LOGIN.fullmatch(text) or _INITIAL_AND_SURNAME.fullmatch(text)
     return is_full_name or bool(is_login or (words and single_words_too))
+
+
+def are_team_names(names: Iterable[str]) -> bool:
+    """Return True if a course evidently names its submissions after teams.
+
+    Spelling cannot tell a team "Birch" from a student "Birch", so the other names must. At least a
+    third must be like "Night Owls", and fewer like "Ben Marsh". Numbered groups are no evidence,
+    because a word among them is more likely a student who worked alone.
+    """
+    named = [name for name in names if not is_numbered_group(name)]
+    teams = sum(not looks_personal(name, single_words_too=True) for name in named)
+    return teams >= len(named) / 3 and teams > sum(map(looks_personal, named))
 
 
 def neutral_name(secret: str, taken: set[str]) -> str:

@@ -6,9 +6,10 @@ import hashlib
 import logging
 
 from django.db import transaction
-from django.db.models import Exists, Func, OuterRef, QuerySet, Subquery
+from django.db.models import Exists, OuterRef, QuerySet
 
 from pacman_engine.layout import Layout
+from tournament.core.database.counts import count_of
 from tournament.core.failures.causes import cause_of
 from tournament.domain.tournaments.models import ANNULMENT_FIELDS, Entry, Job, Tournament
 from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState, TournamentState
@@ -78,10 +79,7 @@ def add_jobs(tournament: Tournament) -> None:
 
 
 def _count_events_and_jobs(tournament: Tournament) -> tuple[int, int]:
-    events, jobs = (
-        Subquery(rows.order_by().values(total=Func("pk", function="COUNT")))
-        for rows in (tournament.events, tournament.jobs)
-    )
+    events, jobs = count_of(tournament.events.all()), count_of(tournament.jobs.all())
     counts: tuple[int, int] = Tournament.objects.values_list(events, jobs).get(pk=tournament.pk)
     return counts
 

@@ -11,14 +11,15 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, NamedTuple
 
-from django.db.models import Count
+from django.db.models import QuerySet
 from django.urls import reverse
 
 from tournament.classroom.courses import lifecycle
 from tournament.classroom.courses.access import Access
 from tournament.classroom.rosters import unproved_links
 from tournament.classroom.teams import personal_names, ranking
-from tournament.core.cache import cached
+from tournament.core.database.counts import count_of
+from tournament.core.database.prepared import fetch_prepared
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Ranking, Team
@@ -195,18 +196,29 @@ def find_choice(value: str) -> tuple[Section, Choice] | None:
     return buttons.get(value)
 
 
-def _count(section: Section, course: Course) -> int:
-    """Comparing a large class's names takes longer than the whole dashboard, so it is cached."""
-    if section.key != "names":
-        return len(section.find(course))
-    teams = course.teams.filter(is_baseline=False, is_name_confirmed=False).order_by("pk")
-    version = list(teams.values_list("slug", "name").annotate(Count("memberships")))
-    return cached(f"personal-names-{course.pk}", version, lambda: len(section.find(course)))
+def _counts(course: Course) -> dict[str, int]:
+    """Return the number of cases by section, in fewer queries than `Section.find` would take."""
+    ((undecided, missed, links),) = fetch_prepared(_stored_cases, course.pk)
+    return {
+        "access": len(_open_course(course)),
+        "ranking": undecided,
+        "missed": missed,
+        "links": links,
+        "names": personal_names.count_named_after_people(course),
+    }
+
+
+def _stored_cases(course: int) -> QuerySet[Course, Any]:
+    return Course.objects.filter(pk=course).values_list(
+        count_of(ranking.undecided_teams(course)),
+        count_of(ranking.listed_too_late(course)),
+        count_of(unproved_links.unproved_links(course)),
+    )
 
 
 def todo_items(course: Course) -> list[TodoItem]:
     """Return an item for each section with cases. Only ranks cannot wait, as they change marks."""
-    counts = [(one, _count(one, course)) for one in SECTIONS]
+    counts = _counts(course)
     return [
         TodoItem(
             section.title,
@@ -214,6 +226,6 @@ def todo_items(course: Course) -> list[TodoItem]:
             link=f"Review {counted(count, 'case')}",
             can_wait=bool(course.archived_at) or section.key not in ("ranking", "missed"),
         )
-        for section, count in counts
-        if count
+        for section in SECTIONS
+        if (count := counts[section.key])
     ]

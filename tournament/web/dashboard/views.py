@@ -43,16 +43,17 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     progress = course_progress(course)
     alone, absent = rows.count_people(course)
+    agenda = Agenda(request) if may(request, Resource.MANAGE) else None
     context = {
         "progress": progress,
         "absent": absent,
         "tab": "overview",
         "steps": None,
         **_list_context(request, progress, alone),
-        **_attention_context(request),
+        **_attention_context(request, agenda),
     }
     has_tournament = progress.upcoming or progress.last
-    if not has_tournament and may(request, Resource.MANAGE) and is_being_set_up(course):
+    if agenda and not (has_tournament or agenda.unsettled) and is_being_set_up(course):
         steps = checklist(course)
         initial = {"name": course.name, "access": steps.access, "time_zone": course.time_zone}
         context |= {
@@ -107,11 +108,10 @@ def _teams(course: Course, progress: CourseProgress, key: str, search: str) -> l
     return [one for one in (progress.teams if key == ALL else teams) if one.pk in found]
 
 
-def _attention_context(request: HttpRequest) -> dict[str, Any]:
+def _attention_context(request: HttpRequest, agenda: Agenda | None) -> dict[str, Any]:
     course, queues = course_of(request), unfinished()
     failing = [one for one in queues if one.failed and not one.is_email]
     has_failed_checks = any(one.kind == checks.KIND for one in failing)
-    agenda = Agenda(request) if may(request, Resource.MANAGE) else None
     needs = agenda.todo_items(queues) if agenda else course_stalls(course, queues)
     if may(request, Resource.CREATE_COURSE):  # instructors, even if the course is archived
         needs = [*confirmations.todo_items(course), *needs]

@@ -10,18 +10,25 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from django.db.models import Value
+from django.db.models.functions import Coalesce, Greatest
 from django.utils import timezone
 
 from tournament.classroom.queues import DisputeQueue, PracticeQueue, trials_idle_since
 from tournament.core.background.backlog import Backlog
 from tournament.core.plurals import counted
-from tournament.core.times import latest
 from tournament.domain.courses.models import Course
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.start import AUTO_START_TIMEOUT as CHECK_TIMEOUT
 from tournament.pipeline.submissions import trials
 
 from .tournaments import PROGRESS_TIMEOUT, SLOW_FACTOR, START_TIMEOUT
+
+_SCHEDULED = {
+    "release": ("releasing the results of {}", START_TIMEOUT),
+    "run": ("scheduling the next run of {}", START_TIMEOUT),
+    "entry": ("entering {} after its extra time", CHECK_TIMEOUT),
+}
 
 
 @dataclass(frozen=True)
@@ -57,12 +64,17 @@ def _queued(course: Course) -> Iterator[MasterTask]:
 def _scheduled(course: Course) -> Iterator[MasterTask]:
     now = timezone.now()
     hidden = course.tournaments.filter(public_at__lte=now)
-    for name, at in hidden.values_list("name", "public_at"):
-        yield MasterTask(f"releasing the results of {name}", at or now, START_TIMEOUT)
-    for name, at in course.series.filter(next_at__lte=now).values_list("name", "next_at"):
-        yield MasterTask(f"scheduling the next run of {name}", at or now, START_TIMEOUT)
+    series = course.series.filter(next_at__lte=now)
     ended = extensions.unsettled_extensions().filter(tournament__course=course)
-    for team, until, started in ended.values_list("team__name", "until", "tournament__started_at"):
-        yield MasterTask(
-            f"entering {team} after its extra time", latest(until, started), CHECK_TIMEOUT
+    ended = ended.annotate(due=Greatest("until", Coalesce("tournament__started_at", "until")))
+    releases, runs, entries = (
+        rows.order_by().values_list(Value(kind), *fields)
+        for kind, rows, fields in (
+            ("release", hidden, ("name", "public_at")),
+            ("run", series, ("name", "next_at")),
+            ("entry", ended, ("team__name", "due")),
         )
+    )
+    for kind, name, since in releases.union(runs, entries, all=True):
+        text, timeout = _SCHEDULED[kind]
+        yield MasterTask(text.format(name), since, timeout)

@@ -6,11 +6,14 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 from django.test import Client
+from django.utils import timezone
 
 from tests.tournament.page_forms import visit
 from tournament.classroom.courses.access import Access
 from tournament.domain.agents.ranking import is_ranked
 from tournament.domain.courses.models import Course, Enrolment
+
+pytestmark = pytest.mark.database
 
 URL = "/instructor/confirm/"
 SECTIONS = ["access", "ranking", "links", "names"]
@@ -42,6 +45,11 @@ def sections(client):
     return visit(client, URL).tree.xpath("//main//section/@id")
 
 
+def linked_sections(client):
+    links = visit(client, "/instructor/").tree.xpath("//main//a/@href")
+    return {one.partition("#")[2] for one in links if one.startswith(f"{URL}#")}
+
+
 def test_a_site_without_accounts_becomes_private(course):
     upgrade()
     course.refresh_from_db()
@@ -58,8 +66,21 @@ def test_a_site_with_accounts_keeps_its_access(course, ada, access):
 def test_the_dashboard_leads_to_each_kind_of_case(upgraded, staff, eves_team):
     assert is_ranked(eves_team)
     assert sections(staff) == SECTIONS
-    links = visit(staff, "/instructor/").tree.xpath("//main//a/@href")
-    assert {f"{URL}#{key}" for key in SECTIONS} <= set(links)
+    assert linked_sections(staff) == set(SECTIONS)
+
+
+def test_the_dashboard_stops_listing_a_case_once_it_is_settled(upgraded, staff):
+    for at, label in enumerate(("Keep access", "Rank", "Confirm", "Keep name")):
+        assert linked_sections(staff) == set(SECTIONS[at:])
+        visit(staff, URL).press(label)
+    assert linked_sections(staff) == set()
+
+
+def test_an_archived_course_lists_its_cases_but_changes_nothing(upgraded, staff):
+    offered = visit(staff, URL).values("neutral")
+    Course.objects.update(archived_at=timezone.now())
+    staff.post(URL, offered)
+    assert linked_sections(staff) == set(sections(staff)) == set(SECTIONS)
 
 
 def test_confirming_everything_changes_nothing(upgraded, staff, eves_team, vic):
