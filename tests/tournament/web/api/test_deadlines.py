@@ -37,7 +37,9 @@ def test_a_team_gets_only_its_own_extension_and_tournaments(
     cup = make_tournament(submissions_close_at=now + DAY)
     extensions.extend(tournament=cup, team=rivals[0], until=now + 3 * DAY, reason="Flu", actor=ada)
     (own,) = deadlines(api_client(bob), course)
-    assert (times([own]), own["extension"]["reason"]) == ([now + 3 * DAY], "")
+    assert times([own]) == [now + 3 * DAY]
+    assert own["extension"]
+    assert "Flu" not in str(own)
     assert own["submission"] == {"id": rivals[0].agents.get().pk, "version": 1}
     others = deadlines(api_client(eve), course)
     assert times(others) == [now + DAY, now + 2 * DAY]
@@ -76,7 +78,8 @@ def test_planned_runs_have_the_calendars_deadlines(clock, course, rivals, ada, b
         2 * HOUR,
         DAY,
     ]
-    assert [item["extension"]["reason"] for item in own] == ["", "", ""]
+    assert all(item["extension"] for item in own)
+    assert not any(reason in str(own) for reason in ("Private", "Trip"))
     assert [bool(item["tournament"]) for item in own] == [True, False, False]
     assert not any(item["extension"] for item in others)
 
