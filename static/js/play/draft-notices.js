@@ -13,7 +13,10 @@ const CLAIM = "Move these drafts to your account? Do this only if you wrote them
 const disowned = new Remembered(`play-disowned by ${config.storage.own.name}`, false);
 
 const action = (text, onclick) => element("button", { type: "button", className: "link", onclick }, text);
-const noticeOf = (title, label, actions) => element("div", { className: "play-notice" }, element("span", {}, element("strong", {}, `${title}:`), ` ${label}`), element("span", {}, ...actions));
+const noticeOf = (title, label, actions) => element(
+  "div", { className: "play-notice" },
+  element("span", {}, element("strong", {}, `${title}:`), ` ${label}`), element("span", {}, ...actions),
+);
 
 export class DraftNotices {
   unowned = []; // Drafts whose owner is unknown. Only their number and their dates may be shown.
