@@ -6,33 +6,26 @@ from collections.abc import Sequence
 
 from tournament.classroom.submission_downloads.contents import FoundTeam
 from tournament.classroom.submission_downloads.formats import moodle
-from tournament.domain.accounts.personal_names import is_numbered_group, looks_personal
+from tournament.domain.accounts.personal_names import (
+    are_team_names,
+    is_numbered_group,
+    looks_personal,
+)
 
 
 def personal_names_in(download: Sequence[FoundTeam]) -> set[str]:
-    """Return the names that are, or probably are, a person's name, login, address or number.
-
-    A word in lower case can be a login or a team's name. It counts as a login if at least two
-    names, and a third of all, are people's, because a course names its submissions in one way.
-    """
+    """Return the names that are, or may be, a person's name, login, address or number."""
     doubtful = [one for one in download if not is_certainly_a_group(one)]
-    found = {one.name for one in doubtful if _is_named_after_person(one)}
-    if len(found) >= max(2, len(doubtful) / 3):
-        found |= {one.name for one in doubtful if _may_be_a_login(one)}
-    return found
+    has_team_names = are_team_names(one.name for one in doubtful)
+    return {one.name for one in doubtful if _is_named_after_person(one, has_team_names)}
 
 
-def _may_be_a_login(found: FoundTeam) -> bool:
-    is_plain = found.name.islower() and not found.people
-    return is_plain and looks_personal(found.name, single_words_too=True)
-
-
-def _is_named_after_person(found: FoundTeam) -> bool:
+def _is_named_after_person(found: FoundTeam, has_team_names: bool) -> bool:
     has_details = any(one.email or one.student_id for one in found.people)
     if has_details or found.key.startswith("gradescope:") or f"{found.name}@" in found.path:
         return bool(found.people) or looks_personal(found.name, single_words_too=True)
     # Moodle gives a person both a first and a last name. Canvas joins them into one word.
-    is_one_word_enough = bool(found.people) and not found.key.startswith("moodle:")
+    is_one_word_enough = not found.key.startswith("moodle:") if found.people else not has_team_names
     return looks_personal(found.name, single_words_too=is_one_word_enough)
 
 

@@ -95,18 +95,25 @@ def _create(course: Course, new: dict[str, FoundTeam]) -> dict[str, Team]:
 
 def report_lines(path: str, found: Sequence[FoundTeam], tournament: Tournament) -> list[str]:
     """Return the report's location. It is called safe only if no name in it can be a person's."""
-    shown = set(tournament.entries.values_list("team__name", flat=True))
-    kept = [one for one in found if one.name in shown and not is_certainly_a_group(one)]
+    shown = dict(tournament.entries.values_list("team__name", "team__private_name"))
+    kept = [one.name for one in found if one.name in shown and not is_certainly_a_group(one)]
     personal = personal_names_in(found)
-    if people := [one.name for one in kept if one.name in personal]:
+    replaced = personal.intersection(shown.values())
+    if people := [name for name in kept if name in personal]:
         return [
             f"Report (shows people's names): {path}",
             f"  To replace {listed(people)} with neutral names, use --team-names groups.",
         ]
+    lines = [
+        f"Report (shows team names):     {path}"
+        if kept
+        else f"Report (safe to publish):      {path}"
+    ]
     if kept:
-        return [
-            f"Report (shows team names):     {path}",
-            f"  If any of these is a person, use --team-names neutral: "
-            f"{listed([one.name for one in kept])}",
-        ]
-    return [f"Report (safe to publish):      {path}"]
+        lines.append(f"  If any of these is a person, use --team-names neutral: {listed(kept)}")
+    if doubtful := [one.name for one in found if one.name in replaced and not one.people]:
+        lines.append(
+            f"  Neutral names replace {listed(doubtful)}. If no name in the download is a "
+            "person's, use --team-names download."
+        )
+    return lines

@@ -35,12 +35,15 @@ def choose(review, names):
         (moodle("Group 3-Ben Marsh", "Team Rocket"), {"Group 3-Ben Marsh"}),
         (canvas("marshben", "group3", "owls"), {"marshben"}),
         (gradescope(("Ben", "7", "b@uni.example")), {"Ben"}),
-        (folders({"Ben Marsh": 1, "s1234567": 2, "Alder": 3}), {"Ben Marsh", "s1234567"}),
+        (folders({"Ben Marsh": 1, "s1234567": 2, "Quill": 3}), {"Ben Marsh", "s1234567", "Quill"}),
+        (folders({"Smith": 1, "Garcia": 2, "nguyen": 3}), {"Smith", "Garcia", "nguyen"}),
+        (folders({"Group 1": 1, "Group 2": 2, "Group 3": 3, "Quill": 4}), {"Quill"}),
+        (folders({"Night Owls": 1, "dot_matrix": 2, "Alder": 3, "Ben Marsh": 4}), {"Ben Marsh"}),
         (
             folders({"jsmith": 1, "pmoreau": 2, "aquill": 3, "owls": 4}),
             {"jsmith", "pmoreau", "aquill"},
         ),
-        (folders({"anna_and_tom": 1, "greedy": 2, "alder": 3}), {"anna_and_tom"}),
+        (folders({"anna_and_tom": 1, "greedy": 2, "quill": 3}), {"anna_and_tom", "quill"}),
         (folders({"ben@uni.example": 1, "bm42": 2, "team12": 3}), {"ben", "bm42"}),
     ],
     ids=[
@@ -49,6 +52,9 @@ def choose(review, names):
         "Canvas",
         "Gradescope",
         "folders",
+        "surnames",
+        "a surname among groups",
+        "teams' names",
         "logins",
         "first names",
         "logins",
@@ -98,7 +104,8 @@ def test_staff_can_choose_real_names_or_no_names(staff, course):
 
 
 @pytest.mark.parametrize(
-    "download", [moodle("Ben Marsh"), canvas("marshben"), folders({"bm42": 1})]
+    "download",
+    [moodle("Ben Marsh"), canvas("marshben"), folders({"bm42": 1}), folders({"Marsh": 1})],
 )
 def test_an_earlier_releases_import_is_listed_without_a_roster(staff, course, download):
     choose(Review(staff, download), "download").confirm()

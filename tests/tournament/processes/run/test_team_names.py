@@ -67,11 +67,18 @@ def test_real_names_stay_until_staff_replace_them_and_are_never_called_safe(stud
     assert (students.private / "teams" / "ben-marsh" / "index.html").exists()
 
 
-def test_a_name_that_could_be_a_login_is_not_called_safe(students):
-    students.add("Aquill")  # In lower case, it would count as a login beside the other names.
-    assert "safe to publish" not in students.run().stdout
-    assert "safe to publish" in students.run("--team-names", "neutral").stdout
-    assert leaks(students) == []
+def test_folders_named_by_surname_get_neutral_names(workspace):
+    for name, team in (("Marsh", "baseline"), ("Aquill", "greedy")):
+        workspace.add(name, team)
+    assert "--team-names download" in workspace.run().stdout
+    assert leaks(workspace) == []
+
+
+def test_teams_own_names_are_shown_but_not_called_safe(three_teams):
+    assert "safe to publish" not in three_teams.run().stdout
+    assert three_teams.teams() == {"Owls", "Foxes", "Żółwie"}
+    assert "safe to publish" in three_teams.run("--team-names", "neutral").stdout
+    assert three_teams.teams().isdisjoint({"Owls", "Foxes", "Żółwie"})
 
 
 def test_the_same_seed_gives_the_same_names_and_results(students):
