@@ -16,7 +16,7 @@ from tournament.domain.accounts.personal_names import (
 def personal_names_in(download: Sequence[FoundTeam]) -> set[str]:
     """Return the names that are, or may be, a person's name, login, address or number."""
     doubtful = [one for one in download if not is_certainly_a_group(one)]
-    has_team_names = are_team_names(one.name for one in doubtful)
+    has_team_names = are_team_names([one.name for one in download if not one.baseline])
     return {one.name for one in doubtful if _is_named_after_person(one, has_team_names)}
 
 

@@ -335,6 +335,7 @@ def _needs_neutral_name(step: Step, choice: TeamNames, people: People, personal:
         choice == TeamNames.NEUTRAL
         or name in personal
         or people.are_in(name)
+        or (not step.found.people and people.share_a_word(name))
         or is_named_after(name, [*matched, *step.destination.joining])
         or (bool(matched) and not step.found.people and not is_numbered_group(name))
     )

@@ -77,6 +77,11 @@ class People:
             for full in self._names.get(word, ())
         )
 
+    def share_a_word(self, name: str) -> bool:
+        """Return True if `name` has anybody's given or family name, as "Dubois Bots" may."""
+        words = set(name_words(name)) - _FILLERS
+        return any(len(word) >= _MIN_WORD_LENGTH and word in self._names for word in words)
+
 
 def is_named_after(name: str, members: Sequence[Enrolment]) -> bool:
     """Return True if a team's name identifies one of its members, as "Marsh & Quill" does."""
@@ -135,8 +140,10 @@ def _named_after_people(course: Course, teams: Sequence[Any]) -> list[Team]:
         submitters[row.team_id].append(row)
     has_team_names = are_team_names(imported)
 
-    def is_personal(team: Team) -> bool:
+    def is_personal(team: Any) -> bool:
         own = members[team.pk]
+        if team.is_imported and not own and any(map(people.share_a_word, shown_names(team))):
+            return True
         return _has_submitters_name(
             team, submitters[team.pk], has_members=bool(own), has_team_names=has_team_names
         ) or any(people.are_in(name) or is_named_after(name, own) for name in shown_names(team))

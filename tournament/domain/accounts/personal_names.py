@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable
+from collections.abc import Sequence
 from enum import StrEnum
 from itertools import count
 
@@ -37,6 +37,7 @@ _GROUP_WORDS = TEAM_WORDS | frozenset(
 )
 _TEAM = "|".join(sorted(TEAM_WORDS))
 _NUMBERED = re.compile(rf"(?:{_TEAM}) ?(?:[a-z]|[a-z]? ?\d{{1,4}}(?: \d{{1,3}}| ?[a-z])?)")
+_POSSESSIVE = re.compile(r"\w['\u2019]s\b")  # as in "Nia's agent"
 _LONG_NUMBER = re.compile(r"\d{5}")
 _LOGIN = re.compile(r"[a-z]{2,}\d{2,}[a-z]?|[a-z]\d{4,}[a-z]?")
 # An initial before a surname often gives two consonants with which no word begins, as in "jsmith".
@@ -65,11 +66,13 @@ def is_numbered_group(name: str) -> bool:
 def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
     """Return True for a name such as "Ben Marsh", "bm42" or "s1234567", but not "Night Owls".
 
-    A single word, such as "Alder" or "aquill", counts only with `single_words_too`.
+    A single word that could be a name, as in "Alder" or "Team Alder", counts only with
+    `single_words_too`.
     """
     if labelled := _LABELLED.fullmatch(name):
         name = labelled["name"]
-        if looks_personal(labelled["label"]):
+        is_member = single_words_too and is_numbered_group(name)  # as in "Group 9 (Weber)"
+        if looks_personal(labelled["label"], single_words_too=is_member):
             return True
     if _LONG_NUMBER.search(name):
         return True
@@ -78,23 +81,24 @@ def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
     if _GROUP_WORDS.intersection(words):
         # "Group 3-Ben Marsh" and "Team Ben Marsh" name a member too.
         others = [word for word in words if word not in _GROUP_WORDS and len(word) > 1]
-        return len(others) > 1 and not TEAM_WORDS.isdisjoint(words)
+        if TEAM_WORDS.isdisjoint(words):
+            return single_words_too and bool(others and _POSSESSIVE.search(name))
+        return len(others) > 1 or (single_words_too and bool(others))
     # In Chinese, Japanese and Korean, a full name is one word.
     is_full_name = len(words) > 1 or any(word.upper() == word for word in words)
     is_login = _LOGIN.fullmatch(text) or _INITIAL_AND_SURNAME.fullmatch(text)
     return is_full_name or bool(is_login or (words and single_words_too))
 
 
-def are_team_names(names: Iterable[str]) -> bool:
+def are_team_names(names: Sequence[str]) -> bool:
     """Return True if a course evidently names its submissions after teams.
 
-    Spelling cannot tell a team "Birch" from a student "Birch", so the other names must. At least a
-    third must be like "Night Owls", and fewer like "Ben Marsh". Numbered groups are no evidence,
-    because a word among them is more likely a student who worked alone.
+    Spelling cannot tell a team "Birch" from a student "Birch", so the other names must: at least
+    half must be like "Night Owls". Numbered groups are no evidence, because a word among them is
+    more likely a student who worked alone.
     """
-    named = [name for name in names if not is_numbered_group(name)]
-    teams = sum(not looks_personal(name, single_words_too=True) for name in named)
-    return teams >= len(named) / 3 and teams > sum(map(looks_personal, named))
+    named = (name for name in names if not is_numbered_group(name))
+    return sum(not looks_personal(name, single_words_too=True) for name in named) >= len(names) / 2
 
 
 def neutral_name(secret: str, taken: set[str]) -> str:

@@ -37,7 +37,11 @@ def choose(review, names):
         (gradescope(("Ben", "7", "b@uni.example")), {"Ben"}),
         (folders({"Ben Marsh": 1, "s1234567": 2, "Quill": 3}), {"Ben Marsh", "s1234567", "Quill"}),
         (folders({"Smith": 1, "Garcia": 2, "nguyen": 3}), {"Smith", "Garcia", "nguyen"}),
-        (folders({"Group 1": 1, "Group 2": 2, "Group 3": 3, "Quill": 4}), {"Quill"}),
+        (folders({"Group 1": 1, "Group 2": 2, "Red Rockets": 3, "Quill": 4}), {"Quill"}),
+        (
+            folders({"Team Ng": 1, "Group 2 - Marsh": 2, "Group 9 (Weber)": 3, "Nia's agent": 4}),
+            {"Team Ng", "Group 2 - Marsh", "Group 9 (Weber)", "Nia's agent"},
+        ),
         (folders({"Night Owls": 1, "dot_matrix": 2, "Alder": 3, "Ben Marsh": 4}), {"Ben Marsh"}),
         (
             folders({"jsmith": 1, "pmoreau": 2, "aquill": 3, "owls": 4}),
@@ -54,6 +58,7 @@ def choose(review, names):
         "folders",
         "surnames",
         "a surname among groups",
+        "one name beside a team word",
         "teams' names",
         "logins",
         "first names",
@@ -70,6 +75,17 @@ def test_a_folder_that_matches_the_roster_gets_a_neutral_name(staff):
     add_roster(staff, "Ben,Marsh,bmarsh@uni.example,1001,")
     Review(staff, folders({"bmarsh": 1})).answer("new").confirm()
     assert set(neutral()) == {"bmarsh"}
+
+
+def test_a_listed_students_name_is_found_among_team_names(staff, course):
+    add_roster(staff, "Oli,Dubois,od@uni.example,1001,")
+    review = Review(staff, folders({"Dubois Bots": 1, "Owls": 2, "Foxes": 3}))
+    while review.plan.unanswered:
+        review.answer("new")
+    review.confirm()
+    assert set(neutral()) == {"Dubois Bots"}
+    Team.objects.exclude(private_name="").update(name="Dubois Bots", private_name="")
+    assert [one.name for one in personal_names.named_after_people(course)] == ["Dubois Bots"]
 
 
 def test_neutral_names_are_previewed_and_survive_changes_to_the_class(staff):

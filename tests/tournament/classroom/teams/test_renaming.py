@@ -165,7 +165,7 @@ def test_staff_confirm_or_replace_the_names_of_people(
 ):
     others = [make_team(name) for name in ("quill_robert", "Team 260077", "bob")]
     make_team("Group 3"), make_team("Blue Moon")
-    with django_assert_num_queries(4):
+    with django_assert_num_queries(2):
         assert set(personal_names.named_after_people(course)) == {team, *others}
     personal_names.give_neutral_name(team=team, by=ada)
     personal_names.keep_name(team=others[0], by=ada)
