@@ -45,6 +45,14 @@ def test_marks_wait_for_the_instructors_answer(claimant, row):
     assert marks_go_to(row, {question.name: "use"})[0] == claimant
 
 
+@pytest.mark.parametrize("row", ROWS)
+def test_a_row_that_was_left_out_is_told_from_a_strangers(claimant, row):
+    (question,) = marks_go_to(row)[1]
+    finder = StudentFinder(FIRST, Questions({question.name: "skip"}))
+    texts = [finder.find(one)[0][0] for one in (row, {Meaning.EMAIL: "zed@uni.example"})]
+    assert [*map(finder.is_only_typed, texts)] == [True, False]
+
+
 @pytest.mark.parametrize(
     "submitter", [Person(email=BEN), Person(login="bmarsh"), Person(name="Ben Marsh", email=BEN)]
 )

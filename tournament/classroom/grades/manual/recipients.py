@@ -51,6 +51,8 @@ class RowReader:
             for text, student, is_by_name in self._finder.find(person):
                 if student:
                     found.setdefault(student, Recipient(student, is_by_name=is_by_name))
+                elif self._finder.is_only_typed(text):
+                    unknown.append((text, "matches only unconfirmed details of an account"))
                 else:
                     unknown.append((text, _NO_STUDENT))
         if len(found) > 1 and self._has_unlabelled_partners:

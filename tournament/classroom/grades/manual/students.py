@@ -60,8 +60,9 @@ class StudentFinder:
         if not keys:
             return [(one, self._by_name(one), True) for one in names]
         # An unknown identifier beside a known name may well be another person's.
-        student = self._by_identifiers(keys)
-        found = [(", ".join(filter(None, [name, *keys.values()])), student, False)]
+        label = ", ".join(filter(None, [name, *keys.values()]))
+        student = self._by_identifiers(keys, label)
+        found = [(label, student, False)]
         others = [one for one in names if student not in self._index.named(one)]
         if student and len(others) < len(names):
             return found + [(one, self._by_name(one), True) for one in others]
@@ -100,6 +101,10 @@ class StudentFinder:
         answer = self._questions.answer(_TYPED_QUESTION, _TYPED_CHOICES)
         return None if answer == "skip" else student
 
+    def is_only_typed(self, text: str) -> bool:
+        """Return True if a text that `find` has returned matches only what a student typed."""
+        return text in self._typed
+
     def is_name(self, text: str) -> bool:
         return bool(self._index.identify(text).people)
 
@@ -124,7 +129,7 @@ class StudentFinder:
                 found[teams[one.user_id]].append(one)
         return dict(found)
 
-    def _by_identifiers(self, keys: Person) -> Enrolment | None:
+    def _by_identifiers(self, keys: Person, label: str) -> Enrolment | None:
         found, texts = set(), []
         for meaning, text in keys.items():
             either = (Meaning.LOGIN, Meaning.NUMBER) if meaning == Meaning.IDENTIFIER else [meaning]
@@ -140,7 +145,7 @@ class StudentFinder:
             raise _several(candidates)
         if found or not candidates:
             return next(iter(found), None)
-        return self._if_vouched(", ".join(texts), candidates[0])
+        return self._if_vouched(label, candidates[0])
 
     def _by_name(self, name: str) -> Enrolment | None:
         """Return the student with this full name, in any order of its words."""
