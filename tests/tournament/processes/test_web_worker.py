@@ -96,6 +96,15 @@ def is_answered(port):
     return answer(port, "GET", "/") == b"small"
 
 
+def test_the_server_starts_outside_the_checkout(tmp_path):
+    port = free_port()
+    command = gunicorn_command(f"127.0.0.1:{port}", processes=1, threads=1)
+    command[command.index("tournament.wsgi:application")] = "wsgiref.simple_server:demo_app"
+    with Program(["env", "-u", "PYTHONPATH", "-C", str(tmp_path), *command]) as server:
+        server.await_true(lambda: is_listening(port))
+        assert answer(port, "GET", "/")
+
+
 @pytest.mark.parametrize("headers", ["", "Connection: close\r\n"])
 @pytest.mark.parametrize("path", ["/file", "/bytes"])
 def test_unread_responses_delay_nobody_and_arrive_whole(path, headers, port):

@@ -69,8 +69,10 @@ def gunicorn_command(address: str, processes: int, threads: int) -> list[str]:
     BOINC clients send passwords in them.
     """
     visitor = "%({x-forwarded-for}i)s" if settings.SECURE_PROXY_SSL_HEADER else "%(h)s"
+    is_checkout = (settings.BASE_DIR / "manage.py").exists()  # then nothing has installed the site
     return [
         *(sys.executable, "-m", "gunicorn", "tournament.wsgi:application"),
+        *(("--pythonpath", str(settings.BASE_DIR)) if is_checkout else ()),
         *("--bind", address, "--worker-class", "tournament.processes.web_worker.WebWorker"),
         *("--workers", str(processes)),
         *("--threads", str(threads), "--graceful-timeout", "5", "--timeout", "60"),
