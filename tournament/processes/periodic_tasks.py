@@ -25,6 +25,7 @@ from tournament.pipeline import controls
 from tournament.pipeline.dispatch import auto_pause
 from tournament.pipeline.planning import accommodations, extensions, start
 from tournament.results.notices import deadline_reminders
+from tournament.volunteers.services import students
 
 INTERVAL = 5.0
 _GRADES_SECONDS_PER_STEP = 0.5
@@ -43,6 +44,7 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
     ),
     "deleting courses": (deleted_courses.hidden, deleted_courses.remove_rows),
     "erasing closed accounts": (kept_grades.due_deletions, deletion.finish_deletion),
+    "withdrawing students' jobs": (students.with_barred_results, students.withdraw_barred_results),
     "revoking tokens": (tokens.obsolete_tokens, tokens.revoke_token),
     "releasing results": (
         lambda: Tournament.objects.filter(public_at__lte=timezone.now()),

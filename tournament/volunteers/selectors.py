@@ -44,13 +44,15 @@ def visible_to(course: AnyCourse) -> Q:
     - The user may compute for this course.
     - The user is enrolled in this course, and the course is not archived.
     - The user has asked this course for approval.
-    - The user is not enrolled in any unarchived course.
+    - The user is not enrolled in any unarchived course, and has asked none.
     """
     enrolled = Enrolment.objects.filter(has_left=False, course__archived_at=None)
     own = enrolled.filter(course=course).values("user")
     offering = Volunteer.objects.filter(offered_to=course).values("user")
     is_known = admitted_to(course) | Q(user__in=own) | Q(user__in=offering)
-    return is_known | ~Q(user__in=enrolled.values("user"))
+    asked = Volunteer.offered_to.through.objects.filter(course__archived_at=None)
+    is_elsewhere = Q(user__in=enrolled.values("user")) | Q(user__in=asked.values("volunteer__user"))
+    return is_known | ~is_elsewhere
 
 
 def other_courses_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:

@@ -16,6 +16,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.courses.models import FIRST, Course, Enrolment
 from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.processes.periodic_tasks import PeriodicTasks
 from tournament.volunteers.code_access import barred_students, tournaments_of
 from tournament.volunteers.models import AppVersion, Host, Result, Volunteer
 from tournament.volunteers.project import APPS
@@ -115,6 +116,36 @@ def test_a_volunteer_who_joins_the_class_gets_no_more_code(cup, teacher, client_
     assert not tab.ask().results
 
 
+def test_a_volunteer_who_joins_the_class_gives_back_their_job(cup, teacher, client_of):
+    vera = person("vera")
+    tab = tab_of(client_of(vera))
+    admit(user=vera, actor=teacher, course=FIRST)
+    assert tab.ask().results
+    PeriodicTasks().step()
+    assert in_progress() > 0
+    appoint(course=FIRST, user=vera, role="student")
+    PeriodicTasks().step()
+    assert in_progress() == 0
+    assert not tab.ask().results
+
+
+def test_an_outsider_waits_only_in_the_courses_that_they_asked(staff, client_of):
+    other = Course.objects.create(name="Robotics", slug="robotics")
+    otto = client_of(person("otto"))
+    otto.post("/courses/robotics/volunteer/approval/")
+    assert (bool(todo_items(other)), todo_items(FIRST)) == (True, [])
+    assert "otto@" not in staff.get("/courses/first/instructor/volunteers/").text
+    otto.post("/courses/first/volunteer/approval/")
+    assert "otto@" in staff.get("/courses/first/instructor/volunteers/").text
+
+
+def test_a_closed_account_cannot_be_approved(staff, client_of):
+    tab_of(client_of(person("vera")))
+    assert "/admit/" in staff.get("/instructor/volunteers/").text
+    User.objects.filter(username="vera").update(is_active=False)
+    assert "/admit/" not in staff.get("/instructor/volunteers/").text
+
+
 def test_the_choice_covers_one_course(staff, client_of):
     other = Course.objects.create(name="Robotics", slug="robotics")
     running("Robot cup", course=other)
@@ -145,6 +176,16 @@ def test_the_notice_about_missing_hosts_offers_the_choice(staff):
     assert CHOICE in staff.get(draft.get_absolute_url()).text
     staff.post(CHOICE, {"choice": "allow"})
     assert host_shortage_stall(draft) is None
+
+
+def test_a_lone_outsider_leads_to_approving_others_rather_than_to_sharing_code(teacher):
+    AppVersion.objects.update(app_name=APPS[max(APPS)])
+    make_host(volunteer_of(user=person("cai", FIRST)).user)
+    draft, vera = make_tournament(computed_by="volunteers"), person("vera")
+    assert host_shortage_stall(draft).url.endswith("#students")
+    admit(user=vera, actor=teacher, course=FIRST)
+    make_host(vera)
+    assert not host_shortage_stall(draft).url.endswith("#students")
 
 
 def test_the_upgrade_keeps_the_students_whom_an_instructor_approved(cup, teacher):
@@ -181,11 +222,11 @@ def test_a_visitor_volunteers_for_a_private_course_without_joining_it(
         appoint(course=course, user=teacher, role="owner")
     running("Secret cup", course=course)
     visitor = Client()
-    (start,) = set(re.findall(r'href="([^"]*/volunteer/)"', visitor.get("/").text))
+    (start,) = set(re.findall(r'href="([^"]*/volunteer/)"', visitor.get(f"{prefix}/").text))
     (sign_up,) = re.findall(r'href="(/accounts/sign-up/[^"]*)"', visitor.get(start).text)
     form = {"username": "vera", "email": "vera@example.org", "password": PASSWORD}
     assert "tab-form" in visitor.post(sign_up, form, follow=True).text
-    tab = tab_of(visitor)
+    tab = tab_of(visitor, prefix)
     assert not tab.ask().results
 
     assert todo_items(course)

@@ -20,7 +20,7 @@ class Volunteer(models.Model):
     are any. Instructors need no admission to their own courses. `account_keys` derives the user's
     BOINC password from `nonce`.
 
-    `offered_to` are the courses that the user has asked for approval while taking another course.
+    `offered_to` are the courses that the user has asked for approval, or started computing for.
     `exempt_in` are the courses that approved this student before they had a `CoursePolicy` to
     choose. Only a migration adds to it.
     """

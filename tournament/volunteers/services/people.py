@@ -13,7 +13,7 @@ from tournament.domain.courses.models import TEACHING, AnyCourse, key_of
 from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Volunteer, Workunit
-from tournament.volunteers.selectors import admitted_to, other_courses_batches, visible_to
+from tournament.volunteers.selectors import admitted_to, other_courses_batches
 
 from .abandoned_results import abandon_results, lock_hosts
 from .conflicts_of_interest import exclude_from_workunits
@@ -46,10 +46,8 @@ def automatic_courses(user: User) -> list[int]:
 
 
 def offer(*, user: User, course: AnyCourse) -> None:
-    """List the user for the course's instructors, even if the user is in another course."""
-    volunteer = volunteer_of(user=user)
-    if not Volunteer.objects.filter(visible_to(course), pk=volunteer.pk).exists():
-        volunteer.offered_to.add(key_of(course))
+    """List the user for this course's instructors, and not for those whom the user never asked."""
+    volunteer_of(user=user).offered_to.add(key_of(course))
 
 
 def admit(*, user: User, actor: User, course: AnyCourse) -> None:

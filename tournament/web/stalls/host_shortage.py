@@ -11,7 +11,11 @@ from django.utils import timezone
 from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.web.volunteers.queries.availability import has_waiting_students, shortage_of
+from tournament.web.volunteers.queries.availability import (
+    has_other_hosts,
+    has_waiting_students,
+    shortage_of,
+)
 from tournament.web.volunteers.wait_reasons import Shortage
 
 from .stall import Stall
@@ -90,12 +94,16 @@ def _students_stall(tournament: Tournament, *, is_running: bool) -> Stall:
         remedy = "Approve volunteers who are not in the course"
     else:
         reason = "students' computers may not receive their classmates' code"
-        remedy = "Allow students' computers, or approve other volunteers"
+        remedy = "Approve other volunteers, or allow students' computers"
         url, link = f"{reverse('volunteers:people')}#students", "Decide about students' computers"
+    sentence = f"The hosts that are online cannot play this tournament, because {reason}."
+    if has_other_hosts(tournament):
+        sentence = f"Too few volunteers are online to play and confirm every job, and {reason}."
+        url, link = reverse("volunteers:people"), "Approve volunteers"
     return Stall(
-        f"The hosts that are online cannot play this tournament, because {reason}.",
+        sentence,
         url,
-        advice=f"{remedy}. Until then, this server plays the pairings.",
+        advice=f"{remedy}. Until then, this server plays what is left.",
         link=link,
         is_error=False,
         offers_students=offers_students,

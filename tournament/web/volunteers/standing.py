@@ -43,6 +43,8 @@ class Standing:
             return "This course does not use its students' computers"
         if self.works_elsewhere:
             return "Your computers work for another course"
+        if self.is_barred:
+            return "Waiting for an instructor to allow students' computers"
         return "Waiting for instructor approval"
 
     @property

@@ -46,6 +46,11 @@ def has_waiting_students(tournament: Tournament) -> bool:
     return available_hosts().filter(user__in=waiting_students(tournament.course_id)).exists()
 
 
+def has_other_hosts(tournament: Tournament) -> bool:
+    """Return True if an approved host is online whose owner is not barred as a student."""
+    return not all(host.is_barred for host in online_hosts(tournament.course_id, tournament))
+
+
 def count_working_hosts(tournament: Tournament) -> int:
     """Return the number of volunteers' hosts that have a result in progress for the tournament."""
     held = Result.objects.filter(

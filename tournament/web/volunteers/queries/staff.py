@@ -71,9 +71,9 @@ def people(*, show: str = "", course: AnyCourse) -> QuerySet[Volunteer]:
             Enrolment.objects.filter(course=course, user=OuterRef("user"), role__in=TEACHING)
         ),
     )
-    found = found.filter(visible_to(course))
+    found = found.filter(visible_to(course), user__is_active=True)
     if show == "waiting":
-        found = found.filter(user__is_active=True, is_in=False)
+        found = found.filter(is_in=False)
     elif show == "admitted":
         found = found.filter(is_in=True)
     return found.order_by("is_in", "-created_at", "-pk")
