@@ -29,7 +29,7 @@ from tournament.domain.courses.models import Course
 KIND = "address-confirmations"
 LIFETIME = timedelta(days=3)
 EXPIRED = "This link has expired or has already been used."
-_SIGN_UP_FIELDS = ("username", "password", "first_name", "last_name")
+_SIGN_UP_FIELDS = ("username", "password", "first_name", "last_name", "invited")
 
 
 def can_confirm(user: User) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from django.contrib import messages
 from django.contrib.auth import login
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
@@ -9,21 +10,29 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from tournament.classroom import address_confirmation
-from tournament.domain.accounts.models import ConfirmationMail, User
+from tournament.domain.accounts.models import ConfirmationMail
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.landing import landing_url
 
-from .forms import ConfirmationForm
+from .forms import ConfirmationForm, SignUpForm
 
 _OWN_SIGN_UP = "sign_up"  # the session key for the token of this browser's waiting sign-up
 LINK_SENT = "To confirm your address, open the link that we are sending to {}."
 
 
-def hold_sign_up(request: HttpRequest, unsaved: User, target: str) -> HttpResponse:
+def hold_sign_up(request: HttpRequest, form: SignUpForm, target: str) -> HttpResponse:
     """Send the link that completes a sign-up. Raises Refusal after too many emails."""
+    unsaved = form.save(commit=False)
+    unsaved.email = form.contested_address or unsaved.email
     request.session[_OWN_SIGN_UP] = address_confirmation.hold_sign_up(unsaved, target=target).token
+    if form.contested_address:
+        messages.warning(
+            request,
+            "An account already has this address, but has not confirmed it. If that account is"
+            " yours, sign in or reset its password instead.",
+        )
     return redirect("accounts:sign_up_sent")
 
 

@@ -43,7 +43,8 @@ class SignUpForm(forms.ModelForm):
     """The registration form, which also asks for an invite code if the site requires one.
 
     `is_invited` exempts the visitor from `REGISTRATION`. `proved_address` is an address that the
-    visitor is known to own, so they can take it from an account that only typed it.
+    visitor is known to own, so they can take it from an account that only typed it. With
+    `can_wait`, an emailed link can prove that, and the caller must check `needs_proof`.
     """
 
     password = forms.CharField(
@@ -67,10 +68,17 @@ class SignUpForm(forms.ModelForm):
         }
 
     def __init__(
-        self, *args: Any, is_invited: bool = False, proved_address: str = "", **kwargs: Any
+        self,
+        *args: Any,
+        is_invited: bool = False,
+        proved_address: str = "",
+        can_wait: bool = False,
+        **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
         self._proved_address, self._is_proved = clean_email(proved_address), False
+        self._can_wait = can_wait and bool(settings.EMAIL_HOST)
+        self.contested_address = ""  # the address, if another account has only typed it
         self.registration = "open" if is_invited else settings.REGISTRATION
         self.fields["username"].widget.attrs.update(autocomplete="username", autocapitalize="none")
         self.fields["email"].widget.attrs["autocomplete"] = "email"
@@ -82,8 +90,8 @@ class SignUpForm(forms.ModelForm):
 
     @property
     def needs_proof(self) -> bool:
-        """True if the address admits the visitor, so the account must wait for its proof."""
-        return self.registration == "domain"
+        """True if the account can be created only once its address has been proved."""
+        return self.registration == "domain" or bool(self.contested_address)
 
     def clean_username(self) -> str:
         name = clean_username(self.cleaned_data["username"])
@@ -97,8 +105,10 @@ class SignUpForm(forms.ModelForm):
         if self.registration == "domain" and domain not in settings.REGISTRATION_DOMAINS:
             raise ValidationError("Use your university email address.", code="domain")
         self._is_proved = email == self._proved_address
-        # `finish` assigns an address that another account must give up first.
-        return no_address() if self._is_proved and is_only_typed(email) else email
+        if not ((self._is_proved or self._can_wait) and is_only_typed(email)):
+            return email
+        self.contested_address = "" if self._is_proved else email
+        return no_address()  # The other account loses the address only when the proof is recorded.
 
     def clean(self) -> None:
         super().clean()

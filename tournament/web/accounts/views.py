@@ -77,7 +77,8 @@ def sign_up(request: HttpRequest) -> HttpResponse:
     if request.user.is_authenticated:
         return redirect(target or landing_url(request))
     offer = offer_at(target)
-    form = SignUpForm(request.POST or None, initial={"email": offer.email} if offer else {})
+    initial = {"email": offer.email} if offer else {}
+    form = SignUpForm(request.POST or None, initial=initial, can_wait=True)
     throttle_key = (throttle.SIGN_UP_PER_IP, throttle.client_address(request))
     if request.method == "POST" and throttle.retry_after(throttle_key) is not None:
         form.add_error(None, "Too many sign-ups have come from your network. Try again in an hour.")
@@ -89,7 +90,7 @@ def sign_up(request: HttpRequest) -> HttpResponse:
                 messages.success(request, LINK_SENT.format(user.email))
             return _continue(request, target, offer)
         try:
-            return hold_sign_up(request, form.save(commit=False), target)
+            return hold_sign_up(request, form, target)
         except Refusal as refusal:
             form.add_error(None, str(refusal))
     context = {"form": form, **_next_page_context(request, target, offer)}

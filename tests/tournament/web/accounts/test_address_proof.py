@@ -20,7 +20,7 @@ from tournament.classroom.courses.lifecycle import create_course
 from tournament.domain.accounts.addresses import account_with
 from tournament.domain.accounts.models import ConfirmationMail, Identity, User
 from tournament.domain.agents.enrolled_people import team_of
-from tournament.domain.courses.models import Enrolment
+from tournament.domain.courses.models import Course, Enrolment
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.database]
 ZOE = "zoe@uni.example"
@@ -124,6 +124,28 @@ def test_a_password_reset_proves_the_address_and_shuts_out_whoever_typed_it(staf
     assert roster_entry("zoe").user == account_with(ZOE) == user("zg")
     assert impostor.get("/accounts/").status_code == 302
     assert not Identity.objects.exists()
+
+
+@pytest.mark.parametrize("way", ["open", "domain", "course link"])
+def test_the_owner_can_sign_up_with_an_address_that_another_typed(
+    way, new_site, settings, mailoutbox
+):
+    course = Course.objects.get()
+    impostor = sign_up("impostor")
+    if way == "domain":
+        settings.REGISTRATION, settings.REGISTRATION_DOMAINS = "domain", ["uni.example"]
+    owner = sign_up("zg", page=course.join_link if way == "course link" else "/accounts/sign-up/")
+    assert User.objects.get(email=ZOE) == User.objects.get() == user("impostor")
+    owner.post(link_in(mailoutbox[-1]))
+    assert account_with(ZOE) == user("zg")
+    assert not user("impostor").address
+    assert [one.get("/accounts/").status_code for one in (owner, impostor)] == [200, 200]
+
+
+def test_without_a_mail_server_a_sign_up_takes_no_address(settings):
+    settings.EMAIL_HOST = ""
+    sign_up("first"), sign_up("second")
+    assert User.objects.get().email == ZOE
 
 
 def test_a_personal_link_takes_the_address_from_an_account_that_typed_it(staff, settings):

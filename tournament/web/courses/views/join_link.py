@@ -17,6 +17,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.courses import enrolment
 from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource, course_access
+from tournament.web.accounts.confirmation_views import hold_sign_up
 from tournament.web.accounts.forms import SignUpForm
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason
 from tournament.web.common.current_course import course_of, urlconf_of
@@ -40,9 +41,11 @@ def open_link(request: HttpRequest, token: str) -> HttpResponse:
     my_team = redirect(reverse("agents:my_team", urlconf_of(course.slug)))
     if course_access(request.user)[course.pk].role:
         return my_team
-    form, refusal = SignUpForm(request.POST or None, is_invited=True), ""
+    form, refusal = SignUpForm(request.POST or None, is_invited=True, can_wait=True), ""
     if request.method == "POST" and (request.user.is_authenticated or form.is_valid()):
         try:
+            if form.needs_proof:
+                return hold_sign_up(request, form, request.path)
             _join(request, course, form)
         except Refusal as error:
             refusal = str(error)
