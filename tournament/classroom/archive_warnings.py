@@ -6,10 +6,22 @@ from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.grades.selectors import preview_of
 from tournament.classroom.lti import notifications as sent_grades
 from tournament.classroom.privacy.kept_grades import erased_with
+from tournament.core.plurals import listed
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.domain.tournaments.states import STARTED_STATES
+
+
+def archive_consequence(course: Course) -> str:
+    """Return what an owner confirms by archiving, which names any grades that it erases."""
+    start = "Nobody will be able to join the course, submit code or start tournaments."
+    if erased := [str(person) for person in erased_with(course)]:
+        return (
+            f"{start} The grades of these students, who deleted their accounts, are erased for"
+            f" good: {listed(erased)}. Export the gradebook first. You can reopen the course later."
+        )
+    return f"{start} Nothing is deleted, and you can reopen the course later."
 
 
 def archive_warnings(course: Course) -> list[TodoItem]:

@@ -9,7 +9,7 @@ from typing import Any
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 
-from tournament.classroom.archive_warnings import archive_warnings
+from tournament.classroom.archive_warnings import archive_consequence, archive_warnings
 from tournament.classroom.lti import connections
 from tournament.domain.agents.models import BY_STRENGTH, Agent, Team
 from tournament.domain.agents.selectors import TeamRow, team_rows
@@ -66,5 +66,6 @@ def render_settings(
     }
     if may(request, Resource.OWN_COURSE) and not course.archived_at:
         context["archive_warnings"] = archive_warnings(course)
+        context["archive_consequence"] = archive_consequence(course)
     status = 422 if form.errors or baseline_form.errors else 200
     return render(request, "courses/settings.html", context, status=status)

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import pytest
 from django.core.management import call_command
+from django.urls import reverse
 from django.utils import timezone
 
 from tests.site_fixtures import PASSWORD
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
+from tests.tournament.page_forms import visit
 from tournament.classroom.archive_warnings import archive_warnings
 from tournament.classroom.courses import lifecycle
 from tournament.classroom.grades.models import Grade, Grading, Override
@@ -69,6 +71,15 @@ def test_the_student_and_the_owner_are_told(essay, course, person, ada, bob, cli
     assert "Robert Quill" in notice.sentence
     assert client_of(ada).get(f"/{notice.path}").status_code == 200
     assert any("Robert Quill" in str(one) for one in archive_warnings(course))
+
+
+def test_the_archive_dialog_names_whose_grades_it_erases(essay, ada, bob, client_of):
+    def dialog():
+        return visit(client_of(ada), reverse("course:settings")).tree.get_element_by_id("archive")
+
+    assert "Quill" not in dialog().text_content()
+    request_deletion(user=bob)
+    assert "Robert Quill" in dialog().text_content()
 
 
 def test_other_students_no_longer_see_the_name(essay, bob, eve, bobs_team, anonymous):
