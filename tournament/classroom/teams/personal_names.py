@@ -78,8 +78,9 @@ class People:
         )
 
     def share_a_word(self, name: str) -> bool:
-        """Return True if `name` has anybody's given or family name, as "Dubois Bots" may."""
+        """Return True if `name` has anybody's given or family name, as "Keller's Owls" may."""
         words = set(name_words(name)) - _FILLERS
+        words |= {word.removesuffix("s") for word in words}  # a possessive
         return any(len(word) >= _MIN_WORD_LENGTH and word in self._names for word in words)
 
 

@@ -20,24 +20,26 @@ TEAM_WORDS = frozenset(
     | {"groep", "grupp", "grupa", "equipe", "equipo", "группа", "команда"}
 )
 """Words that mean "team", as `name_words` spells them."""
+# Words that say only what a folder holds, as in "smith_agent".
+_CONTENT_WORDS = frozenset({"agent", "agents", "bot", "bots", "code", "pacman"})
 # Words that teams like, and that hardly anybody has as a name. "Deep" and "Ai" are names.
-_GROUP_WORDS = TEAM_WORDS | frozenset(
+_GROUP_WORDS = (TEAM_WORDS | _CONTENT_WORDS).union(
     re.findall(
         r"\w+",
-        """agent agents algorithm algorithms ants attack avengers baseline bears blinky bots
+        """algorithm algorithms ants attack avengers baseline bears blinky
         capture cats champions chasers club coders crows defenders dogs dolphins dots dragons ducks
         eagles eaters falcons flag food foxes geese ghost ghostbusters ghosts greedy hackers hawks
         heroes hunters invaders legends lions machine machines maze minimax monkeys munchers ninjas
-        otters owls pacman pacmen pandas panthers pellet pellets penguins pirates python pythons
+        otters owls pacmen pandas panthers pellet pellets penguins pirates python pythons
         rabbits raiders random rangers ravens robot robots rockets runners search sharks snakes
         spiders stars tigers titans turtles united waka warriors wizards wolves bits brain brains
-        byte bytes code data heuristic heuristics hungry lazy logic matrix mighty neural quantum
+        byte bytes data heuristic heuristics hungry lazy logic matrix mighty neural quantum
         super""",
     )
 )
 _TEAM = "|".join(sorted(TEAM_WORDS))
 _NUMBERED = re.compile(rf"(?:{_TEAM}) ?(?:[a-z]|[a-z]? ?\d{{1,4}}(?: \d{{1,3}}| ?[a-z])?)")
-_POSSESSIVE = re.compile(r"\w['\u2019]s\b")  # as in "Nia's agent"
+_POSSESSIVE = re.compile(r"\w['\u2019]s\b")  # as in "Nia's Ghosts"
 _LONG_NUMBER = re.compile(r"\d{5}")
 _LOGIN = re.compile(r"[a-z]{2,}\d{2,}[a-z]?|[a-z]\d{4,}[a-z]?")
 # An initial before a surname often gives two consonants with which no word begins, as in "jsmith".
@@ -78,10 +80,10 @@ def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
         return True
     text = " ".join(name_words(_CAMEL_CASE.sub(" ", name)))
     words = re.findall(r"[^\W\d]+", text)
-    if _GROUP_WORDS.intersection(words):
+    if signs := _GROUP_WORDS.intersection(words):
         # "Group 3-Ben Marsh" and "Team Ben Marsh" name a member too.
         others = [word for word in words if word not in _GROUP_WORDS and len(word) > 1]
-        if TEAM_WORDS.isdisjoint(words):
+        if TEAM_WORDS.isdisjoint(signs) and not signs <= _CONTENT_WORDS:
             return single_words_too and bool(others and _POSSESSIVE.search(name))
         return len(others) > 1 or (single_words_too and bool(others))
     # In Chinese, Japanese and Korean, a full name is one word.

@@ -42,6 +42,10 @@ def choose(review, names):
             folders({"Team Ng": 1, "Group 2 - Marsh": 2, "Group 9 (Weber)": 3, "Nia's agent": 4}),
             {"Team Ng", "Group 2 - Marsh", "Group 9 (Weber)", "Nia's agent"},
         ),
+        (
+            folders({"smith_agent": 1, "Kowalski Bots": 2, "ben-marsh-pacman": 3, "Owls": 4}),
+            {"smith_agent", "Kowalski Bots", "ben-marsh-pacman"},
+        ),
         (folders({"Night Owls": 1, "dot_matrix": 2, "Alder": 3, "Ben Marsh": 4}), {"Ben Marsh"}),
         (
             folders({"jsmith": 1, "pmoreau": 2, "aquill": 3, "owls": 4}),
@@ -59,6 +63,7 @@ def choose(review, names):
         "surnames",
         "a surname among groups",
         "one name beside a team word",
+        "a name and the contents",
         "teams' names",
         "logins",
         "first names",
@@ -78,14 +83,14 @@ def test_a_folder_that_matches_the_roster_gets_a_neutral_name(staff):
 
 
 def test_a_listed_students_name_is_found_among_team_names(staff, course):
-    add_roster(staff, "Oli,Dubois,od@uni.example,1001,")
-    review = Review(staff, folders({"Dubois Bots": 1, "Owls": 2, "Foxes": 3}))
+    add_roster(staff, "Pia,Keller,od@uni.example,1001,")
+    review = Review(staff, folders({"Kellers Owls": 1, "Owls": 2, "Foxes": 3}))
     while review.plan.unanswered:
         review.answer("new")
     review.confirm()
-    assert set(neutral()) == {"Dubois Bots"}
-    Team.objects.exclude(private_name="").update(name="Dubois Bots", private_name="")
-    assert [one.name for one in personal_names.named_after_people(course)] == ["Dubois Bots"]
+    assert set(neutral()) == {"Kellers Owls"}
+    Team.objects.exclude(private_name="").update(name="Kellers Owls", private_name="")
+    assert [one.name for one in personal_names.named_after_people(course)] == ["Kellers Owls"]
 
 
 def test_neutral_names_are_previewed_and_survive_changes_to_the_class(staff):
