@@ -83,10 +83,12 @@ def test_the_account_is_found_by_identifier_not_by_email(zoe, kind):
 def test_an_existing_user_connects_their_account_with_its_password(zoe):
     own = {"username": zoe.name, "password": PASSWORD}
     zoe.submit(zoe.get(f"{zoe.site.url}/accounts/sign-up/"), email=zoe.email, **own)
-    page = zoe.sign_in("oidc")
+    connect = reverse("accounts:connect")
+    assert f'href="{connect}"' in zoe.sign_in("oidc").text  # The address is only typed.
+    page = zoe.get(zoe.site.url + connect)
     assert views.HAS_ACCOUNT in html.unescape(page.text)
     page = zoe.submit(page, **own)
-    assert page.url.endswith(reverse("accounts:connect"))
+    assert page.url.endswith(connect)
     zoe.submit(page)
     assert heading(zoe.sign_in("oidc")) == zoe.name
 
