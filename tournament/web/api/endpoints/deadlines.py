@@ -29,6 +29,7 @@ router = Router(tags=["Tournaments"])
 class OwnExtension(Schema):
     """The extra time that your team has for a tournament, or the tournament's late window."""
 
+    reason: str = Field(description="Always empty, because only staff may read a reason.")
     is_late_window: bool = Field(description="True if `deadline` is the end of the late window.")
     is_penalised: bool = Field(description="True if the late penalty applies to the extra time.")
     penalty_after: datetime | None = Field(
@@ -121,6 +122,7 @@ def _planned(
 
 def _extension(own: deadline_rule.Deadline, penalty: str) -> OwnExtension:
     return OwnExtension(
+        reason="",
         is_late_window=own.is_late_window,
         is_penalised=own.free_until is not None,
         penalty_after=own.free_until,
