@@ -149,6 +149,7 @@ class Machine:
         command += ["--new-session", "--hostname", "machine", "--clearenv", "--cap-drop", "ALL"]
         for name in _CAPABILITIES:
             command += ["--cap-add", f"CAP_{name}"]
+        command += ["--dir", sys.base_prefix]  # A bind alone creates parents that only root enters.
         for name in ("/usr", "/bin", "/sbin", "/lib", "/lib64", sys.base_prefix):
             command += ["--ro-bind-try", name, name]
         for name in ("/etc", "/srv", "/tmp"):
