@@ -38,7 +38,9 @@ _GROUP_WORDS = (TEAM_WORDS | _CONTENT_WORDS).union(
     )
 )
 _TEAM = "|".join(sorted(TEAM_WORDS))
-_NUMBERED = re.compile(rf"(?:{_TEAM}) ?(?:[a-z]|[a-z]? ?\d{{1,4}}(?: \d{{1,3}}| ?[a-z])?)")
+_NUMBERED = re.compile(
+    rf"(?:{_TEAM}) ?(?:[a-z]|[a-z]? ?\d{{1,4}}(?: \d{{1,3}}| ?[a-z])?)|[gt] ?\d{{1,3}}"
+)
 _POSSESSIVE = re.compile(r"\w['\u2019]s\b")  # as in "Nia's Ghosts"
 _LONG_NUMBER = re.compile(r"\d{5}")
 _LOGIN = re.compile(r"[a-z]{2,}\d{2,}[a-z]?|[a-z]\d{4,}[a-z]?")
@@ -61,7 +63,7 @@ class TeamNames(StrEnum):
 
 
 def is_numbered_group(name: str) -> bool:
-    """Return True for a name such as "Group 3" or "team_b", which is certainly no person's."""
+    """Return True for a name such as "Group 3", "team_b" or "T07", which is no person's."""
     return _NUMBERED.fullmatch(" ".join(name_words(name))) is not None
 
 
@@ -71,6 +73,8 @@ def looks_personal(name: str, *, single_words_too: bool = False) -> bool:
     A single word that could be a name, as in "Alder" or "Team Alder", counts only with
     `single_words_too`.
     """
+    if is_numbered_group(name):
+        return False
     if labelled := _LABELLED.fullmatch(name):
         name = labelled["name"]
         is_member = single_words_too and is_numbered_group(name)  # as in "Group 9 (Weber)"

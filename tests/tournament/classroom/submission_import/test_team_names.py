@@ -53,6 +53,7 @@ def choose(review, names):
         ),
         (folders({"anna_and_tom": 1, "greedy": 2, "quill": 3}), {"anna_and_tom", "quill"}),
         (folders({"ben@uni.example": 1, "bm42": 2, "team12": 3}), {"ben", "bm42"}),
+        (folders({"T07": 1, "g3": 2, "t4711": 3, "Quill": 4}), {"t4711", "Quill"}),
     ],
     ids=[
         "Moodle",
@@ -68,6 +69,7 @@ def choose(review, names):
         "logins",
         "first names",
         "logins",
+        "abbreviated groups",
     ],
 )
 def test_only_teams_named_after_people_get_neutral_names(staff, course, download, people):

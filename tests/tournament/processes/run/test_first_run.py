@@ -226,7 +226,7 @@ def test_the_similarity_report_is_private_and_forgets_dropped_references(workspa
         workspace.write(f"teams/web/repo{number}/myTeam.py", solution(number))
     workspace.write("teams/web/repo0/notes.ipynb", "{}")
     maze = ("--layouts", "RANDOM53-py3-60")
-    said = workspace.run("--references", "teams/web", *maze).stdout
+    said = workspace.run("--references", "teams/web", "--team-names", "download", *maze).stdout
     assert ("1 similar pair, 1 team with" in said, workspace.teams()) == (True, set(teams))
     report = workspace.private / "similarity"
     links = re.findall(r'href="([^"#]+)"', pages(report))
