@@ -1,5 +1,5 @@
 // The scripts that every page loads. The web server sends them as one file, so they may use only the syntax
-// that pacman_engine/match/playback/html_export.py can bundle.
+// that pacman_engine/match/playback/html_export.py can bundle. That file omits the lines that start with `//`.
 import "./copy.js";
 import "./dialog.js";
 import "./sort.js";

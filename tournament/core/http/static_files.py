@@ -39,6 +39,7 @@ _YEAR = 365 * 86_400
 _UNUSED = ["*.map", "redoc.*"]  # 6 MB of django-ninja's files
 _VERSIONED = re.compile(r"^/static/[0-9a-f]{12}/")
 _CSS_IMPORT = re.compile(r'^@import "(.+)";$', re.MULTILINE)
+_COMMENT_LINE = re.compile(r"^ *//.*\n", re.MULTILINE)
 _CSS_FILE = re.compile(r"url\((?=[\w-]+\.\w+\))")
 
 _published: Path | None = None
@@ -108,7 +109,8 @@ def contents() -> dict[str, bytes]:
             prefix = getattr(storage, "prefix", None) or ""
             paths.setdefault(posixpath.join(prefix, name), Path(storage.path(name)))
     files = {name: path.read_bytes() for name, path in paths.items()}
-    bundles = {SHEET: _with_imports(paths[SHEET]), SCRIPT: bundle_modules(paths[SCRIPT])}
+    script = _COMMENT_LINE.sub("", bundle_modules(paths[SCRIPT]))
+    bundles = {SHEET: _with_imports(paths[SHEET]), SCRIPT: script}
     return files | {name: text.encode() for name, text in bundles.items()}
 
 
