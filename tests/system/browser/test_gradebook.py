@@ -69,6 +69,8 @@ def test_marks_are_imported_through_their_preview(page: Page) -> None:
     page.get_by_role("button", name="Save column").click()
     page.get_by_label("“Essay /40”").check()
     page.keyboard.press("Enter")
+    page.get_by_label("give them the marks").check()  # Anybody could have chosen "bob".
+    page.keyboard.press("Enter")
 
     expect(page.get_by_role("row").filter(has_text="Clear and short")).to_contain_text("17")
     expect(page.get_by_role("list", name="Left out")).to_contain_text("uma")

@@ -18,6 +18,12 @@ pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
 TARGET = "**/my-team/upload/"
 NO_TEAM_IN_IT = SOURCE.replace(b"createTeam", b"makeTeam")
+MISS_ACCOUNT_CHANGES = """{
+    const { get, set } = Object.getOwnPropertyDescriptor(Document.prototype, "cookie");
+    const withoutAccount = () => get.call(document).replace("account=", "unseen=");
+    Object.defineProperty(document, "cookie", { get: withoutAccount, set });
+}"""
+"""A page reloads when the account changes, but the user may submit before it has noticed."""
 Drop = Callable[..., None]
 
 
@@ -168,10 +174,25 @@ def test_several_files_are_zipped_in_the_browser(open_page: OpenPage, mine: Path
         expect_message(page, "UTF-8")
 
 
+def test_a_chosen_file_survives_an_expired_session_but_not_another_user(
+    open_page: OpenPage, mine: Path
+):
+    page = open_page()
+    sign_in(page, "kim")
+    choose(page, mine)
+    page.context.clear_cookies()
+    send(page)
+    expect_message(page, "You have been signed out.")
+    sign_in(page.context.new_page(), "bob")
+    expect(page.get_by_role("heading", name="Night Owls")).to_be_visible()
+    expect(page.locator("[data-drop-name]")).not_to_contain_text(mine.name)
+
+
 def test_an_upload_can_be_retried_after_signing_in_but_not_as_another_user(
     open_page: OpenPage, mine: Path
 ):
     page = open_page()
+    page.add_init_script(MISS_ACCOUNT_CHANGES)
     sign_in(page, "kim")
     choose(page, mine)
     other = page.context.new_page()

@@ -32,6 +32,9 @@ def test_a_volunteer_creates_a_key_is_approved_and_revokes_the_key(open_page: Op
     ada.goto("/instructor/volunteers/?show=waiting")
     ada.get_by_role("button", name="Approve kim").click()
     expect(ada.get_by_text("Approved kim.")).to_be_visible()
+    expect(kim.locator("#not-admitted")).to_contain_text("students' computers")
+    ada.locator("#allow-students > summary").click()
+    ada.get_by_role("dialog").get_by_role("button", name="Allow students").click()
 
     expect(kim.locator("#not-admitted")).to_have_count(0)  # without a reload
     kim.goto("/volunteer/")
