@@ -1,13 +1,13 @@
 # The image for a site, a lab worker and the `run` command. See docs/installation.md.
 
-# Any image of Debian 12.
-ARG BASE=docker.io/library/debian:12-slim
+# Any image of Debian with Python 3.15 and its C headers, which the runtime image with numpy needs.
+ARG BASE=docker.io/library/python:3.15-slim-bookworm
 
 
 FROM ${BASE} AS system
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-        ca-certificates libmariadb3 python3 tini tzdata \
+        ca-certificates libmariadb3 tini tzdata \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --gid 10001 contest \
@@ -19,7 +19,7 @@ RUN apt-get update \
 FROM system AS packages
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-        gcc libc6-dev libmariadb-dev pkg-config python3-dev python3-venv
+        gcc libc6-dev libmariadb-dev pkg-config
 COPY requirements.txt constraints.txt /tmp/
 RUN python3 -m venv /opt/venv \
     && /opt/venv/bin/pip install --no-cache-dir -c /tmp/constraints.txt -r /tmp/requirements.txt \
@@ -43,8 +43,6 @@ RUN /opt/venv/bin/python -m compileall -q -x '/(agents|starters)/' /app/pacman_e
 FROM system
 LABEL org.opencontainers.image.title="Pacman Tournament" org.opencontainers.image.licenses="MIT"
 COPY --from=packages /opt/venv /opt/venv
-# The site needs these headers to build the runtime image with numpy.
-COPY --from=packages /usr/include/python3.11 /usr/include/python3.11
 COPY --from=application /app /app
 # IN_CONTAINER lets `doctor` explain that localhost is not the server.
 ENV PATH=/opt/venv/bin:/app:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \

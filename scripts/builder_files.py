@@ -1,8 +1,8 @@
 """Writes `pymw_bridge/interpreter/reproducible/vendor/` from the wheels of componentize-py.
 
-Run it after an upgrade of componentize-py, with Python 3.14 or later, which can read Zstandard:
+Run it after an upgrade of componentize-py:
 
-    var/pythons/linux-newest/bin/python -m scripts.builder_files
+    .venv/bin/python -m scripts.builder_files
 """
 
 from __future__ import annotations
@@ -15,11 +15,10 @@ import sys
 import tempfile
 import zipfile
 from collections.abc import Iterator
+from compression import zstd
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
-
-from compression import zstd
 
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION
 from pymw_bridge.interpreter.reproducible.windows_builder import INDEX, VENDOR

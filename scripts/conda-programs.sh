@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs the test programs that Debian 12 lacks from conda-forge: MySQL, Docker Compose, Caddy,
-# actionlint and ShellCheck into var/conda, the oldest and newest MySQL into var/mysql, and the
-# oldest and newest Python for Linux and Windows into var/pythons. Needs micromamba, mamba or conda.
+# actionlint and ShellCheck into var/conda, the newest MySQL into var/mysql, and the Pythons of
+# students on Linux and Windows into var/pythons. Needs micromamba, mamba or conda.
 # Quick when nothing is missing. Exits with code 2 if the programs cannot be installed.
 #
 # Usage: scripts/conda-programs.sh                installs the programs
@@ -40,9 +40,7 @@ install() { # install FOLDER PACKAGES [OPTION...]
 
 install conda "mysql-server=${MYSQL_VERSION:-8.4.2} docker-compose=5.5.1 caddy=2.11.2 actionlint=1.7.12 shellcheck=0.11.0"
 [ "$mode" != --no-pythons ] || exit 0
-install mysql/oldest mysql-server=8.0.19
 install mysql/newest mysql-server=9.6.0
-install pythons/linux-oldest python=3.11
+install pythons/linux-oldest python=3.14
 install pythons/linux-newest python=3.15
-install pythons/windows-oldest python=3.11 --platform win-64
-install pythons/windows-newest python=3.14 --platform win-64
+install pythons/windows-oldest python=3.14 --platform win-64

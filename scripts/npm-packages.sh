@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the npm packages that a folder's package-lock.json pins, and Node.js if it is missing.
+# Installs the npm packages that a folder's package-lock.json pins.
 # Quick when nothing is missing.
 #
 # Usage: scripts/npm-packages.sh MANIFEST_FOLDER TARGET_FOLDER
@@ -8,11 +8,10 @@ cd "$(dirname "$0")/.."
 manifest=$1
 target=$2
 
-missing=""
-command -v node >/dev/null || missing="$missing nodejs"
-command -v npm >/dev/null || missing="$missing npm"
-# shellcheck disable=SC2086 # one word for each package
-scripts/system-packages.sh $missing
+if ! node -e 'process.exit(+(parseInt(process.versions.node) < 26))' 2>/dev/null; then
+    echo "The linters and tests need Node.js 26 or later: https://nodejs.org/en/download" >&2
+    exit 2
+fi
 
 # The lock file is copied again after a successful installation, to record what is installed.
 if cmp -s "$manifest/package-lock.json" "$target/installed.json"; then

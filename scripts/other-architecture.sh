@@ -1,7 +1,7 @@
 #!/bin/sh
 # Plays matches with 500 moves in total on this machine and on an emulated ARM processor, using the
 # same runtime image, and compares moves, fuel and output. Needs root (to install qemu-user-static
-# and debootstrap) and network access, and takes a few minutes.
+# and debootstrap), micromamba and network access, and takes a few minutes.
 #
 # Usage: scripts/other-architecture.sh [FOLDER]
 set -eu
@@ -17,7 +17,10 @@ $python -m pip download -q --platform manylinux2014_aarch64 --only-binary=:all: 
     -d "$folder/wheel" "wasmtime==$version"
 $python -m zipfile -e "$folder"/wheel/wasmtime-*.whl "$folder/site"
 test -d "$folder/system" ||
-    debootstrap --foreign --arch=arm64 --variant=minbase --include=python3 bookworm "$folder/system"
+    debootstrap --foreign --arch=arm64 --variant=minbase bookworm "$folder/system"
+test -d "$folder/python" ||
+    micromamba create --yes --quiet --prefix "$folder/python" --platform linux-aarch64 \
+        --override-channels --channel conda-forge 'python>=3.14'
 mkdir -p "$folder/tree" "$folder/images"
 for package in "$folder"/system/var/cache/apt/archives/*.deb; do
     dpkg-deb -x "$package" "$folder/tree"
@@ -28,7 +31,7 @@ image=$(ls "$folder"/images/*.wasm)
 
 record() {
     PYTHONPATH=".:$folder/site" IMAGES_DIR="$folder/images" \
-        qemu-aarch64-static -L "$folder/tree" "$folder"/tree/usr/bin/python3 \
+        qemu-aarch64-static -L "$folder/tree" "$folder/python/bin/python3" \
         -m tests.system.determinism.record --image "$image" --names "$names"
 }
 $python -m tests.system.determinism.record --image "$image" --names "$names" > "$folder/here.json"

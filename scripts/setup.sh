@@ -22,18 +22,13 @@ need() { # need PACKAGE COMMAND...: prints the Debian package name if the comman
     shift
     "$@" >/dev/null 2>&1 || echo "$package"
 }
-has_header() { # succeeds if the chosen Python has its C headers
-    "$python" -c 'import os, sys, sysconfig
-sys.exit(not os.path.exists(sysconfig.get_path("include") + "/Python.h"))'
-}
 has_command() { PATH="$PATH:/usr/sbin:/sbin" command -v "$1"; }
 has_library() { PATH="$PATH:/usr/sbin:/sbin" ldconfig -p | grep -F "$1"; }
 
 # --- Python -----------------------------------------------------------------------------------
-if .venv/bin/python -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
+if .venv/bin/python -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null; then
     python=.venv/bin/python
-elif ! python=$(scripts/find-python.sh 2>/dev/null); then
-    scripts/system-packages.sh python3 python3-venv python3-dev
+else
     python=$(scripts/find-python.sh)
 fi
 
@@ -44,7 +39,6 @@ requirements=requirements.txt
 [ "$kind" = run ] || requirements=requirements-dev.txt
 if ! .venv/bin/python -c 'import MySQLdb' 2>/dev/null; then
     missing=$(need build-essential has_command cc
-        need python3-dev has_header
         need pkg-config has_command pkg-config
         need libmariadb-dev pkg-config --exists libmariadb)
     # shellcheck disable=SC2086 # one word for each package
@@ -60,9 +54,6 @@ fi
 
 # --- Other system packages ------------------------------------------------------------------------
 missing=""
-if [ "$python" != .venv/bin/python ]; then
-    missing=$(need python3-venv "$python" -c 'import ensurepip, venv')
-fi
 case $mode in volunteers | test | test-db | test-all)
     missing="$missing $(need boinc-client has_command boinc)" ;;
 esac

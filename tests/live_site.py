@@ -166,6 +166,6 @@ def direct_children(pid: int) -> list[int]:
     try:
         for thread in task.iterdir():
             found.update(map(int, (thread / "children").read_text().split()))
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         pass
     return sorted(found)

@@ -18,6 +18,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any, Self
 
+from pymw_bridge import linux
 from tests import isolation
 from tournament.processes import subprocesses
 
@@ -123,7 +124,7 @@ def await_true(
 def await_gone(pid: int, limit: float = WAIT_TIMEOUT) -> None:
     """Wait until the process has exited. It does not have to be a child of this process."""
     try:
-        descriptor = os.pidfd_open(pid)
+        descriptor = linux.pidfd_open(pid)
     except ProcessLookupError:
         return
     try:
@@ -157,7 +158,7 @@ def command_of(pid: int) -> str:
     """Return the command line of a process, or an empty string if the process has exited."""
     try:
         return Path(f"/proc/{pid}/cmdline").read_bytes().replace(b"\0", b" ").decode()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return ""
 
 

@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: debian:12
+      image: python:3.15-slim-bookworm
       # Tests wait for orphaned processes to disappear, so the container needs an init process.
       options: --init --shm-size=1g
     steps:
@@ -29,6 +29,9 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: .ci/run
       - name: Keep the screenshots of failed browser tests
         if: failure()
@@ -45,7 +48,7 @@ jobs:
       fail-fast: false
       matrix:
         system: [windows-2025, macos-15]
-        python: ["3.11", "3.15"]
+        python: ["3.14", "3.15"]
     runs-on: ${{ matrix.system }}
     timeout-minutes: 30
     steps:

@@ -17,13 +17,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     container:
-      image: debian:12
+      image: python:3.15-slim-bookworm
       # bubblewrap, the tests' Docker engine and the network tests create namespaces and mounts.
       options: --init --shm-size=1g --privileged
       volumes:
         - /usr/share/miniconda:/usr/share/miniconda:ro # the runner's conda, which installs MySQL
     env:
-      PYTHON: /usr/bin/python3
       FRESH: "1" # no earlier pass counts
       REQUIRE_ALL: "1" # fail if a test cannot run
     steps:
@@ -37,6 +36,9 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # a test upgrades an earlier release
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: make test-all
       - name: Keep the screenshots of failed browser tests
         if: failure()

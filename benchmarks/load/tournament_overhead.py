@@ -43,7 +43,7 @@ def scheduled_tournament() -> Measurements:
         return counted
 
     create_teams_and_users(60)
-    settings.EMAIL_BACKEND = "django.core.mail.backends.locmem.EmailBackend"
+    settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}
     User.objects.update(mails_notices=True, mails_deadlines=True)
     closes, tick = create_daily_series().next_at, timed("clock", simulated_term.tick)
     with (

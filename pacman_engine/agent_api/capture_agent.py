@@ -230,7 +230,7 @@ class CaptureAgent(Agent):
         try:
             rows = self.distancer._near  # type: ignore[union-attr]
             return rows.lengths[pos1][rows.numbers[pos2]]  # type: ignore[no-any-return]
-        except (KeyError, TypeError, AttributeError):
+        except KeyError, TypeError, AttributeError:
             pass  # `pos1` is new, or the agent has replaced `distancer` or not set it up.
         return self.distancer.getDistance(pos1, pos2)  # type: ignore[no-any-return, union-attr]
 

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterable, Mapping
+from functools import Placeholder, partial
 from typing import Any
 
 from pacman_engine.agent_api.aliases import SnakeCaseAliases
-
-if sys.version_info >= (3, 14):
-    from functools import Placeholder, partial
 
 
 class Counter(SnakeCaseAliases, dict[Any, Any]):
@@ -19,15 +16,9 @@ class Counter(SnakeCaseAliases, dict[Any, Any]):
     key.
     """
 
-    if sys.version_info >= (3, 14):
-        # Equivalent to the method below, but avoids a Python call frame. This is a hot path,
-        # because belief distributions and feature vectors start out with every key missing.
-        __missing__ = partial(dict.setdefault, Placeholder, Placeholder, 0)
-    else:
-
-        def __missing__(self, key: Any) -> int:
-            dict.setdefault(self, key, 0)
-            return 0
+    # Unlike a method, this needs no Python call frame. It is a hot path, because belief
+    # distributions and feature vectors start out with every key missing.
+    __missing__ = partial(dict.setdefault, Placeholder, Placeholder, 0)
 
     def incrementAll(self, keys: Iterable[Any], count: Any) -> None:
         """Add `count` to the value of each key in `keys`."""

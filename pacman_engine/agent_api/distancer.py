@@ -88,11 +88,11 @@ class Distancer(SnakeCaseAliases):
         rows: Any = self._rows
         try:
             return rows.lengths[pos1][rows.numbers[pos2]]
-        except (KeyError, TypeError, AttributeError):
+        except KeyError, TypeError, AttributeError:
             pass  # Usually `pos1` is new.
         try:
             return rows.between(pos1, pos2)
-        except (KeyError, TypeError, AttributeError):
+        except KeyError, TypeError, AttributeError:
             return self._unusual_distance(pos1, pos2)
 
     def _unusual_distance(self, pos1: Position, pos2: Position) -> Any:

@@ -126,7 +126,8 @@ class Reporter:
                 self._changed(deepcopy(self._report))
 
     def _step(self, name: str) -> dict[str, Any]:
-        return next(step for step in self._report["steps"] if step["name"] == name)
+        steps: list[dict[str, Any]] = self._report["steps"]
+        return next(step for step in steps if step["name"] == name)
 
 
 class FirstSteps:

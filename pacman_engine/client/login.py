@@ -103,7 +103,7 @@ def saved_login(*, must_be_private: bool = True) -> Login | None:
         with path.open("rb") as file:
             is_private = private_file.is_private(file.fileno())
             content = file.read(_MAX_FILE_BYTES)
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return None
     except OSError as error:
         raise ClientError(
@@ -132,7 +132,7 @@ def _parse(content: bytes) -> Login | None:
         match json.loads(content):
             case {"site_url": str(url), "token": str(token), "course": str() | None as course}:
                 return Login(parse_url(url).origin, token, course) if token else None
-    except (ValueError, RecursionError, ClientError):
+    except ValueError, RecursionError, ClientError:
         pass
     return None
 
@@ -164,6 +164,6 @@ def remove_login() -> bool:
     """Delete the saved login. Return False if there was none."""
     try:
         login_file().unlink()
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return False
     return True

@@ -52,7 +52,7 @@ def document_of(response: Response, site: str) -> Any:
 def _parse(body: bytes) -> Document | None:
     try:
         document = json.loads(body, object_hook=Document)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return document if isinstance(document, Document) else None
 

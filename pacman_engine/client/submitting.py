@@ -50,8 +50,9 @@ class Submitter:
         intervals = self._intervals("Your team's previous submission is still being checked")
         while True:
             try:
-                self.submission = self._retrying(lambda: self._post(body, headers))
-                return self.submission
+                submission: dict[str, Any] = self._retrying(lambda: self._post(body, headers))
+                self.submission = submission
+                return submission
             except ClientError as error:
                 if error.code != "check-running":
                     raise

@@ -58,7 +58,7 @@ class _Checkpoint:
         text = wit_world.checkpoint_load()
         try:
             return json.loads(text) if text else None
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return None
 
     def save(self, value: Any) -> None:

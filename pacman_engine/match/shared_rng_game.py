@@ -135,7 +135,7 @@ class SharedRngGame:
                 return call()
         except MemoryError:
             self._record_fault(index, kind if kind is FaultKind.FINAL else FaultKind.MEMORY)
-        except (Exception, SystemExit):
+        except Exception, SystemExit:
             self._record_fault(index, kind)
         return None
 

@@ -96,7 +96,7 @@ class TeamTimeouts:
             return None
         try:
             return in_guest_thread(lambda: self._run(image, replay, side, log))
-        except (TeamFault, HostFault, BackendUnavailable, WallClock):
+        except TeamFault, HostFault, BackendUnavailable, WallClock:
             return None
 
     def _run(self, image: Image, replay: Replay, side: Side, log: LogDoc) -> Location | None:

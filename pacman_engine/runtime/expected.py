@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "2b616698b0c826fc87e1dea5c90c2a5f284b238f6e50510f59a7d5438972543d"
+IMAGE = "ed3882918d5370316a05dea7a6d365ae5242ecdba3db13f4cc865c7fcd907251"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "82b816bd71895a6d055930c4bca6179c62f37fbbb0ed8cfc63f95d876075d20b"
+DEMO_FINGERPRINT = "80bfb20886d163c143f5b60579fb73106e43225179c9724dcfd88e09121ab2e5"
 """The fingerprint that `make demo` prints."""

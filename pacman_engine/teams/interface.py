@@ -78,8 +78,6 @@ class TeamFault(Exception):
 
     - `files` maps each path in the submission to the file's contents.
     - `main` is the path of the submission's main file.
-    - `python` is the Python version that ran the team, or None if the team ran in the WebAssembly
-      sandbox.
     - `rules` and `library` are those of the match.
     - `limits` are those of the backend, or None if it has none.
     - `exhausted` is the resource for which the backend ended the team, if it knows.
@@ -106,7 +104,6 @@ class TeamFault(Exception):
         self.seconds = seconds
         self.files: Mapping[str, bytes] = {}
         self.main = ""
-        self.python: tuple[int, int] | None = None
         self.rules: Rules = MODERN
         self.library: Library | None = None
         self.limits: ResourceLimits | None = None

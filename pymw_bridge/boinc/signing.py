@@ -89,7 +89,7 @@ def verify(public_text: str, md5: str, signature: str) -> bool:
     key = _public_key(public_text)
     try:
         signed = key.recover_data_from_signature(_from_hex_block(signature), PKCS1v15(), None)
-    except (InvalidSignature, ValueError):
+    except InvalidSignature, ValueError:
         return False
     return signed == md5.encode("ascii")
 

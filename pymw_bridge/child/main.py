@@ -67,7 +67,7 @@ def work(descriptors: list[int], directory: str, preloaded: Preloaded | None = N
         preloaded.unload_if_shadowed()
     try:
         more = _Worker(inbox, outbox, capture, config).serve(config["tasks"])
-    except (BrokenPipeError, ConnectionResetError):
+    except BrokenPipeError, ConnectionResetError:
         more = False  # The master has stopped reading replies.
     if preloaded is not None:
         preloaded.report_usage()

@@ -96,5 +96,5 @@ def _flush(stream: object) -> None:
     """Flush a stream and ignore errors, because the task may have replaced or closed it."""
     try:
         stream.flush()  # type: ignore[attr-defined]
-    except (AttributeError, ValueError, OSError):
+    except AttributeError, ValueError, OSError:
         return

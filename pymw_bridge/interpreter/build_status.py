@@ -133,6 +133,6 @@ class SharedBuild:
             document = json.loads(self._status_file.read_text("utf-8"))
             if document["key"] == self._key:
                 return BuildStatus(Phase(document["phase"]), str(document["text"]))
-        except (OSError, ValueError, KeyError, TypeError):
+        except OSError, ValueError, KeyError, TypeError:
             pass
         return BuildStatus(Phase.MISSING)

@@ -22,7 +22,7 @@ def _quota(group: Path) -> int | None:
     for names in (["cpu.max"], ["cpu.cfs_quota_us", "cpu.cfs_period_us"]):
         try:
             quota, period = map(int, " ".join((group / n).read_text() for n in names).split())
-        except (OSError, ValueError):  # The quota "max" means no limit.
+        except OSError, ValueError:  # The quota "max" means no limit.
             continue
         if quota > 0 and period > 0:
             return math.ceil(quota / period)

@@ -38,5 +38,5 @@ def find_memory_limit() -> str | None:
 def _read(path: Path) -> str:
     try:
         return path.read_text("ascii").strip()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""

@@ -6,7 +6,9 @@ import os
 import select
 import socket
 import subprocess
+import sys
 
+from pymw_bridge import linux
 from pymw_bridge.child.wire import dumps, loads
 from pymw_bridge.local.launch import Descriptors, Launched, start_python
 
@@ -18,7 +20,7 @@ _MAX_REPLY_SIZE = 4096
 
 def available() -> bool:
     """Return True if the OS supports the fork server, which needs pidfds and descriptor passing."""
-    return hasattr(os, "pidfd_open") and hasattr(socket, "send_fds")
+    return sys.platform == "linux"
 
 
 class ForkServer:
@@ -96,7 +98,7 @@ class _ForkedProcess:
     def __init__(self, server: ForkServer, pid: int) -> None:
         self._server = server
         self.pid = pid
-        self._pidfd = os.pidfd_open(pid)
+        self._pidfd = linux.pidfd_open(pid)
 
     def ended(self) -> bool:
         return bool(select.select([self._pidfd], [], [], 0)[0])

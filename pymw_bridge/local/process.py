@@ -16,6 +16,7 @@ from mmap import mmap
 from pathlib import Path
 from typing import Any
 
+from pymw_bridge import linux
 from pymw_bridge.child.ring_buffer import HEADER_SIZE, RingBuffer
 from pymw_bridge.child.wire import MAX_DATAGRAM, READY, dumps, unpack
 from pymw_bridge.local.launch import Descriptors, Launcher
@@ -98,7 +99,7 @@ class ChildProcess:
             for descriptor in (lifeline, *pipe_writers):
                 os.close(descriptor)
         self.pid = self._process.pid
-        self.pidfd = os.pidfd_open(self.pid) if hasattr(os, "pidfd_open") else -1
+        self.pidfd = linux.pidfd_open(self.pid) if sys.platform == "linux" else -1
         self._send(dumps(_config(settings, self.pid)))
 
     @property
@@ -141,7 +142,7 @@ class ChildProcess:
         while True:
             try:
                 message = self._inbox_worker_end.recv(MAX_DATAGRAM, socket.MSG_DONTWAIT)
-            except (BlockingIOError, ConnectionResetError):
+            except BlockingIOError, ConnectionResetError:
                 break
             if not message:
                 break
@@ -231,8 +232,8 @@ class _Memory:
 
 
 def _shared_memory(output_limit: int) -> _Memory:
-    if hasattr(os, "memfd_create"):  # A write to a mapped file on a full disk kills the process.
-        descriptor = os.memfd_create("pymw-output")
+    if sys.platform == "linux":  # A write to a mapped file on a full disk kills the process.
+        descriptor = linux.memfd_create("pymw-output")
     else:
         with tempfile.TemporaryFile() as file:
             descriptor = os.dup(file.fileno())

@@ -45,7 +45,7 @@ def descendants(root: int) -> list[int]:
 def _send_signal(pid: int, number: signal.Signals) -> None:
     try:
         os.kill(pid, number)
-    except (ProcessLookupError, PermissionError):
+    except ProcessLookupError, PermissionError:
         return  # The process has exited or belongs to another user.
 
 
@@ -56,7 +56,7 @@ def kill_group(leader: int) -> None:
     """
     try:
         os.killpg(leader, signal.SIGKILL)
-    except (ProcessLookupError, PermissionError):
+    except ProcessLookupError, PermissionError:
         return
 
 

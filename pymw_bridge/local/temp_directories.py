@@ -44,7 +44,7 @@ def _master_is_alive(directory: Path) -> bool:
         return False
     try:
         os.kill(int(master), 0)
-    except (ProcessLookupError, OverflowError):
+    except ProcessLookupError, OverflowError:
         return False
     except PermissionError:
         return True

@@ -68,7 +68,7 @@ class ContentKeys:
         if spec is None:
             try:
                 spec = importlib.util.find_spec(name)
-            except (ImportError, ValueError):
+            except ImportError, ValueError:
                 return ""  # The worker will report the import error.
         origin = getattr(spec, "origin", None)
         return self._file_hash(origin) if origin and os.path.isfile(origin) else ""

@@ -10,7 +10,6 @@ import os
 import stat
 import sys
 import textwrap
-import threading
 import types
 from functools import lru_cache
 from typing import Any
@@ -28,9 +27,6 @@ __all__ = [
     "statement_of",
 ]
 
-# CPython 3.11 shares one AST depth counter between threads, so concurrent parsing can raise
-# SystemError.
-_PARSE_LOCK = threading.Lock()
 # The file names that Python uses for `python -c` and `python < program`.
 _COMMAND, _INPUT = "<string>", "<stdin>"
 
@@ -154,8 +150,7 @@ def _statements(text: str) -> dict[str, list[str]]:
 def parse_source(text: str) -> ast.Module:
     """Parse source code, with caching. Return an empty module if the syntax is invalid."""
     try:
-        with _PARSE_LOCK:
-            return ast.parse(text)
+        return ast.parse(text)
     except SyntaxError:  # For example, a notebook's magic commands.
         return ast.Module([], [])
 

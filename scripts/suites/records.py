@@ -30,7 +30,7 @@ class Record:
         """A record that cannot be read counts as missing, which only makes its suite run."""
         try:
             return cls(**json.loads((root / FOLDER / f"{name}.json").read_bytes()))
-        except (OSError, TypeError, ValueError):
+        except OSError, TypeError, ValueError:
             return cls()
 
     def save(self, root: Path, name: str) -> None:

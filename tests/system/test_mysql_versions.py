@@ -1,4 +1,4 @@
-"""A site's whole life on the oldest and the newest MySQL. All other tests use one between them."""
+"""A site's whole life on the oldest and the newest MySQL."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ def fingerprint_in(output: str) -> str:
     return str(fingerprint)
 
 
-@pytest.mark.parametrize("age", ["oldest", "newest"])
+@pytest.mark.parametrize("environment", ["conda", "mysql/newest"], ids=["oldest", "newest"])
 def test_a_site_is_migrated_plays_and_is_restored(
-    age: str, tmp_path: Path, runtime_image: Image
+    environment: str, tmp_path: Path, runtime_image: Image
 ) -> None:
-    program = conda_programs.find("mysqld", f"mysql/{age}")
+    program = conda_programs.find("mysqld", environment)
     settings = {"DEBUG": "1", "WHOLE_MATCHES": "0", "IMAGES_DIR": str(runtime_image.path.parent)}
     backup = str(tmp_path / "backup.tar")
     with mysql.server(tcp=True, program=program) as url:

@@ -86,12 +86,10 @@ def test_shell_blocks_in_the_docs_have_valid_syntax(page: Path):
 
 def test_the_guide_lists_every_package_that_setup_checks_for():
     wanted = re.findall(r"need ([\w-]+) ", (ROOT / "scripts/setup.sh").read_text("utf-8"))
-    site_packages = {
-        name for name in wanted[: wanted.index("python3-venv") + 1] if name != "PACKAGE"
-    }
-    assert len(site_packages) >= 5
+    site_packages = set(wanted[: wanted.index("boinc-client")]) - {"PACKAGE"}
+    assert len(site_packages) >= 3
     assert site_packages <= set(
-        block("apt-get install git python3-venv python3-dev").splitlines()[0].split()
+        block("apt-get install git build-essential").splitlines()[0].split()
     )
 
 
@@ -102,14 +100,19 @@ def test_the_shell_wrapper_loads_the_same_settings_as_the_service(server: Server
     lines = [line for line in server.settings.splitlines() if not line.startswith("#")]
     assert all(re.fullmatch(r"[A-Z_]+=([\w:/.@-]*|'[^']*')", line) for line in lines)
     assert f"`{lines[0].partition('=')[0]}`" in SETTINGS
-    wanted = "[s.SITE_URL, s.HTTPS, str(s.VAR), s.EMAIL_HOST_PASSWORD]"
+    wanted = "[s.SITE_URL, s.HTTPS, str(s.VAR), s.MAILERS['default']['OPTIONS']['password']]"
     script = f"import json; from tournament import settings as s; print(json.dumps({wanted}))"
     output = server.run(block("# /usr/local/bin/contest"), sys.executable, "-c", script)
     assert json.loads(output) == ["https://contest.example", True, str(server.var), "PASSWORD"]
 
 
 def test_the_settings_reference_lists_every_variable_that_the_site_reads():
-    files = ("settings.py", "core/sso_settings.py", "core/sso_access_rules.py")
+    files = (
+        "settings.py",
+        "core/sso_settings.py",
+        "core/sso_access_rules.py",
+        "core/mail_settings.py",
+    )
     source = "".join((ROOT / "tournament" / name).read_text("utf-8") for name in files)
     names = set(re.findall(r'(?:env\.\w+|_required\w*|read_rules)\(\s*"([A-Z_]+)"', source))
     assert len(names) > 50
@@ -142,7 +145,7 @@ def test_the_nightly_backup_works_before_the_first_upload_and_restores_everythin
         return server.run(re.sub(r"(?m)^contest ", '"$1" ', script), str(wrapper))
 
     (create_folder,) = re.findall(
-        r"(?m)^install .* /srv/backup$", block("apt-get install git python3-venv python3-dev")
+        r"(?m)^install .* /srv/backup$", block("apt-get install git build-essential")
     )
     back_up = "contest " + re.search(r"`(manage\.py backup --nightly)`", PAGE)[1]
     run(create_folder)

@@ -34,7 +34,7 @@ _SIGN_UP_FIELDS = ("username", "password", "first_name", "last_name", "invited")
 
 def can_confirm(user: User) -> bool:
     """Return True if the user has an unproved address to which the site can send a link."""
-    return bool(settings.EMAIL_HOST and user.address) and not user.email_is_proved
+    return bool(settings.HAS_MAIL_SERVER and user.address) and not user.email_is_proved
 
 
 def send_confirmation(user: User) -> None:

@@ -130,7 +130,7 @@ def todo_items(course: Course) -> list[TodoItem]:
     )
     counts = Counter(
         "delayed" if state == WorkState.QUEUED else "unconfirmed" if handed_over else "failed"
-        for state, handed_over in first.union(*others, all=True)
+        for state, handed_over in first.union(*others, all=True).order_by()
     )
     endings = {
         "failed": "could not be sent",

@@ -8,7 +8,7 @@ from concurrent.futures import ProcessPoolExecutor
 def kill_pool(pool: ProcessPoolExecutor) -> None:
     """Kill the pool's processes and wait until they have ended. The pool may be shut down already.
 
-    Before Python 3.14, only the private `_processes` gives access to them.
+    `kill_workers` would not wait for them, so this uses the private `_processes`.
     """
     for process in list((pool._processes or {}).values()):
         process.kill()

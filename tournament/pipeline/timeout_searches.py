@@ -221,7 +221,7 @@ def _locate(fault: Fault, watch: Callable[[], None]) -> Location | None:
         library = load_library(library_of(replay))
         runtime = replay["evidence"]["runtime"]
         image = image_for(runtime["backend"], runtime["engine_version"], runtime)
-    except (store.Missing, RuntimeMissing):
+    except store.Missing, RuntimeMissing:
         return None
     options = replay["evidence"]["options"][list(Side).index(side)]
     team = TeamTimeouts(archive, image, options, library=library)

@@ -203,7 +203,7 @@ def _validator(workers: int) -> Iterator[Validator]:
 def _release_lease(owner: str) -> None:
     try:
         master_lease.release(owner)
-    except (OperationalError, InterfaceError):
+    except OperationalError, InterfaceError:
         log.warning(
             "Could not release the lock that prevents a second master process from running. The "
             "lock will expire automatically."

@@ -90,7 +90,7 @@ def signal_group(child: subprocess.Popen[bytes], signal_number: int) -> None:
     """Send a signal to a child's process group. Do nothing if the group no longer exists."""
     try:
         os.killpg(child.pid, signal_number)
-    except (ProcessLookupError, PermissionError):
+    except ProcessLookupError, PermissionError:
         return
 
 

@@ -156,7 +156,7 @@ def logged_fault(fault: Fault, match: Match) -> LoggedFault:
     logs = match.job.logs_of(fault.entry_id)
     try:
         known = _faults(logs)[match.number - 1]
-    except (store.Missing, IndexError):
+    except store.Missing, IndexError:
         known = None
     logged = known or {"kind": fault.kind, "move": fault.move, "message": "", "traceback": []}
     return with_location(logged, fault.location)

@@ -61,7 +61,7 @@ def other_courses_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
     Deleted tournaments are included, because their workunits remain until they are purged.
     """
     others = Tournament.objects.exclude(course=course).order_by().values("slug")
-    return others.union(DeletedTournament.objects.values("slug"))
+    return others.union(DeletedTournament.objects.values("slug")).order_by()
 
 
 MIN_OFFLINE_SECONDS = 300.0

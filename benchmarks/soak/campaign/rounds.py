@@ -51,7 +51,7 @@ def wait_until(condition: Callable[[], object], seconds: float) -> bool:
         try:
             if condition():
                 return True
-        except (DatabaseError, InterfaceError, requests.ConnectionError):
+        except DatabaseError, InterfaceError, requests.ConnectionError:
             connection.close()
         time.sleep(1)
     return False

@@ -84,7 +84,7 @@ def _check_options(options: argparse.Namespace) -> None:
     check_writable(options.json)
 
 
-def _play(series: GamesSeries, options: argparse.Namespace) -> Generator[Played, None, None]:
+def _play(series: GamesSeries, options: argparse.Namespace) -> Generator[Played]:
     """Yield the matches' results in order. Under a debugger, play them in this process."""
     with debug_session(options.sandbox) as session:
         if not session.active:

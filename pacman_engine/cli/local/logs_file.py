@@ -53,7 +53,7 @@ def read_logs(name: str, replay: Replay) -> Logs:
             document = json.loads(file.read(_MAX_BYTES))
     except FileNotFoundError:
         return {}
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         document = None
     is_valid = any(not any(schema_errors(document, schema)) for schema in _SCHEMAS)
     if not is_valid or document["format"] != LOGS_FORMAT:

@@ -35,7 +35,7 @@ _VARIABLES = {
 
 def play_in_parallel(
     requests: Iterator[MatchRequest], player: MatchPlayer, cores: int | None
-) -> Generator[Played, None, None]:
+) -> Generator[Played]:
     """Play the requested matches in other processes and yield their results in request order.
 
     With one core, a request is taken only after the previous result has been handled, so it may

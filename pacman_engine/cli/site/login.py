@@ -148,7 +148,7 @@ def _decoded(data: bytes) -> str:
 def _prompt_for_token() -> str:
     try:
         return getpass.getpass("Paste the token (it stays hidden), then press Enter: ")
-    except (EOFError, UnicodeError):
+    except EOFError, UnicodeError:
         raise ClientError("No token was given. Run the command again.", "token-required") from None
 
 

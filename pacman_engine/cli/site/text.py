@@ -18,7 +18,7 @@ _STATUSES = {"checking": "being checked", "check_failed": "check failed (server 
 def parse_time(text: str) -> datetime:
     try:
         return datetime.fromisoformat(text).astimezone(UTC)
-    except (TypeError, ValueError, OverflowError):
+    except TypeError, ValueError, OverflowError:
         raise incompatible("it sent a time in an unknown format") from None
 
 
@@ -26,11 +26,11 @@ def format_time(text: str, course: Mapping[str, Any]) -> str:
     """Format a time in the course's time zone, or in this computer's if that zone is unknown."""
     try:
         zone = ZoneInfo(course["time_zone"])
-    except (LookupError, ValueError, OSError):  # Windows has no time zone database
+    except LookupError, ValueError, OSError:  # Windows has no time zone database
         zone = None
     try:
         time = parse_time(text).astimezone(zone)
-    except (OverflowError, ValueError, OSError):
+    except OverflowError, ValueError, OSError:
         return text
     return f"{time:%a} {time.day} {time:%b %Y, %H:%M %Z}"
 

@@ -51,7 +51,7 @@ def _is_among(cls: type, classes: tuple[type, ...]) -> bool:
 def _read(descriptor: Any, owner: Any) -> Any:
     try:
         return descriptor.__get__(owner)
-    except (AttributeError, TypeError):
+    except AttributeError, TypeError:
         return MISSING
 
 

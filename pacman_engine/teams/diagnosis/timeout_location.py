@@ -102,7 +102,7 @@ def location_in(samples: str, seconds: float, files: Mapping[str, bytes]) -> Loc
         nanoseconds, frames = json.loads(samples.rstrip().rpartition("\n")[2])
         is_stuck = seconds - nanoseconds / 1e9 > _STUCK_FRACTION * seconds
         stack = [_read_frame(*frame) for frame in frames[:_MAX_FRAMES]]
-    except (ValueError, TypeError, LookupError, OverflowError, RecursionError):
+    except ValueError, TypeError, LookupError, OverflowError, RecursionError:
         return None
     stack = [frame for frame in stack if frame.file in files and frame.name not in _ANONYMOUS]
     if not stack:
@@ -147,7 +147,7 @@ def _running_loop(source: str, low: int, high: int) -> ast.While | ast.For | Non
     try:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(source)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):  # such as newer syntax
+    except SyntaxError, ValueError, RecursionError, MemoryError:  # such as newer syntax
         return None
     for node in ast.walk(tree):
         if isinstance(node, ast.While | ast.For):

@@ -95,7 +95,7 @@ class RequiredImports:
             source = opened.read()
         try:
             return ast.parse(source)
-        except (SyntaxError, ValueError):  # The error is reported when the file is imported.
+        except SyntaxError, ValueError:  # The error is reported when the file is imported.
             return ast.Module([], [])
 
     @cached_property

@@ -78,7 +78,7 @@ def _imported(package: str, code: bytes) -> Iterator[str]:
     """Yield the name that follows `package.` in each import in the source `code`."""
     try:
         nodes = list(ast.walk(ast.parse(code)))
-    except (SyntaxError, ValueError, RecursionError):
+    except SyntaxError, ValueError, RecursionError:
         return
     for node in nodes:
         names: list[str] = []

@@ -99,7 +99,7 @@ class UnusedImportFinder(Loader):
             ]
             if not found or any(each.guarded or self._needs.use_of(each) for _, each in found):
                 return False
-        except (SyntaxError, ValueError, RecursionError):  # The code cannot be analysed or run.
+        except SyntaxError, ValueError, RecursionError:  # The code cannot be analysed or run.
             return False
         self.tolerated += [_missing(name, each) for name, each in found]
         return True

@@ -30,8 +30,7 @@ def editor_is_attached() -> bool:
 
 def debugger_is_attached() -> bool:
     """Return True under a debugger. Coverage tools and profilers also trace, but do not count."""
-    monitoring = getattr(sys, "monitoring", None)  # Python 3.12 and later
-    if monitoring is not None and monitoring.get_tool(monitoring.DEBUGGER_ID) is not None:
+    if sys.monitoring.get_tool(sys.monitoring.DEBUGGER_ID) is not None:
         return True
     return _tracing_bdb() is not None or editor_is_attached()
 

@@ -5,7 +5,6 @@ Replies come from untrusted code, so every field is validated and limited in siz
 
 from __future__ import annotations
 
-import sys
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
@@ -59,7 +58,7 @@ def fault_in(reply: Any, kind: FaultKind, seconds: float) -> TeamFault | None:
         return None
     try:
         return _read_fault(reply, kind, seconds)
-    except (TypeError, KeyError, ValueError, AttributeError):
+    except TypeError, KeyError, ValueError, AttributeError:
         malformed_kind = kind if kind is FaultKind.FINAL else FaultKind.REPLY
         return TeamFault(
             malformed_kind, "It sent a reply that the referee cannot read.", seconds=seconds
@@ -92,7 +91,7 @@ def missing_in(entries: Any) -> tuple[MissingModule, ...]:
     """
     try:
         return tuple(_missing(each) for each in entries[:MAX_MISSING])
-    except (TypeError, KeyError, ValueError, AttributeError):
+    except TypeError, KeyError, ValueError, AttributeError:
         return ()
 
 
@@ -170,7 +169,6 @@ class RpcTeam(ABC):
     `files` is the content of the team's folder, including the course's library.
     """
 
-    _python: tuple[int, int] | None = sys.version_info[:2]
     _limits: ResourceLimits | None = None
 
     def __init__(
@@ -251,7 +249,7 @@ class RpcTeam(ABC):
     def _raise_any_fault(self, call: str, reply: Any, seconds: float) -> None:
         fault = fault_in(reply, KIND_OF_CALL[call], seconds)
         if fault is not None:
-            fault.files, fault.main, fault.python = self._files, self._main, self._python
+            fault.files, fault.main = self._files, self._main
             fault.rules, fault.library = self._setup.rules, self._setup.library
             fault.limits = self._limits
             for frame in fault.traceback:
@@ -277,7 +275,7 @@ class RpcTeam(ABC):
         try:
             reply, _ = self.ask(request, _DETAILS_SECONDS)
             return [read(entry) for entry in reply["ok"][:limit]]
-        except (TeamFault, HostFault, TypeError, LookupError, ValueError):
+        except TeamFault, HostFault, TypeError, LookupError, ValueError:
             return []
 
 

@@ -51,8 +51,6 @@ class WasmTeam(RpcTeam):
     sandbox.
     """
 
-    _python = None
-
     def __init__(self, image: Image, archive: TeamArchive, setup: TeamSetup) -> None:
         super().__init__(setup, archive.main, archive.files)
         try:

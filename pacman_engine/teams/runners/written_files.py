@@ -82,7 +82,7 @@ def files_written(team: RpcTeam) -> dict[str, bytes]:
 def _try_request(team: RpcTeam, request: list[Any]) -> Any:
     try:
         reply, _ = team.ask(request, _REQUEST_TIMEOUT)
-    except (TeamFault, HostFault):
+    except TeamFault, HostFault:
         return None
     return reply.get("ok") if isinstance(reply, dict) else None
 

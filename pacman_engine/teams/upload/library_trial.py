@@ -134,7 +134,7 @@ def compiles_in_sandbox(source: bytes) -> bool | None:
     archive = TeamArchive({_MAIN: _COMPILER, "source": source}, _MAIN)
     try:
         return _load(archive, current_image(build=False), _COMPILE_SECONDS).fault is None
-    except (HostFault, BackendUnavailable, ImageError):
+    except HostFault, BackendUnavailable, ImageError:
         return None
 
 

@@ -156,7 +156,7 @@ def _parse_reply(reply: str) -> dict[str, Any]:
     try:
         details = content["error"]
         return _failure(details["type"], details["message"], details["traceback"])
-    except (TypeError, LookupError, AttributeError):
+    except TypeError, LookupError, AttributeError:
         return _failure("BadReply", "The sandbox returned an invalid result.")
 
 

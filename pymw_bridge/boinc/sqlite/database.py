@@ -68,8 +68,11 @@ class SqliteDatabase(Database):
         self._local = threading.local()
         try:
             self.atomically(self._create)
-        except sqlite3.DatabaseError as error:
-            raise ValueError(f"{path} is not a valid project database: {error}") from error
+        except BaseException as error:
+            self.close()
+            if isinstance(error, sqlite3.DatabaseError):
+                raise ValueError(f"{path} is not a valid project database: {error}") from error
+            raise
 
     def close(self) -> None:
         """Close all idle connections. Those in use are closed when they are released."""

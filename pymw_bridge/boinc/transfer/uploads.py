@@ -97,7 +97,7 @@ class Uploads:
                 if os.fstat(file.fileno()).st_size != nbytes:
                     return False
                 return constant_time_equal(md5, _md5_of(file))
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return False
 
     def delete_output(self, result_name: str) -> None:

@@ -41,14 +41,14 @@ def exists(path: str) -> bool:
 
 
 class _SourceLoader(external.SourceFileLoader):
-    def get_code(self, fullname: str) -> "CodeType":
+    def get_code(self, fullname: str) -> CodeType:
         return self.source_to_code(read(self.path), self.path)
 
 
 class _Finder:
     @staticmethod
     def find_spec(
-        name: str, path: "Sequence[str] | None" = None, target: object = None
+        name: str, path: Sequence[str] | None = None, target: object = None
     ) -> ModuleSpec | None:
         for folder in sys.path if path is None else path:
             stem = f"{folder}/{name.rpartition('.')[2]}"
@@ -72,7 +72,7 @@ def _start_time() -> int:
     return EPOCH * 10**9
 
 
-def _no_metadata(path: object) -> "NoReturn":
+def _no_metadata(path: object) -> NoReturn:
     """Stand in for `stat`, whose timestamps would stay in memory and make each image differ."""
     raise FileNotFoundError(path)
 

@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from glob import glob
 from pathlib import Path
 
+from pymw_bridge import linux
 from pymw_bridge.interpreter.native import limits
 
 HOME, PROGRAMS, PACKAGES = "/home", "/program", "/packages"
@@ -77,7 +78,7 @@ def open_cpu_info() -> int:
     The real file would show how busy the machine's other processors are.
     """
     first = Path(limits.CPU_INFO).read_bytes().partition(b"\n\n")[0]
-    descriptor = os.memfd_create("cpuinfo")
+    descriptor = linux.memfd_create("cpuinfo")
     os.pwrite(descriptor, first + b"\n\n", 0)
     return descriptor
 

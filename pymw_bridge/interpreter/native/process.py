@@ -15,6 +15,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path, PurePath
 from time import monotonic
 
+from pymw_bridge import linux
 from pymw_bridge.interpreter.native import bubblewrap, workdir
 from pymw_bridge.interpreter.native.isolation_layers import FIRST_USER, USERS
 from pymw_bridge.interpreter.native.limits import MEGABYTE, ProcessLimits
@@ -186,7 +187,7 @@ class JailedProcess:
         if self.folder is None:
             self.number = self._read_child_pid()
             try:
-                self._handle = os.pidfd_open(self.number)
+                self._handle = linux.pidfd_open(self.number)
                 parent = int(_status(self.number)["PPid"])
             except OSError as error:
                 raise NotStarted from error
@@ -262,7 +263,7 @@ class JailedProcess:
             self.popen.send_signal(number)
             return
         with contextlib.suppress(ProcessLookupError):
-            signal.pidfd_send_signal(self._handle, number)
+            linux.pidfd_send_signal(self._handle, number)
 
     def exit_code(self) -> int | None:
         """Wait up to `EXIT_TIMEOUT` seconds and return the exit code, or None if still running.

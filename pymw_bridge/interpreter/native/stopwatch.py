@@ -70,7 +70,7 @@ class Stopwatch:
             try:
                 worked, waited = os.pread(self._file, 100, 0).split()[:2]
                 self._last = int(worked) / 1e9, int(waited) / 1e9
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 return self._last  # The process has exited, so the last values are final.
         return self._last
 

@@ -41,7 +41,7 @@ def _owner_is_running(folder: Path) -> bool:
         return False
     try:
         os.kill(int(owner), 0)
-    except (ProcessLookupError, OverflowError):
+    except ProcessLookupError, OverflowError:
         return False
     return True
 

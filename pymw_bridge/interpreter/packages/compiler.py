@@ -84,7 +84,8 @@ def main(zig: str, kit: str, language: str, arguments: list[str]) -> int:
     if "--version" in arguments:
         return _run([zig, "clang", "--version"])
     parsed = Arguments(arguments)
-    compiler = [zig, language, *COMMON, *BY_LANGUAGE[language], f"-I{kit}/include", *parsed.others]
+    # Python's headers come last, because numpy has a `refcount.h` of its own.
+    compiler = [zig, language, *COMMON, *BY_LANGUAGE[language], *parsed.others, f"-I{kit}/include"]
     if parsed.links:
         return _link(zig, f"{kit}/lib", compiler, parsed)
     out = ["-o", parsed.out] if parsed.out else []

@@ -1,10 +1,8 @@
 """Generates CPython 3.14 headers for WASI by patching the headers of the host's Python.
 
-No package index provides these headers, but those of any Python from 3.11 on need only two changes:
-
-- A few structures are patched. `c/sizes.c` checks their sizes against the sizes that the sandbox's
-  interpreter reports.
-- Missing functions are declared in `c/newer.h`.
+No package index provides these headers. Those of Python 3.15 fit once the changes to a few
+structures and constants are undone. `c/sizes.c` checks the structures against the sizes that the
+sandbox's interpreter reports.
 """
 
 from __future__ import annotations
@@ -19,27 +17,28 @@ from typing import Any
 
 from pymw_bridge.interpreter.errors import ImageError
 
-NEWER = Path(__file__).parent / "c" / "newer.h"
-OLDEST, NEWEST = 11, 14
-_IS_IMMORTAL = "(op->ob_refcnt >= (1L << 30))"
-_TYPE, _TEXT = "cpython/object.h", "cpython/unicodeobject.h"
+SANDBOX, NEWEST = 14, 15
+_THREAD_STATE, _BYTE_ARRAY = "cpython/pystate.h", "cpython/bytearrayobject.h"
+_UNUSED = r"unused_\g<0>"
 
 EDITS = (
-    (11, _TYPE, r"vectorcallfunc tp_vectorcall;", r"\g<0> unsigned char tp_watched;"),
-    (11, _TYPE, r"PyObject \*getitem;", r"\g<0> uint32_t getitem_version;"),
-    (11, "object.h", r"\bop->ob_refcnt\+\+;", rf"if (!{_IS_IMMORTAL}) \g<0>"),
-    (11, "object.h", r"if \((--op->ob_refcnt == 0)\)", rf"if (!{_IS_IMMORTAL} && \1)"),
-    (11, _TEXT, r"wchar_t \*wstr; ", r""),
-    (11, _TEXT, r"Py_ssize_t wstr_length; ", r""),
-    (11, _TEXT, r"_PyASCIIObject_CAST\(\w+\)->wstr\b", r"((wchar_t *)0)"),
-    (11, _TEXT, r"_PyCompactUnicodeObject_CAST(\(\w+\))->wstr_", r"_PyASCIIObject_CAST\1->"),
-    (11, _TEXT, r"_PyASCIIObject_CAST\(\w+\)->state\.ready", r"1"),
-    (12, _TYPE, r"unsigned char tp_watched;", r"\g<0> uint16_t tp_versions_used;"),
-    (12, _TYPE, r"uint32_t getitem_version;", r"\g<0> PyObject *init;"),
-    (13, _TYPE, r"char \*_ht_tpname;", r"\g<0> void *ht_token;"),
-    (13, "cpython/tupleobject.h", r"PyObject_VAR_HEAD", r"\g<0> Py_hash_t ob_hash;"),
+    ("cpython/object.h", r"_Py_iteritemfunc _tp_iteritem;", ""),
+    ("slots_generated.h", r"(_Py_SLOT_COMPAT_VALUE\(OLD, NEW\)) NEW", r"\1 OLD"),
+    (_THREAD_STATE, r"int gil_requested;", ""),
+    (_THREAD_STATE, r"struct _PyInterpreterFrame \*(base|last_profiled)_frame;", ""),
+    (_THREAD_STATE, r"uintptr_t last_profiled_frame_seq;", ""),
+    (_BYTE_ARRAY, r"PyObject \*ob_bytes_object;", ""),
+    # An empty bytearray has no buffer in 3.14.
+    (_BYTE_ARRAY, r"_PyByteArray_CAST\(op\)->ob_start", "PyByteArray_AsString(op)"),
+    # numpy and Cython define these for themselves where Python lacks them.
+    ("cpython/bytesobject.h", r"\bPyBytesWriter", _UNUSED),
+    ("cpython/dictobject.h", r"\bPy(Frozen|Any)Dict", _UNUSED),
+    ("cpython/object.h", r"\bPyUnstable_SetImmortal", _UNUSED),
+    ("cpython/tupleobject.h", r"\bPyTuple_FromArray", _UNUSED),
+    ("cpython/unicodeobject.h", r"\bPyUnstable_Unicode_GET_CACHED_HASH", _UNUSED),
+    ("sysmodule.h", r"\bPySys_Get(Optional)?Attr", _UNUSED),
 )
-"""Header patches, as (last minor version that needs the patch, file, regex, replacement)."""
+"""Patches that turn the headers of 3.15 into those of 3.14, as (file, regex, replacement)."""
 
 
 def host_headers() -> Path:
@@ -48,15 +47,15 @@ def host_headers() -> Path:
     """
     folder = Path(sysconfig.get_path("include"))
     ours = f"Python {sys.version_info[0]}.{sys.version_info[1]}"
-    if not OLDEST <= sys.version_info[1] <= NEWEST:
+    if not SANDBOX <= sys.version_info[1] <= NEWEST:
         raise ImageError(
-            f"Building numpy for the sandbox requires Python 3.{OLDEST} to 3.{NEWEST}, but this is"
+            f"Building numpy for the sandbox requires Python 3.{SANDBOX} or 3.{NEWEST}, but this is"
             f" {ours}."
         )
     if not (folder / "Python.h").is_file():
         raise ImageError(
-            f"Building numpy for the sandbox requires the C headers for {ours}. Install them first"
-            " (Debian package: python3-dev)."
+            f"Building numpy for the sandbox requires the C headers for {ours}. Install them first."
+            " Linux distributions have them in a package such as python3-dev."
         )
     return folder
 
@@ -67,16 +66,12 @@ def make(base: Path, settings: Mapping[str, Any], folder: Path) -> None:
     `settings` are that interpreter's `sysconfig` variables.
     """
     shutil.copytree(base, folder)
-    minor = _edit(folder / "patchlevel.h", r"(PY_MINOR_VERSION\s+)(\d+)", rf"\g<1>{NEWEST}")
-    _edit(folder / "patchlevel.h", r'(PY_VERSION\s+)"([^"]+)"', rf'\g<1>"3.{NEWEST}.0"')
-    (folder / "pyconfig.h").write_text(_configuration(settings, int(minor)))
-    for last, name, pattern, new in EDITS:
-        if int(minor) <= last:
+    minor = _edit(folder / "patchlevel.h", r"(PY_MINOR_VERSION\s+)(\d+)", rf"\g<1>{SANDBOX}")
+    _edit(folder / "patchlevel.h", r'(PY_VERSION\s+)"([^"]+)"', rf'\g<1>"3.{SANDBOX}.0"')
+    (folder / "pyconfig.h").write_text(_configuration(settings))
+    if int(minor) > SANDBOX:
+        for name, pattern, new in EDITS:
             _edit(folder / name, pattern, new)
-    if int(minor) in (12, 13):
-        _edit(folder / "object.h", r"\(?op->ob_refcnt == _Py_IMMORTAL_REFCNT\)?", _IS_IMMORTAL)
-    shutil.copyfile(NEWER, folder / NEWER.name)
-    _edit(folder / "Python.h", r"#endif[^\n]*\s*\Z", rf'#include "{NEWER.name}"\n\g<0>')
 
 
 def _edit(path: Path, pattern: str, new: str) -> str:
@@ -92,7 +87,7 @@ def _edit(path: Path, pattern: str, new: str) -> str:
     return found[found.lastindex or 0]
 
 
-def _configuration(settings: Mapping[str, Any], minor: int) -> str:
+def _configuration(settings: Mapping[str, Any]) -> str:
     """Return the content of `pyconfig.h`, generated from the interpreter's `sysconfig`
     variables.
     """
@@ -104,5 +99,5 @@ def _configuration(settings: Mapping[str, Any], minor: int) -> str:
     }
     lines = [f"#define {name} {value}" for name, value in defined.items()]
     guard = "Py_PYCONFIG_H"
-    begin = [f"#ifndef {guard}", f"#define {guard}", f"#define HEADERS_OF {minor}"]
+    begin = [f"#ifndef {guard}", f"#define {guard}"]
     return "\n".join([*begin, *lines, "#endif", ""])

@@ -12,7 +12,7 @@ import io
 import json
 import tarfile
 from collections.abc import Iterator
-from importlib import import_module
+from compression import zstd
 from pathlib import Path
 from typing import Any
 
@@ -76,13 +76,12 @@ def _builder() -> Path:
 
 def _zstd_frames(program: bytes) -> Iterator[bytes]:
     """Yield the decompressed content of every zstd frame that is embedded in the binary."""
-    zstandard: Any = import_module("zstandard")  # Installed from tools.txt.
     view, at = memoryview(program), program.find(_ZSTD_MAGIC)
     while at >= 0:
-        unpacker = zstandard.ZstdDecompressor().decompressobj()
+        unpacker = zstd.ZstdDecompressor()
         try:
             piece = unpacker.decompress(view[at:])
-        except zstandard.ZstdError:  # The four bytes matched the magic number by chance.
+        except zstd.ZstdError:  # The four bytes matched the magic number by chance.
             piece = b""
         if piece and unpacker.eof:
             yield piece

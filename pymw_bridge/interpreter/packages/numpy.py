@@ -80,7 +80,7 @@ def compiler_count() -> int:
     try:
         meminfo = Path("/proc/meminfo").read_text("ascii")
         available = int(meminfo.partition("MemAvailable:")[2].split()[0]) * 1024
-    except (OSError, ValueError, IndexError):
+    except OSError, ValueError, IndexError:
         available = 0
     return max(1, min(MAX_COMPILERS, usable_cpus(), available // MEMORY_PER_COMPILER))
 
@@ -121,7 +121,6 @@ class _Build:
                 return
             self._progress("Extracting the Python libraries from the image builder")
             (new / "lib").mkdir()
-            sys.path.append(str(self._tools.folder))
             settings = libraries.unpack(new / "lib")
             headers.make(self._headers, settings, new / "include")
             command = [

@@ -2,7 +2,7 @@
 
 `tokenize` and `ast.unparse` give different results in different versions of Python, and the result
 must be the same for all. The scanner here therefore knows only strings, comments and brackets,
-which is enough for the syntax of Python 3.11.
+which is enough unless an f-string nests its own kind of quotes.
 """
 
 from __future__ import annotations

@@ -39,7 +39,9 @@ MACOS_SCRIPT = """
 import os, select, sys
 import PIL.Image, PIL.ImageDraw, platformdirs, urllib.request, wasmtime
 for name in "O_PATH O_TMPFILE memfd_create pidfd_open sched_getaffinity waitid".split():
-    delattr(os, name)
+    vars(os).pop(name, None)
+import pymw_bridge.linux
+del pymw_bridge.linux._libc
 del select.epoll
 sys.platform = "darwin"
 

@@ -89,7 +89,7 @@ def session_niceness():
     try:
         with open("/proc/self/autogroup") as file:
             return int(file.read().split()[-1])
-    except (FileNotFoundError, IndexError):
+    except FileNotFoundError, IndexError:
         return os.nice(0)
 
 

@@ -7,7 +7,6 @@ kept in `var/docker`, but containers and volumes are not.
 
 from __future__ import annotations
 
-import ctypes
 import fcntl
 import hashlib
 import json
@@ -42,7 +41,6 @@ REGISTRY = "127.0.0.1:5000"
 """The registry that the engine asks for official images."""
 COMMAND_TIMEOUT = 10 * WAIT_TIMEOUT  # enough for a build with an empty cache
 _CGROUP = f"pacman-tests-{hashlib.sha256(bytes(FOLDER)).hexdigest()[:8]}"
-_CLONE_NEWNET = 0x40000000
 # A private /run hides the sockets of this machine's own engine. The engine must not load kernel
 # modules, because br_netfilter would change how this machine's bridges are filtered.
 _INIT = f"""
@@ -139,11 +137,11 @@ class Engine:
             open("/proc/thread-self/ns/net") as outside,
             open(f"/proc/{self._init}/ns/net") as inside,
         ):
-            _enter_network(inside.fileno())
+            os.setns(inside, os.CLONE_NEWNET)
             try:
                 yield
             finally:
-                _enter_network(outside.fileno())
+                os.setns(outside, os.CLONE_NEWNET)
 
     def _write_settings(self) -> None:
         daemon = {
@@ -217,11 +215,6 @@ def running(folder: Path) -> Iterator[Engine]:
 
 def _without_descendants(pids: set[int]) -> set[int]:
     return pids.difference(*map(descendants, pids))
-
-
-def _enter_network(descriptor: int) -> None:
-    if ctypes.CDLL(None, use_errno=True).setns(descriptor, _CLONE_NEWNET):  # os.setns needs 3.12
-        raise OSError(ctypes.get_errno(), "Cannot enter the network namespace")
 
 
 def _remove_control_groups() -> None:

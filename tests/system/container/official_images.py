@@ -1,7 +1,7 @@
-"""Fills the engine's registry with stand-ins for the official images of Debian, MySQL and Caddy.
+"""Fills the engine's registry with stand-ins for the official images that the site uses.
 
 Debian is a minimal system from this machine's Debian mirror. To use another one, set
-`CONTAINER_BASE` to a folder or tar file with its root file system. MySQL and Caddy are
+`CONTAINER_BASE` to a folder or tar file with its root file system. Python, MySQL and Caddy are
 conda-forge's programs on that system, with the files in `stand_ins/`.
 """
 
@@ -23,13 +23,15 @@ from tests.system.container.engine import FOLDER, REGISTRY, Engine
 _SOURCES = Path(__file__).with_name("stand_ins")
 _PUBLISHED = FOLDER / "registry" / "published"
 _BASE = "localhost/minimal-debian"
+_EARLIER_BASE = "docker.io/library/debian:12-slim"  # of the release that test_upgrade.py installs
+_PYTHON = ROOT / "var" / "pythons" / "linux-newest"
 
 
 def publish(engine: Engine, folder: Path) -> None:
     """Build the stand-ins in `folder` and push them, unless their inputs are unchanged."""
     system = Path(os.environ.get("CONTAINER_BASE") or _minimal_debian()).resolve()
     settings, names = mirrors.client_settings(), _names()
-    files = [*sorted(_SOURCES.iterdir()), ROOT / "var" / "conda" / "installed"]
+    files = [*sorted(_SOURCES.iterdir()), ROOT / "var/conda/installed", _PYTHON / "installed"]
     inputs = [system.name, system.stat().st_mtime, settings, names, *map(Path.read_bytes, files)]
     version = hashlib.sha256(repr(inputs).encode()).hexdigest()
     if _PUBLISHED.exists() and _PUBLISHED.read_text() == version:
@@ -49,7 +51,7 @@ def publish(engine: Engine, folder: Path) -> None:
 
 def _names() -> list[str]:
     text = (ROOT / "Dockerfile").read_text() + (ROOT / "compose.yaml").read_text()
-    return re.findall(r"(?:^ARG BASE=| image: )(\S+)", text, re.MULTILINE)
+    return [_EARLIER_BASE, *re.findall(r"(?:^ARG BASE=| image: )(\S+)", text, re.MULTILINE)]
 
 
 def _build_context(context: Path, settings: dict[str, str]) -> Path:
@@ -58,6 +60,7 @@ def _build_context(context: Path, settings: dict[str, str]) -> Path:
         path = context / "settings" / name.lstrip("/")
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
+    shutil.copytree(_PYTHON, context / "python", symlinks=True)
     shutil.copy(conda_programs.find("caddy"), context)
     mysqld = Path(conda_programs.find("mysqld")).resolve()
     prefix = mysqld.parents[1]

@@ -80,8 +80,10 @@ def test_the_site_and_mysql_get_the_same_password_unchanged(tmp_path: Path):
 
 
 def test_other_settings_reach_only_the_site(tmp_path: Path):
-    settings = WITH_PROXY + "EMAIL_HOST_PASSWORD='a$b #c'\n"
-    assert site_settings(tmp_path, settings, "s.EMAIL_HOST_PASSWORD") == "a$b #c"
+    settings = WITH_PROXY + "EMAIL_HOST=smtp.uni.example\nEMAIL_HOST_PASSWORD='a$b #c'\n"
+    assert (
+        site_settings(tmp_path, settings, "s.MAILERS['default']['OPTIONS']['password']") == "a$b #c"
+    )
     services = compose.services(tmp_path, settings)
     receivers = [name for name, one in services.items() if "a$b #c" in one["environment"].values()]
     assert receivers == ["site"]

@@ -19,7 +19,8 @@ from tests.live_site import ROOT
 PYTHONS = ROOT / "var" / "pythons"
 USER = "Zoë Müller"
 STEPS = Path(__file__).with_name("steps")
-COMPUTERS = [f"{system}-{age}" for system in ("linux", "windows") for age in ("oldest", "newest")]
+# conda-forge has no 3.15 for Windows.
+COMPUTERS = ["linux-oldest", "linux-newest", "windows-oldest"]
 WITH_SITE_FILES = ("commands_that_new_prints", "site_and_run_say_what_they_need")
 """The steps in `without_site.py` that need the site's files in the package."""
 _TOOLS = ("pytest", "debugpy")

@@ -67,7 +67,7 @@ def test_the_programs_are_installed_once_and_only_from_conda_forge(
     assert len(set(calls)) == len(calls)
     assert all("--override-channels --channel conda-forge " in call for call in calls)
     assert checkout.calls("mysql-server=8.4.")
-    assert checkout.calls("--platform win-64 python=3.11")
+    assert checkout.calls("--platform win-64 python=3.14")
 
 
 def test_another_version_of_mysql_replaces_the_installed_one(checkout: Checkout) -> None:

@@ -58,7 +58,7 @@ def has_image(pid: int) -> bool:
     """Return True if the process has loaded the compiled code of a runtime image."""
     try:
         return "/compiled/" in Path(f"/proc/{pid}/maps").read_text()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return False
 
 

@@ -48,23 +48,22 @@ def machine(tmp_path: Path) -> Machine:
 
 REAL = f'exec {sys.executable} "$@"'
 OLD = "exit 1"  # an old Python fails the `version_info` check
-SHIM = 'echo "python3.13: command not found" >&2; exit 127'
+SHIM = 'echo "python3.15: command not found" >&2; exit 127'
 
 
 def test_the_first_working_python_is_chosen(machine: Machine):
-    machine.add_command("python3.13", SHIM)
-    machine.add_command("python3.12", REAL)
+    machine.add_command("python3.15", SHIM)
     machine.add_command("python3", REAL)
     found = machine.run("find-python.sh")
-    assert found.stdout.strip() == str(machine.bin / "python3.12")
+    assert found.stdout.strip() == str(machine.bin / "python3")
 
 
 def test_an_old_python_is_rejected_with_installation_advice(machine: Machine):
     machine.add_command("python3", OLD)
     found = machine.run("find-python.sh")
     assert found.returncode == 2
-    assert "needs Python 3.11 or later" in found.stderr
-    assert "apt-get install python3" in found.stderr
+    assert "needs Python 3.15 or later" in found.stderr
+    assert "docs/installation.md" in found.stderr
 
 
 def test_root_installs_what_is_missing(machine: Machine):

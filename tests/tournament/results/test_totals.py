@@ -142,7 +142,7 @@ EVENTS = [play, play_all, end, take_out, reinstate, requeue, distrust, drop, cou
 def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed):
     rng = random.Random(seed)
     # Not an atomic block, so that the lock-order check treats each event as a transaction.
-    point = transaction.savepoint()
+    point = transaction.savepoint_create()
     try:
         teams = make_teams(4)
         for name, counts in (("Cup", True), ("Trial run", False), ("Second cup", True)):
@@ -155,7 +155,7 @@ def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed)
         for event in events:
             try:
                 event(rng)
-            except (IllegalTransition, IndexError):  # the event is impossible in this state
+            except IllegalTransition, IndexError:  # the event is impossible in this state
                 continue
             assert_totals_match_jobs()
     finally:

@@ -57,7 +57,7 @@ PEOPLE: Tables = {
     "agents.TeamInvitationMail": "invitation__team__course",
     "agents.Invitation": "team__course",
     "courses.InvitationMail": "enrolment__course",
-    "notices.StaffMessageMail": "message__course",
+    "notices.StaffMessageMail": "staff_message__course",
     "notices.StaffMessage": "course",
     "notices.Announcement": "course",
     "courses.Enrolment": "course",

@@ -99,7 +99,7 @@ def _return_to_placeholder(course: Course, person: Enrolment, by: User) -> None:
         lti_id="" if launches.exists() else person.lti_id,
     )
     sync_user_role(account)
-    if settings.EMAIL_HOST:
+    if settings.HAS_MAIL_SERVER:
         invitations.invite(course=course, people=[person.pk])
     account.notices.filter(course=course).delete()  # they quote the entry's grades
     calculated.enqueue(course.pk)

@@ -278,7 +278,7 @@ def _create_tournaments(series: Series) -> None:
     series.next_at = None
     for day in days:
         if day not in existing:
-            fields = _tournament_fields(series, day) | current_fields(series)
+            fields: dict[str, Any] = _tournament_fields(series, day) | current_fields(series)
             create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
         if series.moment(day) > now and series.open_drafts.filter(night=day).exists():
             series.next_at = series.moment(day)

@@ -92,7 +92,7 @@ def _request(
     )
     try:
         body = dict(response.json())
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         body = {}
     if response.status_code >= 500:
         response.raise_for_status()

@@ -225,8 +225,8 @@ def _chosen(step: Step, answers: Mapping[str, str], state: CourseState) -> Desti
 def _resolve_duplicates(plan: Plan, questions: Questions) -> None:
     claims: dict[Model, list[Step]] = defaultdict(list)
     for step in plan.additions:
-        for owner in filter(None, (step.destination.team, *step.destination.joining)):
-            claims[owner].append(step)
+        for claimed in filter(None, (step.destination.team, *step.destination.joining)):
+            claims[claimed].append(step)
     for owner, claimants in claims.items():
         rivals = [step for step in claimants if step.adds_submission]
         if len(rivals) < 2:
@@ -316,7 +316,9 @@ def _name_new_teams(plan: Plan) -> None:
             continue
         if _needs_neutral_name(step, plan.team_names, people, personal):
             # The site's secret key gives the preview and the import the same unguessable name.
-            secret = salted_hmac(_NAME_SALT, f"{plan.state.course.pk} {key_digest(step.found)}")
+            # Another algorithm would give the same download other names.
+            identity = f"{plan.state.course.pk} {key_digest(step.found)}"
+            secret = salted_hmac(_NAME_SALT, identity, algorithm="sha1")
             step.new_name, step.is_neutral = neutral_name(secret.hexdigest(), taken), True
             continue
         name = step.found.name

@@ -22,7 +22,7 @@ from xml.etree.ElementTree import Element, iterparse
 from zipfile import ZipFile, is_zipfile
 
 if TYPE_CHECKING:
-    from python_calamine import CalamineSheet
+    from python_calamine import CalamineSheet, CalamineWorkbook
 
 MAX_MEMORY_BYTES = 600 * 2**20
 MAX_SHEETS, MAX_CELLS, MAX_CELL_LENGTH = 10, 1_000_000, 1_000
@@ -36,6 +36,8 @@ _LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[[^]]*\]')  # parts of a format that do
 
 Shown = dict[tuple[int, int], str]
 """The text of cells by (row, column), both counted from 0."""
+Merged = list[tuple[tuple[int, int], tuple[int, int]]]
+"""The first and last (row, column) of each merged cell."""
 
 
 def main() -> None:
@@ -51,8 +53,8 @@ def main() -> None:
     try:
         shown = _shown_cells(data, names[:MAX_SHEETS]) if AS_SHOWN in sys.argv else None
         for name in names[:MAX_SHEETS]:
-            sheet = book.get_sheet_by_name(name)
-            sheets[name] = _rows(sheet, (shown or {}).get(name, {}), remaining)
+            sheet, merged = _sheet(book, name)
+            sheets[name] = _rows(sheet, merged, (shown or {}).get(name, {}), remaining)
             remaining -= sum(len(cells) for _, cells in sheets[name])
         found = {"sheets": sheets, "unread": names[MAX_SHEETS:], "is_as_shown": shown is not None}
         hidden = [name for name in book.sheet_names if name not in names]
@@ -63,7 +65,19 @@ def main() -> None:
         sys.exit(EXIT_TOO_LARGE if "limit exceeded" in str(error) else str(error))
 
 
-def _rows(sheet: CalamineSheet, shown: Shown, max_cells: int) -> list[tuple[int, list[str]]]:
+def _sheet(book: CalamineWorkbook, name: str) -> tuple[CalamineSheet, Merged]:
+    from python_calamine import MergedCellsNotSupported
+
+    try:
+        sheet = book.get_sheet_by_name(name, load_merged_cells=True)
+    except MergedCellsNotSupported:  # an OpenDocument file
+        return book.get_sheet_by_name(name, load_merged_cells=False), []
+    return sheet, sheet.merged_cell_ranges
+
+
+def _rows(
+    sheet: CalamineSheet, merged: Merged, shown: Shown, max_cells: int
+) -> list[tuple[int, list[str]]]:
     """Return (row number, cells) for each non-empty row of the sheet.
 
     The value of a merged cell is repeated in every row that the cell spans.
@@ -85,7 +99,7 @@ def _rows(sheet: CalamineSheet, shown: Shown, max_cells: int) -> list[tuple[int,
             sys.exit(EXIT_TOO_LARGE)
         cells += [""] * missing
         cells[column] = text[:MAX_CELL_LENGTH]
-    for (top, left), (bottom, _) in sheet.merged_cell_ranges or []:
+    for (top, left), (bottom, _) in merged:
         if top in rows and left < len(rows[top]):
             for index in filter(rows.__contains__, range(top + 1, bottom + 1)):
                 rows[index] += [""] * (left + 1 - len(rows[index]))

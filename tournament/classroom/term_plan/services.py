@@ -30,7 +30,8 @@ def create_course_with_plan(*, plan: TermPlan, owner: User, **fields: Any) -> Co
     """
     if plan.problems:
         raise Refusal(plan.problems[0])
-    course = create_course(owner=owner, **fields | {"follows": plan.former})
+    fields["follows"] = plan.former
+    course = create_course(owner=owner, **fields)
     copies = dict(course.teams.values_list("name", "pk"))
     if not copies.keys() >= set(plan.baselines.values()):
         raise EditConflict(

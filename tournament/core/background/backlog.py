@@ -46,7 +46,7 @@ def unfinished() -> list[Backlog]:
 
 def _all_counts(*kinds: work_queue.Kind) -> QuerySet[Any, Any]:
     first, *others = map(_counts, kinds)
-    return first.union(*others)
+    return first.union(*others).order_by()
 
 
 def _counts(kind: work_queue.Kind) -> QuerySet[Any, Any]:

@@ -19,11 +19,11 @@ from email.utils import make_msgid
 from functools import partial
 from typing import Any, TypeVar
 
-from django.conf import settings
 from django.core.mail import EmailMessage
 from django.db import models
 from django.utils import timezone
 
+from tournament.core import mail_settings
 from tournament.core.background import work, work_queue
 from tournament.core.background.smtp import Outcome, Status, Transfer, mail_domain
 from tournament.core.background.work import WorkState
@@ -169,7 +169,7 @@ def _deliver(mail: Mail, message: EmailMessage | None, *, in_request: bool) -> N
         work.renew_lease(mail, message_id=make_msgid(domain=mail_domain()))
     message.extra_headers |= {"Message-ID": mail.message_id, "Auto-Submitted": "auto-generated"}
     transfer = Transfer(
-        reply_timeout=settings.EMAIL_TIMEOUT if in_request else REPLY_TIMEOUT,
+        reply_timeout=mail_settings.TIMEOUT if in_request else REPLY_TIMEOUT,
         before_end_of_data=lambda: work.renew_lease(mail, handed_over=True),
     )
     with ExitStack() as cleanup:

@@ -16,11 +16,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum, auto
 from ipaddress import ip_address
-from typing import Any
+from typing import Any, cast
 from urllib.parse import urlsplit
 
 from django.conf import settings
-from django.core.mail import DNS_NAME, EmailMessage, get_connection
+from django.core.mail import DNS_NAME, EmailMessage, mailers
 from django.core.mail.backends.base import BaseEmailBackend
 from django.core.mail.backends.smtp import EmailBackend
 from django.utils.encoding import punycode
@@ -62,9 +62,14 @@ def mail_domain() -> str:
     return name if "." in name else "[127.0.0.1]"
 
 
+def mail_options() -> dict[str, Any]:
+    """Return the mail server's address, credentials and encryption."""
+    return cast("dict[str, Any]", settings.MAILERS["default"]["OPTIONS"])
+
+
 def mail_connection(**options: Any) -> BaseEmailBackend:
     """Return Django's email backend, set up to greet the mail server with `mail_domain`."""
-    backend: BaseEmailBackend = get_connection(**options)
+    backend: BaseEmailBackend = mailers.default
     if not isinstance(backend, EmailBackend):
         return backend
     base: Any = backend.connection_class
@@ -78,7 +83,7 @@ def mail_connection(**options: Any) -> BaseEmailBackend:
 
 def _with_client(backend: EmailBackend, client: type, **options: Any) -> EmailBackend:
     changed: EmailBackend = type("Backend", (type(backend),), {"connection_class": client})(
-        **options
+        alias="default", **(mail_options() | options)
     )
     return changed
 

@@ -178,7 +178,7 @@ def _run_claimed(kind: str, row: Work, runner: Callable[..., None], **options: A
     except Exception as error:
         try:
             record_error(claimed, error)
-        except (OperationalError, InterfaceError):
+        except OperationalError, InterfaceError:
             threading.Thread(target=_release_later, args=(claimed,), daemon=True).start()
 
 

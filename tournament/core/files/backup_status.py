@@ -60,7 +60,7 @@ def read() -> Status:
     try:
         fields = json.loads(_path().read_bytes())
         return Status(**fields["status"]) if fields["folder"] == _folder() else Status()
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return Status()
 
 

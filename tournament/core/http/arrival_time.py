@@ -90,7 +90,7 @@ _SECONDS = re.compile(r"[0-9]{1,6}(\.[0-9]{1,6})?")
 def _has_data(connection: socket.socket) -> bool:
     try:
         return bool(connection.recv(1, socket.MSG_PEEK | socket.MSG_DONTWAIT))
-    except (OSError, ValueError):  # no data yet, or the server itself handles TLS
+    except OSError, ValueError:  # no data yet, or the server itself handles TLS
         return False
 
 
@@ -106,5 +106,5 @@ def _time_since_last_data(connection: Any) -> timedelta:
     try:
         tcp_info = connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _LAST_DATA_OFFSET + 4)
         return timedelta(milliseconds=struct.unpack_from("=I", tcp_info, _LAST_DATA_OFFSET)[0])
-    except (AttributeError, OSError, struct.error):  # not gunicorn, not TCP or not Linux
+    except AttributeError, OSError, struct.error:  # not gunicorn, not TCP or not Linux
         return timedelta()

@@ -131,7 +131,7 @@ def _has_all(files: dict[str, bytes], folder: Path) -> bool:
             for name, content in files.items()
             for packed in [folder / f"{name}.gz"]
         )
-    except (OSError, EOFError, zlib.error):
+    except OSError, EOFError, zlib.error:
         return False
 
 

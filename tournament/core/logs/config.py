@@ -14,8 +14,8 @@ from tournament.core import env
 _PACKAGE = "tournament.core.logs"
 
 
-def admins(name: str) -> list[tuple[str, str]]:
-    """Read a variable as a list of email addresses, each with an optional name."""
+def admins(name: str) -> list[str]:
+    """Read a variable as a list of email addresses. A name before an address is dropped."""
     value = re.sub(r"[;\n]", ",", env.text(name)).strip(", \t\r")
     found = [pair for pair in getaddresses([value]) if any(pair)]
     try:
@@ -28,7 +28,7 @@ def admins(name: str) -> list[tuple[str, str]]:
         raise ImproperlyConfigured(
             f"{name} must be email addresses separated by commas, not {value!r}."
         )
-    return found
+    return [address for _, address in found]
 
 
 def sentry_dsn(name: str) -> str:

@@ -54,7 +54,7 @@ def as_json(process: str, line: str) -> str:
     """Return a line of a process's output as a JSON log line that names the process."""
     try:
         fields = json.loads(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         fields = None
     if not isinstance(fields, dict) or "logger" not in fields:
         fields = _fields(time.time(), "INFO", "output", line)

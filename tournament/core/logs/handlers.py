@@ -12,6 +12,7 @@ from django.conf import settings
 from django.core.mail import mail_admins
 
 from tournament import __version__
+from tournament.core import mail_settings
 from tournament.core.logs.error_report import ErrorReport, Failure, report_for
 from tournament.core.logs.formatters import timestamp
 from tournament.core.logs.rate_limit import RateLimit
@@ -56,7 +57,7 @@ class EmailHandler(ReportHandler):
 
     def flush(self) -> None:
         for thread in self._threads:
-            thread.join(settings.EMAIL_TIMEOUT)
+            thread.join(mail_settings.TIMEOUT)
 
 
 def _try_email(report: ErrorReport) -> None:

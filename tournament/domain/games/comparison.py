@@ -32,7 +32,8 @@ class GameFields:
     def replaced(self, fields: Mapping[str, Any]) -> GameFields:
         """Return a copy overridden by `fields`, the settings of a tournament or a series."""
         own = {name: fields[name] for name in LABELS if name in fields}
-        return replace(self, **own | {"limits": self.limits | (own.get("limits") or {})})
+        own["limits"] = self.limits | (own.get("limits") or {})
+        return replace(self, **own)
 
     def differences(self, other: GameFields) -> list[str]:
         """Return the labels of the fields that differ. The order of layouts does not count."""

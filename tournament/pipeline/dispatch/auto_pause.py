@@ -92,6 +92,6 @@ def _is_usable(backend: str, image_sha256: str) -> bool:
         require_backend(backend)
         if image_sha256:
             find_image(image_sha256).read()
-    except (BackendUnavailable, ImageError):
+    except BackendUnavailable, ImageError:
         return False
     return True

@@ -221,7 +221,7 @@ class Dispatcher:
         self._jobs.clear()
         try:
             claims.release_all(owner=self._owner)
-        except (OperationalError, InterfaceError):
+        except OperationalError, InterfaceError:
             log.warning(
                 "Could not requeue the running jobs; they will be requeued when `manage.py"
                 " master` next starts"

@@ -88,6 +88,10 @@ class Validator:
             if self._closed:
                 raise
             return process.run(check, arguments, self.seconds)  # retry in case it was killed
+        except RuntimeError as error:
+            if self._closed:  # `close` shut the pool down before the call could start
+                raise BrokenProcessPool from error
+            raise
         finally:
             self._idle.put(process)
 
@@ -102,7 +106,7 @@ class _Process:
     def run(self, check: Callable[..., T], arguments: tuple[Any, ...], seconds: float) -> T:
         try:
             return self._pool.submit(check, *arguments).result(seconds)
-        except (BrokenProcessPool, TimeoutError):
+        except BrokenProcessPool, TimeoutError:
             self.kill()
             self._pool = _single_process_pool()
             raise

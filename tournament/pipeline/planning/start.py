@@ -195,7 +195,7 @@ def start_ready_tournaments() -> None:
     for tournament in ready_to_start():
         try:
             _start(tournament, None, partial(_must_wait, tournament))
-        except (ConcurrentChange, IllegalTransition):
+        except ConcurrentChange, IllegalTransition:
             log.info("%s changed while it was starting; retrying", tournament)
         except CannotStart as problem:
             if not (

@@ -34,7 +34,7 @@ def runnable_threads() -> int | None:
     """Return how many other threads on this machine are runnable, or None if unknown."""
     try:
         count = int(LOAD_FILE.read_text("ascii").split()[3].partition("/")[0])
-    except (OSError, IndexError, ValueError):
+    except OSError, IndexError, ValueError:
         return None
     return count - 1 if count else None
 

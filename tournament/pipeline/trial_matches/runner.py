@@ -180,7 +180,7 @@ class TrialRunner:
         """Catch an error in the block and record it on `trial`. A database outage is re-raised."""
         try:
             yield
-        except (OperationalError, InterfaceError):
+        except OperationalError, InterfaceError:
             raise
         except work.LeaseLost:
             trial.withdraw_all()

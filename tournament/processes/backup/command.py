@@ -29,7 +29,7 @@ def reported_errors(place: object) -> Iterator[None]:
         yield
     except BackupError as error:
         raise CommandError(str(error), returncode=2) from error
-    except (CommandError, ImproperlyConfigured, OperationalError):
+    except CommandError, ImproperlyConfigured, OperationalError:
         raise  # `manage.py` reports these, with advice for database errors.
     except DatabaseError as error:
         raise CommandError(f"Database error: {error}.", returncode=2) from error

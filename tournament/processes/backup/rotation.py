@@ -97,7 +97,7 @@ def _is_replaceable(path: Path, origin: str | None) -> bool:
             migrations = by_name["django_migrations"]
             lines = gzip.decompress(archive.find(file, migrations.member).read()).splitlines()
         return _origin(map(json.loads, lines), migrations.columns.index("applied")) == origin
-    except (BackupError, OSError, EOFError, zlib.error, LookupError, ValueError):
+    except BackupError, OSError, EOFError, zlib.error, LookupError, ValueError:
         return False
 
 

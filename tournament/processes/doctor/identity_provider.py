@@ -140,7 +140,7 @@ def _certificate(advanced: Mapping[str, Any]) -> Iterator[CheckMessage]:
         )
         key = load_pem_private_key(Utils.format_private_key(advanced["private_key"]).encode(), None)
         is_pair = isinstance(key, RSAPrivateKey) and key.public_key() == certificate.public_key()
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         is_pair = False
     if not is_pair:
         yield Warning(

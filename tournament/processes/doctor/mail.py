@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import ssl
 from smtplib import SMTPAuthenticationError, SMTPException, SMTPNotSupportedError
+from typing import Any
 
 from django.conf import settings
 from django.core.checks import CheckMessage, Warning
@@ -12,7 +13,7 @@ from django.db import DatabaseError
 
 from tournament.core.background import work_queue
 from tournament.core.background.mail import UNDELIVERED, Mail
-from tournament.core.background.smtp import describe, mail_connection
+from tournament.core.background.smtp import describe, mail_connection, mail_options
 from tournament.core.listen_address import is_loopback
 
 CONNECT_TIMEOUT = 10
@@ -24,7 +25,7 @@ RELAY_HINT = (
 
 
 def findings() -> list[CheckMessage]:
-    if not settings.EMAIL_HOST:
+    if not settings.HAS_MAIL_SERVER:
         return []
     try:
         undelivered = [finding for kind in work_queue.kinds() for finding in _undelivered(kind)]
@@ -56,17 +57,18 @@ def _check_connection() -> list[CheckMessage]:
         with mail_connection(timeout=CONNECT_TIMEOUT):
             return []
     except (SMTPException, OSError) as error:
-        server = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT}"
+        options = mail_options()
+        server = f"{options['host']}:{options['port']}"
         return [
             Warning(
                 f"Cannot send email through {server}: {describe(error)}",
-                hint=_hint(error),
+                hint=_hint(error, options),
                 id="tournament.W021",
             )
         ]
 
 
-def _hint(error: Exception) -> str:
+def _hint(error: Exception, options: dict[str, Any]) -> str:
     if isinstance(error, SMTPAuthenticationError):
         return (
             "Check EMAIL_HOST_USER and EMAIL_HOST_PASSWORD. If your provider has disabled password"
@@ -85,7 +87,7 @@ def _hint(error: Exception) -> str:
     if isinstance(error, ssl.SSLError):
         return "This port does not use implicit TLS. Unset EMAIL_USE_SSL, or set EMAIL_PORT=465."
     if os.environ.get("IN_CONTAINER") and not isinstance(error, SMTPException):
-        host = settings.EMAIL_HOST.lower()
+        host = options["host"].lower()
         if is_loopback(host):
             return (
                 f"The site runs in a container, so {host} is the container itself, not the server. "
@@ -94,7 +96,7 @@ def _hint(error: Exception) -> str:
             )
         if host == DOCKER_HOST_NAME:
             return f"Check that EMAIL_PORT is the port of the server's mail relay. {RELAY_HINT}"
-    if settings.EMAIL_PORT == 465 and settings.EMAIL_USE_TLS:
+    if options["port"] == 465 and options["use_tls"]:
         return "Port 465 uses implicit TLS, not STARTTLS. Unset EMAIL_USE_TLS."
     return (
         "Check that EMAIL_HOST and EMAIL_PORT are correct and that no firewall is blocking the "

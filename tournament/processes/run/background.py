@@ -54,7 +54,7 @@ def run_tasks(
 
 def _outcomes(
     model: type[work.Work], keys: Sequence[int], runner: Runner, workers: int
-) -> Generator[tuple[int, str], None, None]:
+) -> Generator[tuple[int, str]]:
     unfinished = dict.fromkeys(keys)
     connections.close_all()  # An SQLite connection must not be used across a fork.
     pool = ProcessPoolExecutor(

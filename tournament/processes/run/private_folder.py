@@ -65,7 +65,7 @@ class PrivateFolder:
         """
         try:
             record = json.loads((self.data / "run.json").read_bytes())
-        except (FileNotFoundError, ValueError):
+        except FileNotFoundError, ValueError:
             return None  # The caller starts a new tournament, which reuses all results.
         return record["tournament"] if record.get("inputs") == inputs else None
 

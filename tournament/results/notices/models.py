@@ -118,11 +118,12 @@ class StaffMessage(models.Model):
 class StaffMessageMail(Mail):
     """One recipient's copy of a `StaffMessage`."""
 
-    message = models.ForeignKey(StaffMessage, models.CASCADE, related_name="mails")
+    # Named `message`, it would hide the inherited `message_id`.
+    staff_message = models.ForeignKey(StaffMessage, models.CASCADE, related_name="mails")
     enrolment = models.ForeignKey("courses.Enrolment", models.CASCADE, related_name="staff_mails")
 
     def __str__(self) -> str:
-        return f"email of message {self.message_id} to enrolment {self.enrolment_id}"
+        return f"email of message {self.staff_message_id} to enrolment {self.enrolment_id}"
 
     @property
     def address(self) -> str:

@@ -66,11 +66,11 @@ def send(
         course=course, sender=by, subject=subject, text=text, form_key=form_key
     )
     sentence = f"Emailed {counted(len(recipients), 'person', 'people')} ({audience}): “{subject}”."
-    if not settings.EMAIL_HOST:
+    if not settings.HAS_MAIL_SERVER:
         sentence += " The site had no mail server, so the emails only went to the server log."
     CourseEvent.objects.create(course=course, actor=by, sentence=sentence)
     StaffMessageMail.objects.bulk_create(
-        (StaffMessageMail(message=message, enrolment=person) for person in recipients),
+        (StaffMessageMail(staff_message=message, enrolment=person) for person in recipients),
         batch_size=BATCH_SIZE,
     )
     transaction.on_commit(lambda: work_queue.wake_next(KIND))
@@ -82,7 +82,7 @@ def compose(mail: StaffMessageMail) -> EmailMessage | None:
     person = Enrolment.objects.select_related("user").filter(pk=mail.enrolment_id).first()
     if person is None or unreachable_reason(person):
         return None
-    message = mail.message
+    message = mail.staff_message
     sender = message.sender if message.sender and message.sender.is_active else None
     context = {"message": message, "person": person, "sender": sender}
     return EmailMessage(

@@ -32,7 +32,7 @@ def labelled_file(sha256: str, labels: Labels) -> bytes:
     try:
         stored = json.loads(data)
         current = {**stored, **labels}
-    except (ValueError, TypeError):  # The file is damaged, which `verify` will report.
+    except ValueError, TypeError:  # The file is damaged, which `verify` will report.
         return data
     if current == stored:
         return data

@@ -33,7 +33,7 @@ def _device_query() -> tuple[str, tuple[Any, ...]]:
     A tournament's slug is the batch name of its workunits. Every scheduler request runs this query,
     so it is compiled only once.
     """
-    owner = Subquery(models.Device.objects.filter(pk=_DEVICE).order_by().values("user"))
+    owner = Subquery(models.Device.objects.filter(pk=_DEVICE).order_by().values("user")[:1])
     batches, parameters = tournaments_of(owner).order_by().values("slug").query.sql_with_params()
     sql = f"""
         SELECT d.nonce, d.last_seen, d.created_at, d.user_id, username, email, {ADMITTED},

@@ -77,7 +77,7 @@ class SignUpForm(forms.ModelForm):
     ) -> None:
         super().__init__(*args, **kwargs)
         self._proved_address, self._is_proved = clean_email(proved_address), False
-        self._can_wait = can_wait and bool(settings.EMAIL_HOST)
+        self._can_wait = can_wait and settings.HAS_MAIL_SERVER
         self.contested_address = ""  # the address, if another account has only typed it
         self.registration = "open" if is_invited else settings.REGISTRATION
         self.fields["username"].widget.attrs.update(autocomplete="username", autocapitalize="none")
@@ -112,7 +112,7 @@ class SignUpForm(forms.ModelForm):
 
     def clean(self) -> None:
         super().clean()
-        if self.needs_proof and not settings.EMAIL_HOST:
+        if self.needs_proof and not settings.HAS_MAIL_SERVER:
             raise ValidationError(
                 "This site cannot send the email that would confirm your address. Ask your"
                 " instructor for the course's link or for your personal invitation link."

@@ -102,7 +102,7 @@ def sign_up(request: HttpRequest) -> HttpResponse:
 def account(request: SignedInRequest) -> HttpResponse:
     identities = Identity.objects.filter(user=request.user.pk)
     single_sign_on = identities.exclude(provider__startswith=IDENTITY_PREFIX)
-    can_reset = bool(settings.EMAIL_HOST) and can_reset_password(request.user)
+    can_reset = settings.HAS_MAIL_SERVER and can_reset_password(request.user)
     can_set_password = can_reset and not request.user.has_usable_password()
     context = {
         "single_sign_on": single_sign_on,

@@ -83,7 +83,7 @@ def offer_at(url: str) -> Offer | None:
     try:
         path = split_course_prefix(urlsplit(url).path)[1]
         found = resolve(f"{path.rstrip('/')}/")
-    except (Resolver404, ValueError):
+    except Resolver404, ValueError:
         return None
     if found.view_name == "agents:invitation":
         return from_invitation(**found.kwargs)

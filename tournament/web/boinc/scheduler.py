@@ -33,7 +33,7 @@ def scheduler(request: HttpRequest) -> HttpResponse:
     try:
         with slots(BOINC_UPLOADS).hold():
             body = _read_body(request)
-    except (TooBusy, OSError):
+    except TooBusy, OSError:
         return HttpResponse(defer_reply(project_settings()), content_type="text/xml")
     reply = handle(
         DjangoStore(),

@@ -163,7 +163,7 @@ class Frame:
 
     @property
     def sends_mail(self) -> bool:
-        return bool(settings.EMAIL_HOST)
+        return settings.HAS_MAIL_SERVER
 
     @property
     def uses_volunteers(self) -> bool:

@@ -72,7 +72,7 @@ def _reject_hidden_result(request: HttpRequest, pk: int) -> None:
     """Reject a request for a hidden job or match, without revealing which course it belongs to."""
     try:
         reject_hidden_result(request, request.path_info.split("/")[1], pk)
-    except (Http404, PermissionDenied):
+    except Http404, PermissionDenied:
         set_current_access(request, access_from_prefix(request) or default_access(request))
         raise
 

@@ -34,7 +34,7 @@ def turn_off(response: HttpResponse) -> None:
 
 def _cookie_value(request: HttpRequest) -> str:
     """Return a value that is valid for this session only, and so ends with it."""
-    return salted_hmac(COOKIE, request.session.session_key or "").hexdigest()
+    return salted_hmac(COOKIE, request.session.session_key or "", algorithm="sha1").hexdigest()
 
 
 class StudentViewMiddleware:

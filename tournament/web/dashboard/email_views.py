@@ -57,7 +57,7 @@ def write(request: SignedInRequest) -> HttpResponse:
         "form": form,
         "shown": shown,
         "recipients": recipients,
-        "sends_mail": bool(settings.EMAIL_HOST),
+        "sends_mail": settings.HAS_MAIL_SERVER,
     }
     return render(request, "dashboard/email.html", context)
 
@@ -78,7 +78,7 @@ def _send(request: SignedInRequest, form: MessageForm, shown: Filter, to: Recipi
         messages.info(request, ALREADY_SENT)
         return
     emails = counted(count, "email")
-    if settings.EMAIL_HOST:
+    if settings.HAS_MAIL_SERVER:
         messages.success(request, f"{emails} queued for sending.")
     else:
         messages.warning(

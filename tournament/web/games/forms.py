@@ -164,7 +164,7 @@ class GameForm(forms.Form):
         """Add an error if `game` changed after the page was opened. Saving again overwrites it."""
         if self.cleaned_data["seen"] not in ("", version_of(game)):
             self.data = self.data.copy()  # type: ignore[attr-defined]
-            self.data["seen"] = version_of(game)  # type: ignore[index]
+            self.data["seen"] = version_of(game)
             self.add_error(
                 None,
                 "Nothing was saved, because someone else changed the game while you were editing."

@@ -116,7 +116,7 @@ class Recorder:
             stored = json.loads(self._file.read_bytes())
             for *labels, counts, seconds in stored["rows"] if stored["format"] == FORMAT else ():
                 _merge(totals, {Labels(*labels): Times(counts, seconds)})
-        except (FileNotFoundError, ValueError, TypeError, KeyError):
+        except FileNotFoundError, ValueError, TypeError, KeyError:
             return {}
         return totals
 

@@ -89,7 +89,7 @@ def _listed(row: ReferenceSource) -> _ListedSource:
     solutions = solutions_of(row)
     try:
         left_out = solutions.left_out()
-    except (store.Missing, OSError, BadZipFile):  # Staff need this page to remove the file.
+    except store.Missing, OSError, BadZipFile:  # Staff need this page to remove the file.
         left_out = [(row.filename, "The stored file cannot be read. Remove it and add it again.")]
     return _ListedSource(row, row.solutions or len(solutions.names()), left_out)
 

@@ -75,6 +75,6 @@ def _scheduled(course: Course) -> Iterator[MasterTask]:
             ("entry", ended, ("team__name", "due")),
         )
     )
-    for kind, name, since in releases.union(runs, entries, all=True):
+    for kind, name, since in releases.union(runs, entries, all=True).order_by():
         text, timeout = _SCHEDULED[kind]
         yield MasterTask(text.format(name), since, timeout)

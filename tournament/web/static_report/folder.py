@@ -135,7 +135,7 @@ def _read_manifest(folder: Path, kind: FolderKind) -> dict[str, str] | None:
     """
     try:
         document = json.loads((folder / kind.manifest).read_bytes())
-    except (OSError, ValueError, RecursionError):
+    except OSError, ValueError, RecursionError:
         return None
     if not isinstance(document, dict) or document.get("format") != kind.format:
         return None

@@ -76,7 +76,7 @@ def confirmation_page(
     """
     try:
         effect = effect_on_marks(run, act, own=own, all_runs=all_runs)
-    except (Refusal, IllegalTransition):
+    except Refusal, IllegalTransition:
         return None
     if effect is None or effect.digest == request.POST.get("effect"):
         return None

@@ -87,7 +87,8 @@ def header_context(
     request: HttpRequest, tournament: Tournament, gradings: list[Grading] | None = None
 ) -> dict[str, Any]:
     """Return the header's context for one visitor. `gradings` are those of the whole course."""
-    context = public_header_context(tournament) | {"may_manage": may(request, Resource.MANAGE)}
+    context = public_header_context(tournament)
+    context["may_manage"] = may(request, Resource.MANAGE)
     if may(request, Resource.STAFF):
         if gradings is None:
             gradings = list(Grading.objects.filter(course=tournament.course_id))

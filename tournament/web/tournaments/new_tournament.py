@@ -88,6 +88,7 @@ class NewTournament:
         else:
             source = create_tournament(course=course, actor=actor, **self.form.values())
         if self.is_graded:
-            grades = {"series" if self.repeats else "tournament": source, "name": source.name}
+            kind = "series" if self.repeats else "tournament"
+            grades: dict[str, Any] = {kind: source, "name": source.name}
             grading_services.save(grading=self.marks.grading, **self.marks.settings | grades)
         return source

@@ -86,9 +86,14 @@ def _read(setting: Setting, value: Any) -> Any:
 def form_field(setting: Setting) -> forms.Field:
     """Return a new field for a setting. It lacks the choices that depend on the course."""
     shared: dict[str, Any] = {"label": setting.label, "help_text": setting.help}
-    one_value = shared | {"initial": setting.default, "required": not setting.optional}
-    many_values = shared | {"required": False, "widget": FastCheckboxSelect}
-    bounds = dict(zip(("min_value", "max_value"), setting.range or (), strict=False))
+    one_value: dict[str, Any] = shared | {
+        "initial": setting.default,
+        "required": not setting.optional,
+    }
+    many_values: dict[str, Any] = shared | {"required": False, "widget": FastCheckboxSelect}
+    bounds: dict[str, Any] = dict(
+        zip(("min_value", "max_value"), setting.range or (), strict=False)
+    )
     match setting.kind:
         case Kind.TEXT:
             return forms.CharField(max_length=MAX_NAME, **one_value)
@@ -97,7 +102,7 @@ def form_field(setting: Setting) -> forms.Field:
         case Kind.SECONDS | Kind.POINTS:
             return number_fields.FloatField(**one_value | bounds)
         case Kind.SWITCH:
-            return forms.BooleanField(**one_value | {"required": False})
+            return forms.BooleanField(initial=setting.default, required=False, **shared)
         case Kind.CHOICE | Kind.RULES | Kind.TOURNAMENT:
             has_buttons = 0 < len(setting.choices) <= _MAX_RADIO_BUTTONS
             return (_RulesField if setting.kind is Kind.RULES else forms.ChoiceField)(

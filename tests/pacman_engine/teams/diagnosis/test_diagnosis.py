@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import sys
-
 import pytest
 
 from pacman_engine.cli.local.report import print_fault
@@ -100,48 +98,41 @@ def test_a_typo_is_not_blamed_on_pasting_or_on_a_python_version(source):
     assert not [word for word in ("Python 2", "Python 3") if word in output]
 
 
-NEWER = [
-    (12, 'print(f"{seen["moves"]} moves")'),
-    (12, "x = f'{', '.join(names)}'"),
-    (12, 'x = f"{1 if a else "b"}"'),
-    (12, "x = f\"{'\\n'.join(names)}\""),
-    (12, 'x = f"{\n    a\n}"'),
-    (12, 'print(\n    f"{seen["moves"]} "\n    "moves"\n)'),
-    (12, "type Cell = tuple[int, int]"),
-    (12, "def first[T](items: list[T]) -> T: pass"),
-    (12, "from itertools import batched\nbatched('ab', 1)"),
-    (12, "import math\nmath.sumprod([1], [2])"),
-    (13, "import copy\ncopy.replace(1)"),
-    (14, "try: pass\nexcept KeyError, ValueError: pass"),
-    (14, "class Node:\n    def child(self) -> Node:\n        pass"),
-    (14, "class Node:\n    parent: Node | None = None"),
-    (14, "x = t'{a}'"),
-]
-
-
-@pytest.mark.parametrize(
-    ("minor", "source"), [case for case in NEWER if case[0] > sys.version_info.minor]
-)
-def test_code_for_a_newer_python_gets_a_hint_with_both_versions(minor, source):
-    fault = load_fault(source)
-    assert_hint(hint_for(fault), f"needs-newer-python Python 3.{minor}")
-    assert f"Python 3.{sys.version_info.minor}" in hint_for(fault)
-    fault.python = None
-    assert parse_hint(hint_for(fault)).code is not HintCode.NEEDS_NEWER_PYTHON
-
-
-def test_the_sandbox_version_in_hints_is_that_of_the_image(runtime_image):
+def sandbox_fault(image, source):
     def load():
-        source = "import sys\nraise Exception(sys.version_info[:2])"
-        team = WasmTeam(runtime_image, team_of(source), setup())
+        team = WasmTeam(image, team_of(source), setup())
         try:
             return fault_of(lambda: team.load(LONG_TIMEOUT))
         finally:
             team.close()
 
-    fault = in_guest_thread(load)
+    return in_guest_thread(load)
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        *("lazy import json", "lazy from math import inf", "x = [*row for row in ([1], [2])]"),
+        *("x = {**one for one in [{}]}", "x = frozendict(a=1)", "MISSING = sentinel('MISSING')"),
+        *("import math.integer", "from math.integer import gcd", "import math\nmath.fmax(1, 2)"),
+        "from re import prefixmatch",
+    ],
+)
+def test_code_for_a_newer_python_gets_a_hint_with_both_versions(runtime_image, source):
+    exec(source, {})  # It works on the Python that students have.
+    output = hint_for(sandbox_fault(runtime_image, source))
+    assert_hint(output, "needs-newer-python Python 3.15")
+    assert "Python 3.14" in output
+
+
+@pytest.mark.parametrize("source", ["x = sentinel", "lazy = = 1", "import math\nmath.maximum"])
+def test_other_mistakes_are_not_blamed_on_the_sandboxs_python(runtime_image, source):
+    assert "Python 3.15" not in hint_for(sandbox_fault(runtime_image, source))
+
+
+def test_the_sandbox_version_in_hints_is_that_of_the_image(runtime_image):
+    fault = sandbox_fault(runtime_image, "import sys\nraise Exception(sys.version_info[:2])")
     assert str(SANDBOX_PYTHON) in fault.message
-    assert fault.python is None
 
 
 @pytest.mark.parametrize(

@@ -360,7 +360,7 @@ def test_a_missing_layer_disables_native_but_not_process(
 def test_the_process_backend_needs_no_linux_features(play, monkeypatch):
     monkeypatch.setenv("ALLOW_LIGHT_ISOLATION", "1")
     monkeypatch.setattr(sys, "platform", "freebsd14")
-    monkeypatch.delattr(os, "pidfd_open")
+    monkeypatch.delattr("pymw_bridge.linux.pidfd_open")
     team = opener("process", attacker("return 'North'"))(setup())
     play.teams.append(team)
     team.load(LONG_TIMEOUT)

@@ -237,7 +237,7 @@ def test_an_interrupted_purge_leaves_no_partial_workunits(lived, error):
         failing = FailingStore(lived.store, fatal, error)
         try:
             Purger(failing, lived.settings).step(lived.now)
-        except (Killed, StoreUnavailable):
+        except Killed, StoreUnavailable:
             calls += 1
         else:
             break

@@ -19,6 +19,7 @@ from time import monotonic
 
 import pytest
 
+from pymw_bridge import linux
 from pymw_bridge.interpreter.native import bubblewrap, isolation_layers, landlock, seccomp
 from pymw_bridge.interpreter.native.channel import Closed, Stalled, TooSlow
 from pymw_bridge.interpreter.native.client import JailClient
@@ -167,7 +168,7 @@ def test_closing_a_jail_kills_a_busy_process(prober):
     cell = prober.open()
     with pytest.raises(TooSlow):
         ask(cell, "while True: pass", 0.2)
-    process = os.pidfd_open(cell.process.number)
+    process = linux.pidfd_open(cell.process.number)
     cell.close()
     assert exits_within(process, 0)
     os.close(process)
@@ -208,7 +209,7 @@ def test_the_jailed_process_dies_with_its_parent(without, tmp_path):
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
     )
-    process = os.pidfd_open(int(holder.stdout.readline()))
+    process = linux.pidfd_open(int(holder.stdout.readline()))
     holder.kill()
     holder.communicate()
     assert exits_within(process)
@@ -378,7 +379,7 @@ def test_a_missing_seccomp_filter_is_detected_by_the_parent():
 
 # -- Running as a non-root user --
 
-PLAIN_PYTHON = "/usr/bin/python3"
+PLAIN_PYTHON = os.path.realpath(sys.executable)
 NOBODY = 65534
 BY_NOBODY = """
 from probing import Prober
@@ -405,9 +406,8 @@ BY_NOBODY_EXPECTED = """(65534, 1) PermissionError PermissionError BlockingIOErr
 
 
 def can_be_started_by_others(python):
-    test = "import sys; sys.exit(sys.version_info < (3, 11))"
     with suppress(OSError):
-        return subprocess.run([python, "-c", test], user=NOBODY, cwd="/").returncode == 0
+        return subprocess.run([python, "-c", ""], user=NOBODY, cwd="/").returncode == 0
     return False
 
 
@@ -427,7 +427,7 @@ def open_folder():
 @pytest.mark.root  # Otherwise the other tests run as an ordinary user already.
 def test_a_non_root_user_gets_the_same_jail_through_a_user_namespace(open_folder):
     if not can_be_started_by_others(PLAIN_PYTHON):
-        pytest.skip("there is no Python 3.11 here that other users may start")
+        pytest.skip("other users may not start this Python")
     done = subprocess.run(
         [PLAIN_PYTHON, "-B", "-c", BY_NOBODY],
         user=NOBODY,

@@ -84,7 +84,7 @@ ATTACKS = {
     "find its parent": Attack("import os\nif os.getppid() == 0: raise LookupError"),
     "trace another process": Attack(call("ptrace", "16", "2", "0", "0")),
     "request to be traced": Attack(call("ptrace", "0", "0", "0", "0"), ("seccomp",)),
-    "open a pidfd": Attack("import os; os.pidfd_open(1)", ("seccomp",)),
+    "open a pidfd": Attack(call("syscall", "434", "1", "0"), ("seccomp",)),
     "change its priority": Attack("import os; os.nice(1)", ("seccomp",)),
     "call sched_yield": Attack("import os; os.sched_yield()", ("seccomp",)),
     "set CPU affinity": Attack("import os; os.sched_setaffinity(0, {0})", ("seccomp",)),
@@ -105,7 +105,7 @@ ATTACKS = {
     "create a socket pair": Attack("import socket; socket.socketpair()", ("seccomp",)),
     "resolve a host name": Attack("import socket; socket.getaddrinfo('localhost.example', 80)"),
     # Memory that bypasses the limits, and other kernel interfaces.
-    "create a memfd": Attack("import os; os.memfd_create('x')", ("seccomp",)),
+    "create a memfd": Attack(call("memfd_create", "b'x'", "0"), ("seccomp",)),
     "create System V shared memory": Attack(call("shmget", "0", "4096", "0o1666"), ("seccomp",)),
     "create a System V semaphore": Attack(call("semget", "0", "1", "0o1666"), ("seccomp",)),
     "create a System V message queue": Attack(call("msgget", "0", "0o1666"), ("seccomp",)),

@@ -32,6 +32,10 @@ def mapped(size, flags, file=-1, at=None, rights=PROT_READ | PROT_WRITE):
     if address == -1:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
     return address
+def memory_file():
+    if (file := libc.memfd_create(b'x', 0)) == -1:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return file
 def filled(flags, file=-1, at=None):
     return ctypes.memset(mapped(PIECE, flags, file, at), 1, PIECE)
 """
@@ -42,11 +46,11 @@ PACKAGES = {
     "greedy": "data = b'x' * 300_000_000",
     "crashing": "import os; os._exit(1)",
     "endless": "while True: pass",
-    "curious": """
+    "curious": f"""{LIBC}
 import os, socket, threading
 files, refused = os.listdir('.'), []
 for attempt in (socket.socket, os.fork, threading.Thread(target=print).start,
-                lambda: os.memfd_create('x'), lambda: os.listdir('/')):
+                memory_file, lambda: os.listdir('/')):
     try:
         attempt()
     except (OSError, RuntimeError):
@@ -67,7 +71,7 @@ for _ in range(15): libc.munmap(filled(MAP_SHARED, zero) + 4096, PIECE - 4096)
 address = mapped(15 * PIECE, MAP_SHARED, os.open('/dev/zero', os.O_RDONLY), rights=PROT_READ)
 if libc.mprotect(address, 15 * PIECE, PROT_READ | PROT_WRITE): raise OSError
 """,
-    "files in memory": "for _ in range(15): os.write(os.memfd_create('x'), bytes(PIECE))",
+    "files in memory": "for _ in range(15): os.write(memory_file(), bytes(PIECE))",
     "deleted files that stay mapped": """
 for _ in range(40):
     with open('f', 'w+b') as file:

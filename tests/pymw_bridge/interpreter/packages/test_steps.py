@@ -11,6 +11,7 @@ from contextlib import suppress
 
 import pytest
 
+from pymw_bridge import linux
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.packages import compiler, headers, numpy
 from pymw_bridge.interpreter.packages.build_helpers import atomic_folder, run
@@ -45,7 +46,7 @@ def test_a_failing_program_is_reported_with_its_last_output():
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux ends programs with their parent")
 def test_subprocesses_of_a_build_die_when_it_is_killed():
     builder = subprocess.Popen([sys.executable, "-c", STARTS_ANOTHER], stdout=subprocess.PIPE)
-    started = os.pidfd_open(int(builder.stdout.readline()))
+    started = linux.pidfd_open(int(builder.stdout.readline()))
     builder.kill()
     builder.communicate()
     with open(started, "rb", buffering=0) as process:

@@ -4,6 +4,10 @@
 FROM localhost/minimal-debian AS debian
 COPY settings /
 
+FROM debian AS python
+COPY python /opt/python
+RUN ln -s /opt/python/bin/python3 /usr/local/bin/python3
+
 FROM localhost/minimal-debian AS mysql
 COPY mysql /opt/mysql
 COPY start-mysql mysqladmin /usr/local/bin/

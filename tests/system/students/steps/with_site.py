@@ -80,7 +80,7 @@ def test_a_rejected_team_is_fixed_and_submitted():
 def test_pytest_and_the_editors_command_use_the_course(monkeypatch):
     monkeypatch.chdir(TEAM)
     save("queue.py", "class Fifo(list):\n    pass\n")
-    # Outside the sandbox, the stack of Python 3.11 overflows before it reaches such a limit.
+    # Outside the sandbox, the stack can overflow before it reaches such a limit.
     save("myTeam.py", FIXED.replace("1_000_000", "200"))
     save("test_myTeam.py", GUIDE_TEST)
     assert "1 passed" in run(sys.executable, "-m", "pytest")

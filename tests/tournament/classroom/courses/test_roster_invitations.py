@@ -19,6 +19,7 @@ from tests.tournament.classroom.rosters.import_helpers import (
     teams,
     text_of,
 )
+from tests.tournament.core.mail.smtp_server import use_mail_server
 from tests.tournament.factories import add_agent, enter_teams, make_tournament, store_totals
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Team
@@ -72,7 +73,7 @@ def test_an_account_claims_only_one_roster_entry_and_keeps_its_team(client_of, b
 
 
 def test_signing_up_with_a_roster_email_does_not_claim_the_entry(client, staff, settings):
-    settings.EMAIL_HOST = "localhost"  # Django's test backend receives the emails
+    settings.HAS_MAIL_SERVER = True  # Django's test backend receives the emails
     page = client.post(
         "/accounts/sign-up/", SIGN_UP_FORM | {"email": "zoe@uni.example"}, follow=True
     )
@@ -97,8 +98,7 @@ def test_reminders_go_once_to_people_who_have_not_registered(
 
 
 def test_instructors_are_warned_while_the_mail_server_is_unreachable(staff, settings, finish_work):
-    settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
-    settings.EMAIL_HOST, settings.EMAIL_PORT = "127.0.0.1", free_port()
+    use_mail_server(settings, host="127.0.0.1", port=free_port())
     finish_work()
     (todo,) = staff.get("/instructor/").context["needs"]
     assert re.search(r"\b3\b.*mail server", todo.sentence)
@@ -142,7 +142,7 @@ def test_a_user_who_signed_up_directly_can_request_the_invitation_link(
 
 @pytest.mark.parametrize("has_server", [True, False])
 def test_emails_are_offered_only_with_a_mail_server(staff, settings, has_server):
-    settings.EMAIL_HOST = "localhost" if has_server else ""
+    settings.HAS_MAIL_SERVER = has_server
     people = staff.get("/instructor/people/").text
     assert ("/remind/" in people) == has_server
     assert ("/invitations.csv" in people) != has_server

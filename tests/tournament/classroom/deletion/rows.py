@@ -85,4 +85,4 @@ def fill_remaining_tables(course, job, user):
         shared.members.create(grading=grading, person=person)
         OverrideEvent.objects.create(event=event, grading=grading, person=person, team=team)
         message = StaffMessage.objects.create(course=course, form_key=uuid4())
-        StaffMessageMail.objects.create(message=message, enrolment=person)
+        StaffMessageMail.objects.create(staff_message=message, enrolment=person)

@@ -132,7 +132,7 @@ def test_totals_and_ratings_equal_those_of_a_site_that_never_had_it(
     teams = [*rivals, *make_baselines(2)]
 
     def outcome(*, with_deleted):
-        point = transaction.savepoint()
+        point = transaction.savepoint_create()
         for number in range(3):
             clock.shift(HOUR)
             if number != position:

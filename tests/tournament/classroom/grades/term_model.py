@@ -84,7 +84,7 @@ class Terms(NamedTuple):
 @dataclass(eq=False)
 class Run:
     due: datetime
-    column: "Column | None"  # None if the run is not graded
+    column: Column | None  # None if the run is not graded
     is_hidden: bool = True
     terms: Terms | None = None
     baseline: float = 0

@@ -324,7 +324,8 @@ def test_downloads_keep_names_as_text_and_schemes_of_one_name_apart(staff, cup, 
     book = CalamineWorkbook.from_filelike(
         io.BytesIO(staff.get("/instructor/gradebook.xlsx").getvalue())
     )
-    assert ["=1+1", 5, 5] in [[row[0], *row[5:7]] for row in book.get_sheet_by_index(0).to_python()]
+    rows = book.get_sheet_by_index(0, load_merged_cells=False).to_python()
+    assert ["=1+1", 5, 5] in [[row[0], *row[5:7]] for row in rows]
     assert "<b>Cup" not in staff.get(BOOK).text
 
 

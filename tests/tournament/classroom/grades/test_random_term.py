@@ -37,7 +37,7 @@ def test_every_grade_of_a_short_random_term_follows_the_rules(start_term):
 def test_neither_release_times_nor_ungraded_runs_change_a_grade(start_term, seed, weeks):
     outcomes = []
     for releases, upsets in ((OFTEN, False), (ONLY_AT_THE_END, True)):
-        savepoint = transaction.savepoint()
+        savepoint = transaction.savepoint_create()
         cache.clear_all()
         term = start_term("Autumn", AUTUMN, weeks, seed=seed, releases=releases, upsets=upsets)
         term.play_league()

@@ -250,7 +250,7 @@ class Platform(LTI1P3PlatformConfAbstract):
         self._jwt_verify_options |= {"verify_exp": False, "verify_iat": False}
         try:
             claims = self.tool_validate_and_decode(form["client_assertion"])
-        except (LtiException, jwt.PyJWTError):
+        except LtiException, jwt.PyJWTError:
             return 400, {"error": "invalid_client"}, {}
         audience = self.audience or self.endpoints()["token_url"]
         is_addressed = (claims["sub"], claims["aud"]) == (CLIENT_ID, audience)

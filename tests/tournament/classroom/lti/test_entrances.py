@@ -200,7 +200,7 @@ def test_a_sync_offers_to_merge_an_account_that_the_platform_does_not_know(stray
 def test_a_student_can_set_a_password_after_the_platform_closes(
     moodle, client, mailoutbox, settings
 ):
-    settings.EMAIL_HOST = "127.0.0.1"
+    settings.HAS_MAIL_SERVER = True
     page = launch(moodle, moodle.anna)
     assert "/accounts/reset/" in page.client.get("/accounts/").text
     lin = signed_in(launch(moodle, moodle.lin))

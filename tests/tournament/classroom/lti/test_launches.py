@@ -74,7 +74,7 @@ def test_a_forged_or_incomplete_launch_signs_nobody_in(connection, moodle, clien
         f"{head}.{other['id_token'].split('.')[1]}.{signature}",
         other["id_token"],  # has the nonce of another login
         jwt.encode(claims, None, "none", kid),
-        jwt.encode(claims, "x" * 32, "HS256", kid),
+        jwt.encode(claims, jwt.Key.load("x" * 32, "HS256"), "HS256", kid),
         *(f"{head}.{body}", "W10.W10.W10", "ü.ü.ü", ""),
     ]
     forms += [valid | {"id_token": token} for token in tokens]

@@ -72,7 +72,7 @@ def test_confirming_keeps_the_link(upgraded, ada):
 
 
 def test_unlinking_returns_the_entry_to_a_placeholder(upgraded, ada, settings, client):
-    settings.EMAIL_HOST = "localhost"
+    settings.HAS_MAIL_SERVER = True
     before = listed()["zoe"]
     unlink(person=before, by=ada)
     entry = roster_entry("zoe")

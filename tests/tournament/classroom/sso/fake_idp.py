@@ -116,7 +116,8 @@ class FakeIdentityProvider(ThreadingHTTPServer):
         if asked["code"] != self.challenge(asked["code_verifier"]):
             return {"error": "invalid_grant"}
         claims = {"iss": self.url, "aud": "cup", "exp": int(time.time()) + 600, **self.person}
-        return {"access_token": "a", "id_token": jwt.encode(claims, self.own[1], "RS256")}
+        key = jwt.Key.load(self.own[1], "RS256")
+        return {"access_token": "a", "id_token": jwt.encode(claims, key, "RS256")}
 
     def at_userinfo(self, asked):
         return self.person

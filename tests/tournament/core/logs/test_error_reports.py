@@ -62,7 +62,7 @@ def operator(settings, monkeypatch, tmp_path, caplog):
         thread.start()
         configure_site(mail_server, settings, monkeypatch)
         settings.VAR = tmp_path
-        settings.ADMINS = [("", "operator@uni.example")]
+        settings.ADMINS = ["operator@uni.example"]
         settings.SENTRY_DSN = f"http://key@127.0.0.1:{sentry.server_port}/1"
         handlers = [EmailHandler(), SentryHandler()]
         for handler in handlers:

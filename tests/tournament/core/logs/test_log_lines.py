@@ -100,7 +100,7 @@ def test_up_writes_only_json_and_reports_a_killed_process(tmp_path, settings):
 )
 def test_admins_may_be_typed_in_the_usual_ways(monkeypatch, value):
     monkeypatch.setenv("ADMINS", value)
-    assert [address for _, address in config.admins("ADMINS")] == ["a@uni.example", "b@uni.example"]
+    assert config.admins("ADMINS") == ["a@uni.example", "b@uni.example"]
 
 
 @pytest.mark.parametrize("value", ["ada", "a@uni.example b@uni.example", "a@uni.example, ada", "@"])
@@ -119,6 +119,6 @@ def test_an_invalid_dsn_is_refused_without_showing_its_key(monkeypatch, value):
 
 
 def test_djangos_own_error_emails_are_off(settings, mailoutbox):
-    settings.ADMINS = [("", "operator@uni.example")]
+    settings.ADMINS = ["operator@uni.example"]
     logging.getLogger("django.request").error("Internal Server Error: /reset/secret-token/")
     assert mailoutbox == []

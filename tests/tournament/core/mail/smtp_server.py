@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 from aiosmtpd.smtp import SMTP
 
+from tournament.core import mail_settings
 from tournament.core.background import mail
 
 HANG_UP = "hang up"
@@ -123,9 +124,16 @@ def running(*, ssl: Any = None, **options: Any) -> Iterator[MailServer]:
         loop.close()
 
 
+def use_mail_server(settings: Any, **options: Any) -> None:
+    """Send email over SMTP. Options that are not given keep their values."""
+    options = settings.MAILERS["default"].get("OPTIONS", mail_settings.smtp_options()) | options
+    settings.HAS_MAIL_SERVER = True
+    settings.MAILERS = {
+        "default": {"BACKEND": "django.core.mail.backends.smtp.EmailBackend", "OPTIONS": options}
+    }
+
+
 def configure_site(server: MailServer, settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """Point the site at `server`, without TLS or a password."""
-    settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
-    settings.EMAIL_HOST, settings.EMAIL_PORT = "127.0.0.1", server.port
-    settings.EMAIL_USE_TLS = settings.EMAIL_USE_SSL = False
+    use_mail_server(settings, host="127.0.0.1", port=server.port, use_tls=False, use_ssl=False)
     monkeypatch.setattr(mail, "REQUEST_WAIT", mail.WORKER_WAIT)  # a busy machine replies slowly

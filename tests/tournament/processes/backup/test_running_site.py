@@ -39,7 +39,7 @@ def status(site: Site, path: str, session: str = "") -> int | None:
     try:
         client.request("GET", path, headers={"Cookie": f"sessionid={session}"})
         return client.getresponse().status
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return None
     finally:
         client.close()

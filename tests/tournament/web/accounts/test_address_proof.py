@@ -28,7 +28,7 @@ ZOE = "zoe@uni.example"
 
 @pytest.fixture(autouse=True)
 def mail_server(settings):
-    settings.EMAIL_HOST = "localhost"  # Django's test backend receives the emails
+    settings.HAS_MAIL_SERVER = True  # Django's test backend receives the emails
 
 
 @pytest.fixture
@@ -143,13 +143,13 @@ def test_the_owner_can_sign_up_with_an_address_that_another_typed(
 
 
 def test_without_a_mail_server_a_sign_up_takes_no_address(settings):
-    settings.EMAIL_HOST = ""
+    settings.HAS_MAIL_SERVER = False
     sign_up("first"), sign_up("second")
     assert User.objects.get().email == ZOE
 
 
 def test_a_personal_link_takes_the_address_from_an_account_that_typed_it(staff, settings):
-    settings.EMAIL_HOST = ""
+    settings.HAS_MAIL_SERVER = False
     sign_up("impostor")
     import_roster(staff)
     sign_up("zg", page=roster_entry("zoe").link)
@@ -227,7 +227,7 @@ class TestRegistrationByDomain:
         assert account_with(ZOE) is None
 
     def test_without_a_mail_server_only_links_admit_people(self, staff, settings):
-        settings.EMAIL_HOST = ""
+        settings.HAS_MAIL_SERVER = False
         import_roster(staff)
         assert sign_up("impostor").get("/accounts/").status_code == 302
         assert sign_up("zg", page=roster_entry("zoe").link).get("/accounts/").status_code == 200

@@ -96,7 +96,7 @@ def test_only_addresses_of_the_domain_may_sign_up(
     anonymous: Client, settings: Any, email: str, taken: bool
 ) -> None:
     settings.REGISTRATION, settings.REGISTRATION_DOMAINS = "domain", ["uni.example"]
-    settings.EMAIL_HOST = "localhost"
+    settings.HAS_MAIL_SERVER = True
     assert (sign_up(anonymous, email=email).status_code == 302) is taken
     assert "@uni.example" in anonymous.get("/accounts/sign-up/").content.decode() or taken
 

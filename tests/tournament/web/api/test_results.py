@@ -99,7 +99,7 @@ def test_no_response_to_a_student_depends_on_withheld_results(
     urls = [CUP, f"{CUP}/standings", *(f"{API}/courses/{course.slug}/{one}" for one in lists)]
     clients, seen = (api_client(ada), api_client(bob)), []
     for how in ({}, {"upset": True, "crashes": rivals[:1]}):
-        point = transaction.savepoint()
+        point = transaction.savepoint_create()
         cache.clear()
         play_jobs(**how)
         live = [client.get(f"{CUP}/standings").text for client in clients]

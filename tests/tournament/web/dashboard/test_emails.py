@@ -26,7 +26,7 @@ MISSING = "/instructor/message/?show=missing"
 
 @pytest.fixture
 def staff(client_of, ada, settings):
-    settings.EMAIL_HOST = "localhost"  # Django's test backend receives the emails
+    settings.HAS_MAIL_SERVER = True  # Django's test backend receives the emails
     return client_of(ada)
 
 
@@ -51,6 +51,8 @@ def test_each_member_of_the_listed_teams_gets_one_email(
     deliver()
     assert sorted(mail.recipients() for mail in mailoutbox) == [[bob.email], [vic.email]]
     assert (mailoutbox[0].subject, mailoutbox[0].reply_to) == ("Hi Bcc: x", [ada.email])
+    message_ids = {str(mail.message()["Message-ID"]) for mail in mailoutbox}
+    assert [one[0] + one[-1] for one in message_ids] == ["<>", "<>"]
     assert mailoutbox[0].body.startswith("1 < 2 & {{ user }}")
     assert "Hi Bcc: x" in staff.get("/instructor/activity/").text
 
@@ -108,7 +110,7 @@ def test_nothing_is_sent_to_an_empty_list_or_in_an_archived_course(staff, make_t
 
 
 def test_a_site_without_a_mail_server_does_not_report_success(staff, bobs_team, settings):
-    settings.EMAIL_HOST = ""
+    settings.HAS_MAIL_SERVER = False
     assert 'id="addresses"' in staff.get(MISSING).text
     page = staff.post(MISSING, filled_form(staff), follow=True)
     assert [message.level_tag for message in page.context["messages"]] == ["warning"]

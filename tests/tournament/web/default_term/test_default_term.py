@@ -31,7 +31,7 @@ OPEN = {"access": "open"}
 @pytest.fixture
 def start(time_machine, make_user, client_of, settings, caplog):
     """The clock keeps today's date, because an import's files expire by the file system's time."""
-    settings.EMAIL_HOST = "mail.uni.example"
+    settings.HAS_MAIL_SERVER = True
     caplog.set_level(logging.ERROR, "django.request")  # Thousands of requests are refused.
     time_machine.move_to(timezone.now(), tick=False)
     return lambda **access: Term(time_machine, make_user, client_of, **access)

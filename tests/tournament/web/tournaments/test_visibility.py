@@ -111,7 +111,7 @@ def test_no_student_page_depends_on_withheld_results(
     staff.post(f"{CUP}results/", {"results": results})
     clock.shift(HOUR)
     for how in ({}, {"upset": True, "crashes": rivals[:1]}):
-        point = transaction.savepoint()
+        point = transaction.savepoint_create()
         clear_all()
         play_jobs(**how)
         live = [fetch_text(who, f"{CUP}live/standings/") for who in (staff, student)]
@@ -169,7 +169,7 @@ def test_no_student_page_depends_on_results_that_the_projector_has_not_shown(
         return min(first, second) if {first, second} in shown else first if first > second else None
 
     for winner_of in (min, draw_then_upset):
-        point = transaction.savepoint()
+        point = transaction.savepoint_create()
         play_knockout(winner_of)
         finish_gifs()
         update_ratings()

@@ -151,7 +151,7 @@ def _filled_by_hand(columns: Columns, gradings: list[int]) -> set[int]:
         rows.filter(theirs).values_list("grading", "person")
         for rows in (Grade.objects, Override.objects)
     )
-    pairs = set(grades.union(changes))
+    pairs = set(grades.union(changes).order_by())
     for pk in columns.overrides.keys() & set(gradings):
         pairs.update((pk, person) for person in columns.overrides[pk].members)
     students = enrolled.count()

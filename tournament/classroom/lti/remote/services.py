@@ -151,7 +151,8 @@ class _Connector(ServiceConnector):
 
     def encode_jwt(self, message: dict[str, Any], private_key: str, headers: dict[str, str]) -> str:
         times = {"iat": message["iat"] - CLOCK_TOLERANCE, "exp": message["exp"] + CLOCK_TOLERANCE}
-        return jwt.encode(message | times, cast(Any, keys.private_key()), "RS256", headers)
+        key = jwt.Key.load(cast(Any, keys.private_key()), "RS256")
+        return jwt.encode(message | times, key, "RS256", headers)
 
     def get_access_token(self, scopes: Sequence[str]) -> str:
         try:

@@ -43,9 +43,9 @@ def platform_errors(name: str) -> Iterator[None]:
             raise _unreadable(name) from None
         kind = PlatformUnavailable if status in _UNAVAILABLE else PlatformError
         raise kind(f"{name} answered with error {status}{_reason(error)}", status) from None
-    except (LtiException, requests.RequestException, AssertionError):
+    except LtiException, requests.RequestException, AssertionError:
         raise _unreadable(name) from None
-    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+    except ValueError, LookupError, TypeError, AttributeError, RecursionError:
         raise _unreadable(name) from None  # JSON of another shape
 
 
@@ -76,13 +76,14 @@ class _Adapter(HTTPAdapter):
             )
         end = min(self._deadline, time.monotonic() + TIMEOUT)
         try:
-            response = super().send(request, **more | {"timeout": _left(end), "stream": True})
+            more.update(timeout=_left(end), stream=True)
+            response = super().send(request, **more)
             with closing(response):
                 vars(response).update(_content=self._read(response, end), _content_consumed=True)
         except requests.exceptions.SSLError:
             message = f"This site cannot verify the certificate of {origin}."
             raise PlatformUnavailable(message) from None
-        except (OSError, HTTPError):
+        except OSError, HTTPError:
             raise PlatformUnavailable(f"{self._name} is not responding.") from None
         return response
 

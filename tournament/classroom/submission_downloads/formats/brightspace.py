@@ -99,5 +99,5 @@ def _parse_time(text: str) -> datetime | None:
         else:
             (day, year), (month,) = sorted(map(int, numbers)), months
         return datetime(year, month, day, hour, int(found["minute"]))
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None

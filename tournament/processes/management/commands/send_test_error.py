@@ -27,11 +27,11 @@ class Command(BaseCommand):
             sentry.flush()
             self.stdout.write("Look for the test error in your Sentry project.")
         if settings.ADMINS:
-            if not settings.EMAIL_HOST:
+            if not settings.HAS_MAIL_SERVER:
                 raise CommandError("Set EMAIL_HOST to send email to ADMINS.", returncode=2)
             try:
                 send_email(report)
             except OSError as error:
                 raise CommandError(f"Could not send the email: {error}") from error
-            addresses = ", ".join(address for _, address in settings.ADMINS)
+            addresses = ", ".join(settings.ADMINS)
             self.stdout.write(f"Emailed the test error to {addresses}.")

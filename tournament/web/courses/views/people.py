@@ -53,7 +53,7 @@ def index(request: HttpRequest) -> HttpResponse:
     show = next((one for one in people_queries.FILTERS if one == request.GET.get("show")), "")
     counts = {name: people_queries.people(course, name).count() for name in people_queries.FILTERS}
     pages = Paginator(people_queries.people(course, show, search), PER_PAGE)
-    has_absent, sends_mail = counts["absent"] > 0, bool(settings.EMAIL_HOST)
+    has_absent, sends_mail = counts["absent"] > 0, settings.HAS_MAIL_SERVER
     page, query = pages.get_page(request.GET.get("page")), urlencode({"q": search, "show": show})
     context = {
         "page": page,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import re
 import sqlite3
 import threading
@@ -195,6 +196,7 @@ def _execute(statement: str, *parameters: object) -> list[Any]:
 @cache
 def _connection() -> sqlite3.Connection:
     connection = sqlite3.connect(":memory:", check_same_thread=False)
+    atexit.register(connection.close)
     connection.executescript(_SCHEMA)
     connection.executemany(
         "INSERT INTO passages (rowid, subject, passage, names) VALUES (?, ?, ?, ?)",
