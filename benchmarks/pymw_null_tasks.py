@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import concurrent.futures
+import multiprocessing
 import statistics
 import tempfile
 import time
@@ -54,7 +55,8 @@ def median_rate(
 
 def run() -> list[dict[str, Any]]:
     """Measure every interface. Each row has `name`, `value`, `unit`, `reference` and `at_least`."""
-    pool = median_rate(lambda: concurrent.futures.ProcessPoolExecutor(WORKERS), 5000)
+    fork = multiprocessing.get_context("fork")  # The default would leave its server running.
+    pool = median_rate(lambda: concurrent.futures.ProcessPoolExecutor(WORKERS, fork), 5000)
     against_pool = f"ProcessPoolExecutor {pool:.0f}"
     against_original = f"original, generic {ORIGINAL:g}"
 

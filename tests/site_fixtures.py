@@ -53,6 +53,13 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         items[:] = [item for item in items if not item.get_closest_marker("database_server")]
 
 
+class _MemoryConnection(sqlite3.Connection):
+    """Closes itself, because Django's `close` leaves a connection to a database in memory open."""
+
+    def __del__(self) -> None:
+        self.close()
+
+
 @pytest.fixture(scope="session")
 def django_db_setup(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
@@ -73,6 +80,7 @@ def django_db_setup(
     post_migrate.disconnect(dispatch_uid="django.contrib.auth.management.create_permissions")
     connection.close()
     connection.settings_dict["OPTIONS"]["cached_statements"] = 4096
+    connection.settings_dict["OPTIONS"]["factory"] = _MemoryConnection
     connection.settings_dict["NAME"] = name = connection.creation._get_test_db_name()
     with closing(sqlite3.connect(name, uri=True)) as memory:
         with closing(sqlite3.connect(var / "site.sqlite3")) as file:

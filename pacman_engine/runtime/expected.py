@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "ed3882918d5370316a05dea7a6d365ae5242ecdba3db13f4cc865c7fcd907251"
+IMAGE = "1b3488c1b25c08c9a2b6f51c94622d4cc889ec693dfe61ae02802dae7173bf76"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "80bfb20886d163c143f5b60579fb73106e43225179c9724dcfd88e09121ab2e5"
+DEMO_FINGERPRINT = "51f23a5dad808c39c2e4629b0a5ecdfa48efa98f74f17f4fc3aa00ed138a2cdc"
 """The fingerprint that `make demo` prints."""

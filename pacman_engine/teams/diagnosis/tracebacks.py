@@ -19,6 +19,7 @@ from pacman_engine.teams.loader.stub_module import STUB_FILENAME
 
 MAX_MESSAGE_LENGTH = 2_000
 MAX_CODE_LENGTH = 200
+_MAX_EARLIER_ERRORS = 20
 _HEAD_FRAMES, _TAIL_FRAMES = 10, 20
 _OUR_MODULE = re.compile(r"pacman_engine(?:\.\w+)+")
 _PATH_SUFFIX = re.compile(r" \((?:[^()]*[/\\][^()]*|unknown location)\)$")
@@ -58,6 +59,8 @@ def _described(error: BaseException, folder: str) -> dict[str, Any]:
     lacks_memory = isinstance(error, MemoryError) or _is_disguised_memory_error(error)
     name = "MemoryError" if lacks_memory else type(error).__name__
     frames = _frames(error, folder)
+    if lacks_memory and not any(frame["own"] for frame in frames):
+        frames = _earlier_frames(error, folder) or frames
     line = next((frame["code"] for frame in reversed(frames) if frame["own"]), "")
     text = _with_student_module_names(_text(error), line)
     if isinstance(error, ImportError):
@@ -68,6 +71,20 @@ def _described(error: BaseException, folder: str) -> dict[str, Any]:
         "module": _with_student_module_names(str(getattr(error, "name", None) or ""), line)[:100],
         "traceback": frames,
     }
+
+
+def _earlier_frames(error: BaseException, folder: str) -> list[Frame]:
+    """Return the frames of an earlier MemoryError that passed through the team's code.
+
+    CPython raises a new MemoryError whenever it has no memory to extend the traceback of one.
+    """
+    for _ in range(_MAX_EARLIER_ERRORS):
+        if not isinstance(earlier := error.__context__, MemoryError):
+            break
+        frames = _frames(error := earlier, folder)
+        if any(frame["own"] for frame in frames):
+            return frames
+    return []
 
 
 def _with_student_module_names(text: str, line: str) -> str:

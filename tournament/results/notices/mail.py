@@ -2,6 +2,11 @@
 
 from __future__ import annotations
 
+import email.message
+import email.policy
+from email.headerregistry import HeaderRegistry, UnstructuredHeader
+from typing import Any
+
 from django.core.mail import EmailMessage
 from django.template.loader import render_to_string
 
@@ -17,6 +22,20 @@ DEADLINE_PREFIX = "deadline"
 """The prefix of `Notice.key` that marks a notification as a deadline reminder."""
 MERGE_PREFIX = "merge"
 """The prefix of a notification about merged accounts, which is emailed without a subscription."""
+
+
+class _UrlHeader(UnstructuredHeader):
+    def fold(self: Any, *, policy: email.policy.EmailPolicy) -> str:
+        return f"{self.name}: {self}{policy.linesep}"
+
+
+class _SubscribedEmail(EmailMessage):
+    """Keeps `List-Unsubscribe` on one line. Folding would encode its URL, which hides the link."""
+
+    def message(self, *, policy: Any = email.policy.default) -> email.message.EmailMessage:
+        headers = HeaderRegistry()
+        headers.map_to_type("List-Unsubscribe", _UrlHeader)  # type: ignore[arg-type]
+        return super().message(policy=policy.clone(header_factory=headers))
 
 
 def is_subscribed(user: User, key: str) -> bool:
@@ -43,7 +62,7 @@ def compose(mail: NoticeMail) -> EmailMessage | None:
     if notice.key.startswith(MERGE_PREFIX):
         body = render_to_string("notices/mail.txt", {"notice": notice})
         return EmailMessage(subject, body, to=[notice.user.address])
-    return EmailMessage(
+    return _SubscribedEmail(
         subject,
         render_to_string("notices/mail.txt", {"notice": notice, "subscription": subscription}),
         to=[notice.user.address],

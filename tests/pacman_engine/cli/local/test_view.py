@@ -108,8 +108,9 @@ def test_the_page_is_served_locally_until_ctrl_c(tmp_path, request):
     with subprocess.Popen(command, cwd=root, stdout=subprocess.PIPE, text=True) as server:
         url = next(found[0] for line in server.stdout if (found := re.search(r"http://\S+/", line)))
         assert "data-viewer" in urlopen(url, timeout=LONG_TIMEOUT).read().decode()
-        with pytest.raises(HTTPError, match="404"):
+        with pytest.raises(HTTPError, match="404") as refused:
             urlopen(Request(url, headers={"Host": "elsewhere.example"}), timeout=LONG_TIMEOUT)
+        refused.value.close()
         server.send_signal(signal.SIGINT)
         assert server.wait(LONG_TIMEOUT) == 0
 

@@ -115,7 +115,7 @@ def sandbox_fault(image, source):
         *("lazy import json", "lazy from math import inf", "x = [*row for row in ([1], [2])]"),
         *("x = {**one for one in [{}]}", "x = frozendict(a=1)", "MISSING = sentinel('MISSING')"),
         *("import math.integer", "from math.integer import gcd", "import math\nmath.fmax(1, 2)"),
-        "from re import prefixmatch",
+        "from re import prefixmatch\nprefixmatch('a', 'a')",
     ],
 )
 def test_code_for_a_newer_python_gets_a_hint_with_both_versions(runtime_image, source):

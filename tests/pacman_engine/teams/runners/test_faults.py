@@ -178,8 +178,8 @@ CASES = {
     # Python 2.
     "print": Case(archive_of("print 'x'"), "load", "call to 'print'", "print 'x'", PY2),
     "except": Case(
-        archive_of("try:\n    pass\nexcept ValueError, e:\n    pass"),
-        *("load", "parenthesized", "except ValueError, e:", PY2),
+        archive_of("try:\n    x = 1 / 0\nexcept ValueError, e:\n    pass"),
+        *("load", "name 'e' is not defined", "except ValueError, e:"),
     ),
     "backticks": Case(archive_of("x = `1`"), "load", "Syntax", "x = `1`", f"{PY2} repr(x)"),
     "unequal": Case(archive_of("x = 1 <> 2"), "load", "Syntax", "x = 1 <> 2", f"{PY2} !="),
@@ -314,14 +314,9 @@ CASES = {
 }  # fmt: skip
 
 SANDBOX_CASES = {
-    # The sandbox has a newer Python, supports threads, and lacks features instead of forbidding
-    # them.
+    # The sandbox supports threads, and lacks features instead of forbidding them.
     "os._exit": at_move_6(
         "    os._exit(0)", "ended its own process", kind="exit", hint="process-exited os._exit"
-    ),
-    "except": Case(
-        archive_of("try:\n    x = 1 / 0\nexcept ValueError, e:\n    pass"),
-        *("load", "name 'e' is not defined", "except ValueError, e:"),
     ),
     "thread": at_move_6(
         "    import threading\n    lock = threading.Lock()\n    lock.acquire()\n    lock.acquire()",

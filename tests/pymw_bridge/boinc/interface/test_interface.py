@@ -322,10 +322,12 @@ def test_two_masters_with_the_same_task_key_both_get_the_result(
 
 
 def test_tasks_are_retried_when_the_servers_disk_is_full(
-    project, make_master, running_hosts, monkeypatch
+    project, make_master, running_hosts, monkeypatch, request
 ):
     monkeypatch.setattr("pymw_bridge.interfaces.boinc._RETRY_DELAY", 0.01)
-    stage, failures = project.resources().stage, [OSError(errno.ENOSPC, "No space left on device")]
+    resources = project.resources()
+    request.addfinalizer(resources.close)
+    stage, failures = resources.stage, [OSError(errno.ENOSPC, "No space left on device")]
 
     def on_a_full_disk(file, content):
         if failures:

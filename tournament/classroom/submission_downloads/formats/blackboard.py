@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import codecs
-import os
 import re
 import unicodedata
 from collections import defaultdict
@@ -12,6 +11,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from tournament.classroom.submission_downloads.contents import Person, Superseded
+from tournament.classroom.submission_downloads.formats.prefixes import common_prefix
 from tournament.classroom.submission_downloads.submission import Submission, newest_attempt_advice
 from tournament.classroom.submission_downloads.timestamps import parse_time
 from tournament.classroom.submission_downloads.tree import Entry, peek
@@ -101,7 +101,7 @@ def _guess_login(prefix: str, titles: Collection[str], prefixes: Collection[str]
     """Guess the login in a `TITLE_LOGIN` prefix. `titles` are the known `TITLE_` beginnings."""
     if known := [title for title in titles if prefix.startswith(title) and title != prefix]:
         return prefix.removeprefix(max(known, key=len))
-    shared = os.path.commonprefix(list(prefixes))  # noqa: RUF071 (not paths)
+    shared = common_prefix(prefixes) if prefixes else ""
     if len(prefixes) > 1 and "_" in shared:
         return prefix[shared.rindex("_") + 1 :]
     last_word = prefix.rpartition(" ")[2]

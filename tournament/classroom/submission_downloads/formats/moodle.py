@@ -7,7 +7,6 @@ a group, has none.
 from __future__ import annotations
 
 import hashlib
-import os
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator
@@ -16,6 +15,7 @@ from dataclasses import replace
 from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads.contents import Person, Superseded
 from tournament.classroom.submission_downloads.formats import teams
+from tournament.classroom.submission_downloads.formats.prefixes import common_prefix
 from tournament.classroom.submission_downloads.submission import Submission
 from tournament.classroom.submission_downloads.tree import DownloadFile, Entry, peek
 
@@ -135,7 +135,7 @@ def _merge_copies(found: list[Submission], warn: Callable[[str], None]) -> Itera
 
 def _merged(group: list[Submission]) -> Submission:
     first, *others = group
-    shared = os.path.commonprefix([one.name for one in group])  # noqa: RUF071 (not paths)
+    shared = common_prefix([one.name for one in group])
     name = shared.rpartition("-")[0]
     return replace(
         first,
