@@ -69,6 +69,7 @@ case $mode in test-db | test-all)
 esac
 if [ "$mode" = test-all ]; then
     missing="$missing $(need bubblewrap has_command bwrap
+        need libhdf5-dev pkg-config --exists hdf5
         need systemd has_command systemd-analyze
         need firefox-esr has_command firefox-esr
         need wine has_command wine

@@ -8,8 +8,8 @@ import sys
 from pathlib import Path
 
 REAL = (
-    *("torch==2.13.0", "keras==3.16.0", "scikit-learn==1.9.1", "scipy==1.17.1", "pandas==3.1.2"),
-    "numpy==2.4.6",
+    *("torch==2.16.0", "keras==3.16.0", "scikit-learn==1.10.0", "scipy==1.18.1", "pandas==3.1.2"),
+    "numpy==2.6.0",
 )
 _FOLDER = Path(__file__).resolve().parents[1] / "var" / "native-packages"
 

@@ -12,7 +12,6 @@ import os
 import shutil
 import subprocess
 import sys
-import sysconfig
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from glob import glob
@@ -57,7 +56,9 @@ def command(mounts: Mounts, info: int) -> list[str]:
     Bubblewrap writes the jailed process's PID, as JSON, to the file descriptor `info`.
     """
     python = os.path.realpath(sys.executable)
-    readable = [*limits.SHARED, *limits.standard_folders(), python, *_libpython()]
+    standard = map(os.path.realpath, limits.standard_folders())  # where that file looks for them
+    readable = [*limits.SHARED, *standard, python, *limits.own_libraries()]
+    readable += limits.own_time_zones()
     return [
         *_base_command(),
         *("--info-fd", str(info)),
@@ -85,8 +86,8 @@ def open_cpu_info() -> int:
 
 def environment() -> dict[str, str]:
     """Return the environment variables that the jailed Python needs to find its shared library."""
-    library = sysconfig.get_config_var("LIBDIR")
-    return {"LD_LIBRARY_PATH": str(library)} if _libpython() else {}
+    libraries = limits.own_libraries()
+    return {"LD_LIBRARY_PATH": os.path.dirname(libraries[0])} if libraries else {}
 
 
 def probe_error() -> str | None:
@@ -135,19 +136,9 @@ def _read_only(paths: Iterable[str]) -> Iterator[str]:
             yield from ("--ro-bind", path, path)
 
 
-def _libpython() -> list[str]:
-    """Return a list with the path of `libpython` if that is outside the system folders."""
-    if not sysconfig.get_config_var("Py_ENABLE_SHARED"):
-        return []
-    path = os.path.join(
-        str(sysconfig.get_config_var("LIBDIR")), str(sysconfig.get_config_var("INSTSONAME"))
-    )
-    return [path] if os.path.exists(path) and not path.startswith(limits.SHARED) else []
-
-
 def _hide_packages() -> Iterator[str]:
     """Yield the arguments that hide the host's installed Python packages behind empty mounts."""
-    library = os.path.dirname(os.__file__)
+    library = os.path.realpath(os.path.dirname(os.__file__))
     patterns = [f"{library}/*-packages"]
     patterns += [p for p in _OTHER_PACKAGES if p.startswith((*limits.SHARED, library))]
     for path in sorted({path for pattern in patterns for path in glob(pattern)}):

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import os
 import sys
+import sysconfig
 from dataclasses import dataclass
+from glob import escape, glob
 
 MEGABYTE = 1_000_000
 
@@ -42,3 +44,18 @@ CPU_INFO = "/proc/cpuinfo"
 def standard_folders() -> list[str]:
     """Return the folders of the standard library and of its compiled extension modules."""
     return [os.path.dirname(os.__file__), *(p for p in sys.path if p.endswith("lib-dynload"))]
+
+
+def own_libraries() -> list[str]:
+    """Return the shared libraries that come with a Python outside the system's folders.
+
+    These are `libpython` and, in a portable build, what its extension modules need, such as zlib.
+    """
+    folder = os.path.realpath(os.path.join(sys.base_prefix, sys.platlibdir))
+    return [] if folder in SHARED else sorted(glob(f"{escape(folder)}/lib*.so.*"))
+
+
+def own_time_zones() -> list[str]:
+    """Return the folders with time zones that a portable Python reads instead of the system's."""
+    folders = str(sysconfig.get_config_var("TZPATH") or "").split(os.pathsep)
+    return [folder for folder in folders if folder not in SHARED and os.path.isdir(folder)]

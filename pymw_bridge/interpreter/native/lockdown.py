@@ -93,7 +93,8 @@ def _ruleset(lockdown: Lockdown) -> int:
 def _allowed(lockdown: Lockdown) -> Iterator[landlock.Allowed]:
     yield landlock.Allowed(lockdown.folder, landlock.PRIVATE)
     for_packages = (lockdown.packages, limits.CPU_INFO) if lockdown.packages else ()
-    for path in (*limits.standard_folders(), *limits.SHARED, *for_packages):
+    of_python = (*limits.standard_folders(), *limits.own_libraries(), *limits.own_time_zones())
+    for path in (*of_python, *limits.SHARED, *for_packages):
         yield landlock.Allowed(path, landlock.READ)
     for path in limits.DEVICES:
         # Mapping a writable /dev/zero would create shared memory; see `syscalls._mapping_rules`.
