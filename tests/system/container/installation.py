@@ -109,7 +109,8 @@ class Installation:
             with suppress(AssertionError, OSError):
                 root = "/data/caddy/pki/authorities/local/root.crt"
                 self.certificate.write_text(self.run(f"docker compose exec proxy cat {root}"))
-                return bool(self.visitor().get("/readyz"))
+                with self.visitor().open("/readyz") as response:
+                    return bool(response.read())
             return False
 
         self.wait_for(is_ready, "the site is ready")
