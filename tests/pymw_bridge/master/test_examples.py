@@ -65,6 +65,8 @@ def test_the_simulation_example_is_deterministic():
     assert run("worker_sim").stdout == run("worker_sim").stdout
 
 
+# The reference, a ProcessPoolExecutor, forks this process, in which pytest has a watchdog thread.
+@pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning")
 def test_the_benchmark_gives_a_row_for_each_interface(monkeypatch):
     from benchmarks import pymw_null_tasks
 
