@@ -18,7 +18,7 @@ from .installation import METRICS_TOKEN, Installation
 
 MAX_STATUS_SECONDS, MAX_RESUME_SECONDS, MAX_LOG_LINES = 60, 120, 30
 _GIVE_UP_SECONDS = 120  # beyond the target
-_ROUTINE = re.compile(r"background\.work: Task .* finished|Unprocessable Entity: /my-team/upload/")
+_ROUTINE = re.compile(r"background\.work: Task .* finished|Unprocessable Content: /my-team/upload/")
 """Lines about the course's own activity: finished tasks, and uploads that came too soon."""
 _BLAMED = re.compile(
     r"(lab-\d) is failing[^:]*: "
