@@ -87,7 +87,7 @@ def test_shell_blocks_in_the_docs_have_valid_syntax(page: Path):
 def test_the_guide_lists_every_package_that_setup_checks_for():
     wanted = re.findall(r"need ([\w-]+) ", (ROOT / "scripts/setup.sh").read_text("utf-8"))
     site_packages = set(wanted[: wanted.index("boinc-client")]) - {"PACKAGE"}
-    assert len(site_packages) >= 3
+    assert site_packages >= {"build-essential", "pkg-config", "libmariadb-dev"}
     assert site_packages <= set(
         block("apt-get install git build-essential").splitlines()[0].split()
     )

@@ -52,7 +52,7 @@ def parse_toml(text: str) -> dict[str, Any]:
 
 
 def _explained(text: str, code: list[str], message: str) -> DocumentError:
-    """Explain a TOML error. `message` has the error's line and kind."""
+    """Explain a TOML error."""
     position, lines = _POSITION.search(message), text.rstrip().split("\n")
     number = min(int(position[1]), len(lines)) if position else len(lines)
     quoted = re.search(r'"[^"]*\\', lines[number - 1][:1000])
