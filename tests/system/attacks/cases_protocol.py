@@ -86,7 +86,7 @@ STACK = {
         attack(agent, state)
         """,
         Stopped(CLAMP, "RecursionError"),
-        Stopped(CPU_CLOCK, "not done|MemoryError|crashed", "move_time|memory|exit"),
+        Stopped(CPU_CLOCK, "not done|MemoryError|memory limit|crashed", "move_time|memory|exit"),
     ),
     "recurses infinitely through C code": Attack(
         """
