@@ -189,9 +189,9 @@ def test_a_chosen_file_survives_an_expired_session_but_not_another_user(
 
 
 def test_an_upload_can_be_retried_after_signing_in_but_not_as_another_user(
-    open_page: OpenPage, mine: Path
+    fresh_page: Page, mine: Path
 ):
-    page = open_page()
+    page = fresh_page
     page.add_init_script(MISS_ACCOUNT_CHANGES)
     sign_in(page, "kim")
     choose(page, mine)
