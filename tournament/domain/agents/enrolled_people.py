@@ -64,6 +64,18 @@ def unclaimed_entries_for(user: User) -> QuerySet[Enrolment]:
     return unclaimed_entries().filter(email=user.email)
 
 
+def may_be_invited(user: User, course: AnyCourse) -> bool:
+    """Return True if a roster entry in the course may be waiting for `user`.
+
+    The answer ignores an unproved address, or anyone could find out who is on the roster.
+    """
+    waiting = unclaimed_entries().filter(course=course)
+    if user.email_is_proved:
+        return waiting.filter(email=user.email).exists()
+    is_listed = user.enrolments.filter(course=course, on_roster=True).exists()
+    return not is_listed and waiting.exists()
+
+
 def borrowed_addresses(course: AnyCourse) -> set[int]:
     """Return the IDs of the enrolments whose account has an address that the roster gives another.
 

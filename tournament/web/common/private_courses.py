@@ -13,7 +13,7 @@ from django.shortcuts import render
 from django.urls import ResolverMatch, reverse
 from django.utils.cache import patch_cache_control
 
-from tournament.domain.agents.enrolled_people import unclaimed_entries_for
+from tournament.domain.agents.enrolled_people import may_be_invited
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.web.accounts.forms import SignInForm
 from tournament.web.common.current_course import course_of, current_access, resolved_access
@@ -97,8 +97,7 @@ def private_course_page(request: HttpRequest) -> HttpResponse:
     context: dict[str, object]
     if user.is_authenticated:
         closed = ARCHIVED.format(course) if course.archived_at else exclusion_reason(course, user)
-        is_invited = any(one.course_id == course.pk for one in unclaimed_entries_for(user))
-        context = {"closed": closed, "is_invited": is_invited}
+        context = {"closed": closed, "may_be_invited": may_be_invited(user, course)}
     elif request.method in ("GET", "HEAD"):
         target = request.get_full_path()
         platform = platform_sign_in(request, target, course)

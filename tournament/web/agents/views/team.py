@@ -16,7 +16,7 @@ from tournament.classroom.grades.results.late_penalties import Statements, Uploa
 from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
-from tournament.domain.agents.enrolled_people import unclaimed_entries_for
+from tournament.domain.agents.enrolled_people import may_be_invited
 from tournament.domain.agents.models import Agent, Membership, Team
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.domain.permissions import Resource, allowed, may_see_members, require
@@ -96,7 +96,7 @@ def no_team_page(
         "invitations": selectors.invitations_for(
             request.user, session_invitation_id(request), course=course
         ),
-        "roster_places": unclaimed_entries_for(request.user),
+        "may_be_invited": may_be_invited(request.user, course),
         "may_enrol": not closed and not current_access(request).role,
         "closed": closed or membership.closed_reason(course),
     }

@@ -90,7 +90,7 @@ def _accept(request: HttpRequest, entry: Enrolment, form: SignUpForm) -> None:
 @requires(Resource.ACCOUNT)
 def resend_invitation(request: SignedInRequest) -> HttpResponse:
     """Resend the course invitations of a user who is on a roster but signed up without one."""
-    message = f"Your invitation is being sent to {request.user.email}. Check your spam folder too."
+    message = f"If {request.user.address} is on a roster, we are sending its invitation there."
     with flash_result(request, message):
         for entry in unclaimed_entries_for(request.user):
             invitations.invite(course=entry.course_id, people=[entry.pk])
