@@ -10,8 +10,7 @@ from datetime import timedelta
 
 from django.conf import settings
 from django.core.mail import EmailMessage
-from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.template.loader import render_to_string
 from django.utils import timezone
 
@@ -40,8 +39,21 @@ def can_confirm(user: User) -> bool:
 def send_confirmation(user: User) -> None:
     """Email a link to the user's unproved address. Raises Refusal after too many emails."""
     if can_confirm(user):
-        _count_email(user.email, (throttle.CONFIRMATION_PER_USER, str(user.pk)))
-        _send(ConfirmationMail(user=user, email=user.email))
+        request_change(user, user.email)
+
+
+def must_wait_for_proof(user: User, address: str) -> bool:
+    """Return True if the user's proved address stays in force until this new one is proved.
+
+    Otherwise a typo would let the owner of the mistyped address reset the account's password.
+    """
+    return bool(settings.HAS_MAIL_SERVER) and user.proved_address not in ("", address)
+
+
+def request_change(user: User, address: str) -> None:
+    """Email a link that makes this the user's address. Raises Refusal after too many emails."""
+    _count_email(address, (throttle.CONFIRMATION_PER_USER, str(user.pk)))
+    _send(ConfirmationMail(user=user, email=address))
 
 
 def hold_sign_up(unsaved: User, *, target: str) -> ConfirmationMail:
@@ -74,9 +86,16 @@ def find(token: str) -> ConfirmationMail | None:
     """Return the email with this link, unless the link has expired or has nothing left to prove."""
     mail = _recent().filter(token=token).select_related("user").first()
     if mail and (user := mail.user):
-        is_open = user.is_active and user.email == mail.email and not user.email_is_proved
-        return mail if is_open else None
+        return mail if user.is_active and _is_wanted_by(user, mail) else None
     return mail if mail and mail.sign_up else None
+
+
+def _is_wanted_by(user: User, mail: ConfirmationMail) -> bool:
+    """Return True if the link is for the user's typed address, or for their latest new one."""
+    if not user.email_is_proved:
+        return user.email == mail.email
+    later = user.confirmation_mails.filter(pk__gt=mail.pk).exclude(email=mail.email)
+    return user.email != mail.email and not later.exists()
 
 
 def _recent() -> QuerySet[ConfirmationMail]:
@@ -99,7 +118,7 @@ def confirm(mail: ConfirmationMail) -> User:
 
     def change() -> User:
         lock_rows(Course.objects.all())  # a new account may join a course
-        lock_rows(User.objects.filter(email=mail.email))
+        lock_rows(User.objects.filter(Q(email=mail.email) | Q(pk=mail.user_id)))
         if (fresh := find(mail.token)) is None:
             raise Refusal(EXPIRED)
         user = fresh.user or _create_account(fresh)
@@ -120,16 +139,3 @@ def _create_account(mail: ConfirmationMail) -> User:
     user.email = no_address()  # somebody else may have typed the address
     user.save()
     return user
-
-
-def confirm_by_password_reset(user: User) -> None:
-    """Prove the address of a user who has just chosen a password through an emailed link.
-
-    If it was not proved, somebody else may have created the account. They must not get back in
-    through a university or a platform, so those links are removed. The owner can make them again.
-    """
-    if not user.email_is_proved:
-        with transaction.atomic():
-            record_proof(user, user.email)
-            user.identities.all().delete()
-    claim_own_entries(user, staff_too=True)

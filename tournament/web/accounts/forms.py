@@ -10,13 +10,14 @@ from typing import Any
 from django import forms
 from django.conf import settings
 from django.contrib.auth import password_validation
-from django.contrib.auth.forms import AuthenticationForm, PasswordResetForm
+from django.contrib.auth.forms import AuthenticationForm, PasswordResetForm, SetPasswordForm
 from django.contrib.auth.hashers import check_password
 from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
 from django.db import transaction
 from django.db.models import Q
 from django.http import HttpRequest
 
+from tournament.classroom import unproved_resets
 from tournament.classroom.address_confirmation import send_confirmation
 from tournament.classroom.password_reset import can_reset_password, send_password_reset
 from tournament.core.background.smtp import mail_connection
@@ -105,8 +106,13 @@ class SignUpForm(forms.ModelForm):
         if self.registration == "domain" and domain not in settings.REGISTRATION_DOMAINS:
             raise ValidationError("Use your university email address.", code="domain")
         self._is_proved = email == self._proved_address
-        if not ((self._is_proved or self._can_wait) and is_only_typed(email)):
+        if not is_only_typed(email):
             return email
+        if not (self._is_proved or self._can_wait):
+            raise ValidationError(
+                "An account with this email address already exists. If it is not yours, use"
+                " another address, or ask your instructor for a personal invitation link."
+            )
         self.contested_address = "" if self._is_proved else email
         return no_address()  # The other account loses the address only when the proof is recorded.
 
@@ -297,6 +303,32 @@ def _require_mail_server() -> None:
         raise ValidationError(
             "The site cannot send email right now. Try again later, or ask your instructor."
         ) from error
+
+
+def label_new_password(form: forms.Form) -> None:
+    """Give the forms that change and reset a password the same wording."""
+    first, second = form.fields["new_password1"], form.fields["new_password2"]
+    first.help_text = "Use at least 8 characters, and avoid passwords that are easy to guess."
+    second.label, second.help_text = "Confirm new password", ""
+
+
+class NewPasswordForm(SetPasswordForm):  # type: ignore[type-arg]
+    """The form behind a reset link. It also asks whose account it is, if that is in doubt."""
+
+    def __init__(self, user: User, *args: Any, **kwargs: Any) -> None:
+        super().__init__(user, *args, **kwargs)
+        label_new_password(self)
+        self.has_another_owner = unproved_resets.has_another_owner(user)
+        if unproved_resets.must_be_recognised(user):
+            self.fields["is_mine"] = forms.BooleanField(
+                label=f"I created the account {user.username} myself",
+                help_text="It is in a team, whose members can read the code that it submits.",
+            )
+
+    def clean(self) -> dict[str, Any] | None:
+        if self.has_another_owner:
+            raise ValidationError("This account's password cannot be reset by email.")
+        return super().clean()
 
 
 class EmailForm(forms.Form):

@@ -6,7 +6,7 @@ from tournament.web.privacy import views as privacy
 from tournament.web.sso.views import connect, existing_account
 from tournament.web.tokens import views as tokens
 
-from . import confirmation_views, views
+from . import confirmation_views, reset_views, views
 
 app_name = "accounts"
 urlpatterns = [
@@ -26,11 +26,11 @@ urlpatterns = [
     path("accounts/tokens/revoke/", tokens.revoke_token, name="revoke_token"),
     path("accounts/data.zip", privacy.download_data, name="data"),
     path("accounts/delete/", privacy.delete_account, name="delete"),
-    path("accounts/reset/", views.Reset.as_view(), name="reset"),
-    path("accounts/reset/sent/", views.ResetSent.as_view(), name="reset_sent"),
+    path("accounts/reset/", reset_views.Reset.as_view(), name="reset"),
+    path("accounts/reset/sent/", reset_views.ResetSent.as_view(), name="reset_sent"),
     path(
         "accounts/reset/<uidb64>/<token>/",
-        views.ResetConfirm.as_view(),
+        reset_views.ResetConfirm.as_view(),
         name="password_reset_confirm",
     ),
 ]

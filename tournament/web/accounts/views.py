@@ -1,4 +1,4 @@
-"""Views for signing up, signing in and out, resetting a password and editing an account."""
+"""Views for signing up, signing in and out, and editing an account."""
 
 from __future__ import annotations
 
@@ -11,11 +11,9 @@ from django.contrib import messages
 from django.contrib.auth import login, update_session_auth_hash
 from django.contrib.auth import views as auth
 from django.contrib.auth.forms import PasswordChangeForm
-from django.db import transaction
 from django.forms import Form
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.urls import reverse_lazy
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods, require_safe
 
@@ -25,7 +23,7 @@ from tournament.classroom.password_reset import can_reset_password
 from tournament.core.errors import Refusal
 from tournament.domain.accounts import throttle
 from tournament.domain.accounts.models import Identity
-from tournament.domain.accounts.tokens import revoke_all_tokens, unexpired_tokens
+from tournament.domain.accounts.tokens import unexpired_tokens
 from tournament.domain.permissions import Resource
 from tournament.web.agents.offers import Offer, offer_at, welcome
 from tournament.web.common.access import SignedInRequest, requires, sign_in_reason_for
@@ -34,12 +32,9 @@ from tournament.web.common.landing import landing_url
 from tournament.web.common.platform_sign_in import platform_sign_in
 
 from .confirmation_views import LINK_SENT, hold_sign_up
-from .forms import EmailForm, NameForm, SignInForm, SignUpForm, ThrottledPasswordResetForm
+from .forms import EmailForm, NameForm, SignInForm, SignUpForm, label_new_password
 
 SIGN_IN_REASON = "Sign in to change your name, email address or password."
-TOKENS_REVOKED = (
-    "Your access tokens have been revoked. Create new ones for the command line and your CI jobs."
-)
 TOKENS_KEPT = (
     "Your access tokens still work. If someone else may have used your account, revoke them."
 )
@@ -117,13 +112,22 @@ def account(request: SignedInRequest) -> HttpResponse:
 def change_email(request: SignedInRequest) -> HttpResponse:
     form = EmailForm(request.user, request.POST or None)
     if request.method == "POST" and form.is_valid():
-        accounts.change_email(user=request.user, email=form.cleaned_data["email"])
-        messages.success(request, "Your email address has been changed.")
-        if address_confirmation.can_confirm(request.user):
-            with flash_result(request, LINK_SENT.format(request.user.email)):
-                address_confirmation.send_confirmation(request.user)
+        _change_address(request, form.cleaned_data["email"])
         return redirect("accounts:account")
     return render(request, "accounts/change_email.html", {"form": form}, status=_status(form))
+
+
+def _change_address(request: SignedInRequest, address: str) -> None:
+    user, sent = request.user, LINK_SENT.format(address)
+    if address_confirmation.must_wait_for_proof(user, address):
+        with flash_result(request, f"{sent} Until then, your address stays {user.address}."):
+            address_confirmation.request_change(user, address)
+        return
+    accounts.change_email(user=user, email=address)
+    messages.success(request, "Your email address has been changed.")
+    if address_confirmation.can_confirm(user):
+        with flash_result(request, sent):
+            address_confirmation.send_confirmation(user)
 
 
 @requires(Resource.ACCOUNT, SIGN_IN_REASON)
@@ -142,7 +146,7 @@ def change_name(request: SignedInRequest) -> HttpResponse:
 def change_password(request: SignedInRequest) -> HttpResponse:
     form = PasswordChangeForm(request.user, request.POST or None)
     form.fields["old_password"].label = "Current password"
-    _label_new_password(form)
+    label_new_password(form)
     if request.method == "POST" and form.is_valid():
         update_session_auth_hash(request, form.save())
         messages.success(request, "Your password has been changed.")
@@ -150,13 +154,6 @@ def change_password(request: SignedInRequest) -> HttpResponse:
             messages.warning(request, TOKENS_KEPT)
         return redirect("accounts:account")
     return render(request, "accounts/change_password.html", {"form": form}, status=_status(form))
-
-
-def _label_new_password(form: Form) -> None:
-    """Give the forms that change and reset a password the same wording."""
-    first, second = form.fields["new_password1"], form.fields["new_password2"]
-    first.help_text = "Use at least 8 characters, and avoid passwords that are easy to guess."
-    second.label, second.help_text = "Confirm new password", ""
 
 
 def _status(form: Form) -> int:
@@ -192,40 +189,3 @@ class SignIn(auth.LoginView):
 
 class SignOut(auth.LogoutView):
     http_method_names = ["post"]
-
-
-class Reset(auth.PasswordResetView):
-    template_name = "accounts/reset.html"
-    form_class = ThrottledPasswordResetForm
-    success_url = reverse_lazy("accounts:reset_sent")
-
-    def get_form(self, form_class: type[Form] | None = None) -> Form:
-        form = super().get_form(form_class)
-        form.request = self.request
-        form.fields["email"].label = "Email address"
-        return form
-
-
-class ResetSent(auth.PasswordResetDoneView):
-    template_name = "accounts/reset_sent.html"
-
-
-class ResetConfirm(auth.PasswordResetConfirmView):
-    template_name = "accounts/reset_confirm.html"
-    success_url = reverse_lazy("accounts:sign_in")
-
-    def get_form(self, form_class: type[Form] | None = None) -> Form:
-        form = super().get_form(form_class)
-        _label_new_password(form)
-        return form
-
-    def form_valid(self, form: Any) -> HttpResponse:
-        """Set the password and revoke all tokens, because an intruder may have created some."""
-        with transaction.atomic():
-            response = super().form_valid(form)
-            revoked = revoke_all_tokens(form.user)
-        address_confirmation.confirm_by_password_reset(form.user)
-        messages.success(self.request, "Your password has been reset. You can now sign in.")
-        if revoked:
-            messages.warning(self.request, TOKENS_REVOKED)
-        return response

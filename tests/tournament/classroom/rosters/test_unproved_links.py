@@ -10,12 +10,12 @@ from tests.tournament.classroom.rosters.import_helpers import import_roster, ros
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
 from tournament.classroom.accounts import change_email
-from tournament.classroom.address_confirmation import confirm_by_password_reset
 from tournament.classroom.courses.members import claim_roster_entry
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.rosters.unproved_links import confirm, unlink, unproved_links
 from tournament.classroom.sso.claims import Claims
 from tournament.classroom.sso.services import sign_in
+from tournament.classroom.unproved_resets import confirm_by_password_reset
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of

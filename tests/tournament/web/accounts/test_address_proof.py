@@ -8,6 +8,7 @@ from django.core.management import CommandError, call_command
 from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import strip_tags
 
 from tests.site_fixtures import PASSWORD
 from tests.tournament.classroom.rosters.import_helpers import (
@@ -16,6 +17,7 @@ from tests.tournament.classroom.rosters.import_helpers import (
     import_roster,
     roster_entry,
 )
+from tournament import settings as default_settings
 from tournament.classroom.courses.lifecycle import create_course
 from tournament.domain.accounts.addresses import account_with
 from tournament.domain.accounts.models import ConfirmationMail, Identity, User
@@ -99,10 +101,47 @@ def test_a_change_of_address_needs_a_proof_of_its_own(mailoutbox):
     client.post(link_in(mailoutbox[0]))
     client.post("/accounts/email/", {"email": ZOE, "password": PASSWORD})
     client.post(link_in(mailoutbox[1]))
-    assert not user("zg").proved_address
+    assert user("zg").proved_address == "own@uni.example"
     assert mailoutbox[2].to == [ZOE]
     client.post(link_in(mailoutbox[2]))
     assert user("zg").proved_address == ZOE
+
+
+def test_a_mistyped_new_address_gives_its_owner_nothing(bob, client_of, mailoutbox):
+    client, before, stranger = client_of(bob), bob.email, Client()
+    client.post("/accounts/email/", {"email": "typo@uni.example", "password": PASSWORD})
+    stranger.post("/accounts/reset/", {"email": "typo@uni.example"})
+    [confirmation] = mailoutbox
+    assert stranger.post(link_in(confirmation)).status_code == 422
+    assert account_with(before) == bob
+    client.post("/accounts/email/", {"email": ZOE, "password": PASSWORD})
+    assert client.post(link_in(confirmation)).status_code == 404
+    client.post(link_in(mailoutbox[-1]))
+    assert (account_with(ZOE), account_with(before)) == (bob, None)
+    assert client.post(link_in(mailoutbox[-1])).status_code == 404
+
+
+def test_a_new_address_that_another_has_proved_meanwhile_is_refused(bob, client_of, mailoutbox):
+    client = client_of(bob)
+    client.post("/accounts/email/", {"email": ZOE, "password": PASSWORD})
+    owner = User.objects.create_user("zg", ZOE)
+    client.post(link_in(mailoutbox[0]))
+    assert (account_with(ZOE), account_with(bob.email)) == (owner, bob)
+
+
+@pytest.mark.parametrize("access", ["private", "open"])
+def test_a_typed_address_does_not_reveal_who_is_on_the_roster(access, staff, request):
+    if access == "private":
+        request.getfixturevalue("new_site")
+    import_roster(staff)
+    seen = []
+    for name, address in (("listed", ZOE), ("absent", "nobody@uni.example")):
+        client = sign_up(name, address)
+        pages = [client.get("/my-team/"), client.post("/join/", follow=True)]
+        texts = (strip_tags(one.text.partition("<main")[2]) for one in pages)
+        seen.append([one.replace(address, "").replace(name, "") for one in texts])
+    assert all(seen[0])
+    assert seen[0] == seen[1]
 
 
 def test_the_link_can_be_sent_again_a_few_times(mailoutbox):
@@ -113,17 +152,83 @@ def test_the_link_can_be_sent_again_a_few_times(mailoutbox):
     assert len(mailoutbox) == 3
 
 
-def test_a_password_reset_proves_the_address_and_shuts_out_whoever_typed_it(staff, mailoutbox):
-    impostor, owner = sign_up("zg"), Client()
-    Identity.objects.create(user=user("zg"), provider="lti:https://moodle.example", uid="7")
-    import_roster(staff)
-    owner.post("/accounts/reset/", {"email": ZOE})
-    form = owner.get(link_in(mailoutbox[-1])).url
-    assert account_with(ZOE) is None
-    owner.post(form, dict.fromkeys(("new_password1", "new_password2"), "plum-Tiger-4821"))
-    assert roster_entry("zoe").user == account_with(ZOE) == user("zg")
-    assert impostor.get("/accounts/").status_code == 302
-    assert not Identity.objects.exists()
+class TestPasswordReset:
+    NEW = dict.fromkeys(("new_password1", "new_password2"), "plum-Tiger-4821")
+
+    @pytest.fixture
+    def open_link(self, mailoutbox):
+        """Return a function that returns the browser of the address's owner, and its form's URL."""
+
+        def open_link():
+            owner = Client()
+            owner.post("/accounts/reset/", {"email": ZOE})
+            page = owner.get(link_in(mailoutbox[-1]), follow=True)
+            return owner, page.request["PATH_INFO"]
+
+        return open_link
+
+    def test_it_proves_the_address_and_shuts_out_whoever_typed_it(self, staff, open_link):
+        impostor = sign_up("zg")
+        import_roster(staff)
+        owner, form = open_link()
+        assert account_with(ZOE) is None
+        owner.post(form, self.NEW)
+        assert roster_entry("zoe").user == account_with(ZOE) == user("zg")
+        assert impostor.get("/accounts/").status_code == 302
+
+    def test_it_puts_nobody_into_a_team_unasked(self, staff, open_link, bobs_team):
+        sign_up("zg")
+        bobs_team.memberships.create(user=user("zg"))
+        import_roster(staff)
+        owner, form = open_link()
+        owner.post(form, self.NEW)
+        assert roster_entry("zoe").user.is_placeholder
+        assert user("zg").check_password(PASSWORD)
+        owner.post(form, {**self.NEW, "is_mine": "on"})
+        assert roster_entry("zoe").user == user("zg")
+        assert team_of(roster_entry("zoe")) == bobs_team
+
+    @pytest.mark.parametrize("is_listed", [True, False])
+    def test_the_owner_can_take_the_address_to_a_new_account(self, is_listed, staff, open_link):
+        impostor = sign_up("impostor")
+        if is_listed:
+            import_roster(staff)
+        owner, form = open_link()
+        sign_up("zg", page=owner.post(form, {"disown": ""}).url)
+        assert User.objects.get(email=ZOE) == user("zg")
+        assert not is_listed or roster_entry("zoe").user == user("zg")
+        owner.post(form, self.NEW)
+        assert user("impostor").check_password(PASSWORD)
+        assert impostor.get("/accounts/").status_code == 200
+
+    def test_a_proved_address_cannot_be_disowned(self, open_link):
+        account = User.objects.create_user("zg", ZOE, PASSWORD)
+        owner, form = open_link()
+        owner.post(form, {"disown": ""})
+        assert account_with(ZOE) == account
+
+    @pytest.mark.parametrize("known_to", ["platform", "roster"])
+    def test_it_does_not_hand_over_a_classmates_account(self, known_to, staff, open_link):
+        import_roster(staff)
+        if known_to == "roster":
+            sign_up("yan", page=roster_entry("yan").link)
+        else:
+            sign_up("yan")
+            Identity.objects.create(user=user("yan"), provider="lti:https://m.example", uid="7")
+        owner, form = open_link()
+        owner.post(form, {**self.NEW, "is_mine": "on"})
+        assert user("yan").check_password(PASSWORD)
+        assert account_with(ZOE) is None
+        assert roster_entry("zoe").user.is_placeholder
+
+    def test_without_a_mail_server_the_link_in_the_log_works(self, settings, capsys, bob):
+        settings.HAS_MAIL_SERVER, settings.MAILERS = False, default_settings.MAILERS
+        settings.SITE_URL = "https://pacman.computer-science.university.example"
+        client = Client()
+        client.post("/accounts/reset/", {"email": bob.email})
+        link = re.search(r"/accounts/reset/\S+", capsys.readouterr().out)[0]
+        client.post(client.get(link).url, self.NEW)
+        assert Client().login(username=bob.username, password=self.NEW["new_password1"])
 
 
 @pytest.mark.parametrize("way", ["open", "domain", "course link"])

@@ -17,7 +17,8 @@ from tournament.classroom.privacy.deletion import delete_person
 from tournament.domain.accounts.models import User
 from tournament.processes.demo import people as demo
 from tournament.processes.periodic_tasks import run_due_actions
-from tournament.web.accounts.views import TOKENS_KEPT, TOKENS_REVOKED
+from tournament.web.accounts.reset_views import TOKENS_REVOKED
+from tournament.web.accounts.views import TOKENS_KEPT
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
