@@ -23,6 +23,7 @@ from tournament.results.replays.models import Gif
 from tournament.results.standings.aggregates import job_result
 from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.selectors import StandingsLine
+from tournament.web.common.templatetags.components import signed
 
 BLOCK_SIZE = 16
 CACHED_CELLS = 8192
@@ -237,6 +238,12 @@ class FormattedCell:
     @property
     def mark(self) -> str:
         return OUTCOME_MARKS.get(self.outcome, "·")
+
+    @property
+    def link_label(self) -> str:
+        """`label` after the cell's visible text, by which voice control finds the link."""
+        shown = [self.mark, *([signed(self.decided)] if self.decided else []), self.score]
+        return f"{' '.join(shown)}. {self.label}" if self.score else self.label
 
 
 @dataclass(frozen=True)

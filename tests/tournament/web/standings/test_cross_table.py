@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from django.utils.html import strip_tags
 
 from tests.tournament.factories import (
     SHA,
@@ -42,6 +43,7 @@ def test_a_cell_shows_the_score_difference_if_it_broke_the_tie(anonymous):
     assert "+4" in won_text
     assert "1\N{EN DASH}1" in won_text
     assert "\N{MINUS SIGN}4" in lost_text
+    assert won_label.startswith(strip_tags(won_text))
     assert won_label.endswith(
         "won, matches 1\N{EN DASH}1, score difference +4, which broke the tie"
     )
