@@ -144,6 +144,17 @@ def test_a_typed_address_does_not_reveal_who_is_on_the_roster(access, staff, req
     assert seen[0] == seen[1]
 
 
+def test_only_those_who_may_be_waited_for_can_ask_for_their_invitation(staff, bob, client_of):
+    def is_offered(client):
+        return 'action="/join/"' in client.get("/my-team/").text
+
+    typed = sign_up("zg")
+    assert not is_offered(typed)
+    import_roster(staff)
+    assert is_offered(typed)
+    assert not is_offered(client_of(bob))
+
+
 def test_the_link_can_be_sent_again_a_few_times(mailoutbox):
     client = sign_up("zg")
     assert "/accounts/email/send/" in client.get("/accounts/").text
@@ -200,6 +211,19 @@ class TestPasswordReset:
         owner.post(form, self.NEW)
         assert user("impostor").check_password(PASSWORD)
         assert impostor.get("/accounts/").status_code == 200
+
+    def test_a_proved_account_in_a_team_is_asked_nothing(self, open_link, bobs_team):
+        bobs_team.memberships.create(user=User.objects.create_user("zg", ZOE, PASSWORD))
+        owner, form = open_link()
+        owner.post(form, self.NEW)
+        assert user("zg").check_password(self.NEW["new_password1"])
+
+    def test_a_listed_student_can_use_a_private_address(self, staff, open_link):
+        import_roster(staff, "Email\nyan@uni.example")
+        sign_up("yan", page=roster_entry("yan").link)
+        owner, form = open_link()
+        owner.post(form, self.NEW)
+        assert roster_entry("yan").user == account_with(ZOE) == user("yan")
 
     def test_a_proved_address_cannot_be_disowned(self, open_link):
         account = User.objects.create_user("zg", ZOE, PASSWORD)
