@@ -14,11 +14,12 @@ from ninja.errors import HttpError, ValidationError
 
 from tournament.core.errors import Refusal
 from tournament.core.files.store import Missing
+from tournament.core.obstacles import Unconfirmed
 from tournament.domain.permissions import SignInNeeded
 from tournament.web.common.missing_file import Pruned
 
 from .access import forbidden, token_required
-from .problems import Problem, generic_problem
+from .problems import Problem, confirmation_required, generic_problem
 
 
 def cleaned_data(form: BaseForm, names: Mapping[str, str] | None = None) -> dict[str, Any]:
@@ -69,6 +70,7 @@ _CONVERTERS: dict[type[Exception], Callable[[HttpRequest, Any], Problem]] = {
     Http404: lambda request, error: Problem(404, "not-found", str(error) or "Not found."),
     Missing: lambda request, error: Problem(404, "file-missing", "The server has lost this file."),
     Pruned: _pruned,
+    Unconfirmed: lambda request, error: confirmation_required(str(error)),
     Refusal: lambda request, error: Problem(409, "refused", str(error)),
 }
 

@@ -17,7 +17,6 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course, Enrolment
 
 from .error_handlers import invalid
-from .problems import Problem
 
 _TIME = re.compile(
     r"(?P<minute>\d{4}-\d\d-\d\d[T ]\d\d:\d\d)(:[0-5]\d(\.\d{1,9})?)?"
@@ -95,9 +94,3 @@ def form_values(given: Mapping[str, Any], names: Mapping[str, str]) -> dict[str,
     """Rename the API's fields to the form's. `names` maps the form's names to the API's."""
     form_names = {api_name: name for name, api_name in names.items()}
     return {form_names.get(name, name): value for name, value in given.items()}
-
-
-def confirmation_required(consequence: str) -> Problem:
-    """Return a 409 Problem that states `consequence` and asks the client to send `confirm`."""
-    detail = f'{consequence} Nothing was changed. To proceed, send "confirm": true.'
-    return Problem(409, "confirmation-required", detail)

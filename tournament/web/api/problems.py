@@ -64,3 +64,9 @@ def as_problem(response: HttpResponseBase) -> JsonResponse:
     problem = generic_problem(response.status_code, headers).response()
     vars(problem)["_has_been_logged"] = getattr(response, "_has_been_logged", False)
     return problem
+
+
+def confirmation_required(consequence: str) -> Problem:
+    """Return a 409 Problem that states `consequence` and asks the client to send `confirm`."""
+    detail = f'{consequence} Nothing was changed. To proceed, send "confirm": true.'
+    return Problem(409, "confirmation-required", detail)

@@ -22,11 +22,11 @@ from tournament.web.api.form_input import (
     DeadlineText,
     Slug,
     StrictBody,
-    confirmation_required,
     form_values,
     team_keys,
 )
 from tournament.web.api.pagination import Page, PageQuery, paginate
+from tournament.web.api.problems import confirmation_required
 from tournament.web.api.schemas import TeamReference
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of

@@ -25,12 +25,12 @@ from tournament.web.api.form_input import (
     Slug,
     StrictBody,
     Text,
-    confirmation_required,
     query_dict,
     team_keys,
 )
 from tournament.web.api.grading_settings import NewGrading, NewSeriesGrading, validated_rules
 from tournament.web.api.pagination import Page, PageQuery, paginate
+from tournament.web.api.problems import confirmation_required
 from tournament.web.api.schemas import TournamentReference, absolute_url
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of

@@ -23,7 +23,8 @@ from tournament.pipeline.errors import ConcurrentChange
 from tournament.pipeline.planning import drafts, start
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.web.api.access import BearerToken
-from tournament.web.api.form_input import StrictBody, confirmation_required
+from tournament.web.api.form_input import StrictBody
+from tournament.web.api.problems import confirmation_required
 from tournament.web.api.tournament_settings import NewTournament, validated_settings
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
