@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
-from django.db.models import Count, QuerySet, Subquery
+from django.db.models import Count, Exists, OuterRef, QuerySet, Subquery
 
 from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.core.background.work import WorkState
@@ -19,7 +19,7 @@ from tournament.core.database.prepared import fetch_prepared
 from tournament.domain.agents.models import Agent, Trial
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import Course, DeletedTournament
-from tournament.domain.games.models import Recheck
+from tournament.domain.games.models import OF_COURSE, Recheck
 from tournament.domain.tournaments.models import AuditEvent, Entry, Fault, Job, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility import RESTRICTED, SETTLED, not_hidden, public_jobs
@@ -61,8 +61,9 @@ def failing_in_public(keys: list[int]) -> frozenset[int]:
 
     This includes those that failed their re-check after a change of the course's game.
     """
+    failed = Recheck.objects.filter(agent=OuterRef("pk"), fault__isnull=False, **OF_COURSE)
     rows = Agent.objects.filter(pk__in=keys).order_by()
-    own = list(rows.values_list("pk", "trial__report", "recheck__fault"))
+    own = list(rows.values_list("pk", "trial__report", Exists(failed)))
     trials = (_in_trial(key, report) for key, report, _ in own if report)
     broken = {key for key, _, fault in own if fault}
     return _failing([*trials, *_in_tournaments(keys)]) | broken

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from django.db.models import OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Concat, Trim
 from django.utils import timezone
 
@@ -38,14 +38,20 @@ def latest_agent(team: Team) -> AgentWithPriority | None:
 
     The row has the annotations that `by_priority` adds.
     """
-    known = team.agents.select_related("check_row", "trial", "recheck", "team")
-    return by_priority(known).order_by("-version").first()
+    known = team.agents.select_related("check_row", "trial", "team")
+    return by_priority(_with_recheck_flag(known)).order_by("-version").first()
 
 
 def playing_agent(team: Team) -> AgentWithPriority | None:
     """Return the team's active submission, which is the version that would play now."""
-    ready = team.agents.filter(state=AgentState.READY).select_related("trial", "recheck")
-    return by_priority(ready).first()
+    ready = team.agents.filter(state=AgentState.READY).select_related("trial")
+    return by_priority(_with_recheck_flag(ready)).first()
+
+
+def _with_recheck_flag(agents: QuerySet[Agent]) -> QuerySet[Agent]:
+    """Annotate `fails_recheck`, which saves a page the query for errors that do not exist."""
+    failing = Agent.objects.filter(pk=OuterRef("pk"), recheck__fault__isnull=False)
+    return agents.annotate(fails_recheck=Exists(failing))
 
 
 def playing_agents_of(teams: Iterable[int]) -> QuerySet[AgentWithPriority]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from django.conf import settings
 from django.db import models
 from django.utils import timezone
 
@@ -14,6 +15,7 @@ from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.background.work import Work
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.conditions import Conditions
 
 
 class CourseGame(models.Model):
@@ -36,6 +38,10 @@ class CourseGame(models.Model):
     @property
     def rule_set(self) -> Rules:
         return Rules.named(self.rules)
+
+    @property
+    def conditions(self) -> Conditions:
+        return Conditions.of(settings.SANDBOX, vars(self))
 
     def document(self) -> dict[str, Any]:
         """Return the game as JSON data, like `Game.document`, without loading the library."""
@@ -64,14 +70,38 @@ class CourseLibrary(models.Model):
         return f"library {self.sha256[:12]} of {self.course}"
 
 
-class Recheck(Work):
-    """A submission's check after the latest change of the game. The next change replaces it."""
+OF_COURSE = {"setup": ""}
+"""Filter for the re-checks with the course's game, which its next change replaces."""
 
-    agent = models.OneToOneField("agents.Agent", on_delete=models.CASCADE, related_name="recheck")
+
+class Recheck(Work):
+    """A submission's further check, with the course's changed game or a tournament's conditions."""
+
+    agent = models.ForeignKey(
+        "agents.Agent",
+        on_delete=models.CASCADE,
+        related_name="rechecks",
+        related_query_name="recheck",
+    )
+    # A tournament's `Conditions` and their `key`. All three are empty for the course's game.
+    conditions = models.JSONField(null=True, default=None)
+    setup = models.CharField(max_length=64, blank=True, default="", db_default="")
+    library = models.CharField(max_length=64, blank=True, default="", db_default="")
+    # Set if the team learnt the outcome at the upload, and a failure is the team's to fix.
+    is_from_upload = models.BooleanField(default=False, db_default=False)
     was_rejected = models.BooleanField(default=False)
     # The error as in a check's report. None if the submission passes, or is still to be checked.
     fault = models.JSONField(null=True, default=None)
     needs_numpy = models.BooleanField(default=False)
 
+    class Meta(Work.Meta):
+        constraints = [
+            models.UniqueConstraint(fields=["agent", "setup", "library"], name="rechecked_once")
+        ]
+
     def __str__(self) -> str:
         return f"re-check of {self.agent}"
+
+    @classmethod
+    def under(cls, conditions: Conditions, agent: int, **fields: Any) -> Recheck:
+        return cls(agent_id=agent, conditions=conditions._asdict(), **conditions.key, **fields)

@@ -23,6 +23,7 @@ from tournament.domain.agents import active_version
 from tournament.domain.agents.models import COMPETES, PLAYS, Agent, Team
 from tournament.domain.agents.ranking import ranked
 from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.conditions import is_barred
 from tournament.domain.tournaments.deadlines import cutoff
 from tournament.domain.tournaments.extra_time import is_in_force
 from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
@@ -41,6 +42,7 @@ class NotPlayingReason(StrEnum):
     BROKEN = "could not be checked because of a server error"
     REJECTED = "did not pass its check"
     NATIVE = "can play only in native tournaments"
+    FAILS_HERE = "fails its check with this tournament's settings"
     LATE = "was submitted after the deadline"
     NOT_CHOSEN = "is not the team's active submission"
     PUBLIC_BRACKET = "needs an instructor's approval, because the bracket's results are public"
@@ -172,12 +174,14 @@ def entrant_after_extension(tournament: Tournament, team: int, until: datetime) 
     return replace(punctual_entrant(extended, team), must_qualify=must_qualify(tournament))
 
 
-def entrant_before_deadline(team: int, backend: str) -> Entrant:
+def entrant_before_deadline(team: int, like: Tournament) -> Entrant:
     """Return the team and the submission that would play for it as of now.
 
-    The result applies to every tournament with this backend whose deadline the team can still meet.
+    The result applies to every tournament that has the backend, rules and time limits of `like`,
+    and whose deadline the team can still meet.
     """
-    return _without_unranked(punctual_entrant(Tournament(backend=backend), team))
+    fields = {name: getattr(like, name) for name in ("course_id", "backend", "rules", "limits")}
+    return _without_unranked(punctual_entrant(Tournament(**fields), team))
 
 
 def must_qualify(tournament: Tournament) -> bool:
@@ -193,9 +197,9 @@ def entrant_with(tournament: Tournament, chosen: Agent, otherwise: Entrant) -> E
 
     Otherwise return the fallback `otherwise`, with the reason why `chosen` does not play.
     """
-    if _eligible(Tournament(backend=tournament.backend)).filter(pk=chosen.pk).exists():
+    if _playable(tournament).filter(pk=chosen.pk).exists():
         return Entrant(otherwise.team, AgentVersion.of(chosen), must_qualify=otherwise.must_qualify)
-    return replace(otherwise, other=chosen, reason=_reason_of_state(chosen))
+    return replace(otherwise, other=chosen, reason=_reason_of_state(tournament, chosen))
 
 
 def may_take_part(tournament: Tournament, team: Team) -> bool:
@@ -295,14 +299,15 @@ def _reason(
         return NotPlayingReason.LATE
     if agent.state != AgentState.REJECTED and playing is not None and agent.turn < playing.turn:
         return NotPlayingReason.NOT_CHOSEN
-    return _reason_of_state(agent)
+    return _reason_of_state(tournament, agent)
 
 
-def _reason_of_state(agent: Agent) -> NotPlayingReason:
+def _reason_of_state(tournament: Tournament, agent: Agent) -> NotPlayingReason:
     if agent.state == AgentState.REJECTED:
         return NotPlayingReason.REJECTED
     if agent.state == AgentState.READY:
-        return NotPlayingReason.NATIVE
+        needs_native = agent.native_only and tournament.backend != Backend.NATIVE
+        return NotPlayingReason.NATIVE if needs_native else NotPlayingReason.FAILS_HERE
     return NotPlayingReason.BROKEN if has_check_error(agent) else NotPlayingReason.CHECKING
 
 
@@ -349,7 +354,11 @@ def removals_from_series(run: Tournament) -> QuerySet[Entry]:
 
 
 def _eligible(tournament: Tournament) -> QuerySet[Agent]:
-    agents = Agent.objects.filter(_in_time(tournament), state=AgentState.READY)
+    return _playable(tournament).filter(_in_time(tournament))
+
+
+def _playable(tournament: Tournament) -> QuerySet[Agent]:
+    agents = Agent.objects.filter(~is_barred(tournament), state=AgentState.READY)
     return agents if tournament.backend == Backend.NATIVE else agents.filter(native_only=False)
 
 

@@ -41,7 +41,7 @@ from tournament.pipeline.controls import Actor
 from tournament.pipeline.planning import late_entry
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pinned_versions import pins_for
-from tournament.pipeline.submissions import uploads_during_start, window_use
+from tournament.pipeline.submissions import fitness, uploads_during_start, window_use
 from tournament.pipeline.submissions.checks import HAD_NUMPY
 from tournament.results.notices.services import Notification, notify_teams
 
@@ -249,7 +249,7 @@ def settle(extension: Extension, *, ends: bool = True) -> Outcome | None:
     if lacks_numpy and missing_numpy():
         request_numpy()
         return None
-    if entrant.is_awaited:
+    if entrant.is_awaited or (agent and fitness.awaits_recheck(extension.tournament, agent)):
         return None
     with controls.locked_tournament(extension.tournament) as row:
         same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")

@@ -13,13 +13,17 @@ from typing import Any
 
 from django.conf import settings
 from django.db import transaction
+from django.utils import timezone
 
 from pacman_engine.check.layout_selection import layouts_to_try
 from pacman_engine.check.report import Report
 from pacman_engine.errands import report_at
 from pacman_engine.layout import Layout
+from pacman_engine.match.fault_text import describe_fault
 from pacman_engine.match.game import DEFAULT_GAME, Game
+from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.native_only import imports, may_use
+from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from tournament import __version__
 from tournament.core import lab_workers, native_packages
@@ -29,7 +33,9 @@ from tournament.core.errors import Refusal
 from tournament.core.failures import blame
 from tournament.core.failures.causes import cause_of
 from tournament.core.files import store
+from tournament.core.plurals import listed
 from tournament.core.sandbox_backends import (
+    backend_status,
     image_for_team,
     missing_numpy,
     offers_native,
@@ -38,7 +44,10 @@ from tournament.core.sandbox_backends import (
 from tournament.core.sanitize import plain_document
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AGENT_TRANSITIONS, AgentState
+from tournament.domain.games.models import Recheck
 from tournament.domain.games.selectors import check_layouts, game_of, load_game
+from tournament.domain.tournaments.conditions import Conditions, name_for_students, open_tournaments
+from tournament.domain.tournaments.entrants import may_take_part
 from tournament.results.ratings import queue as rating_queue
 
 from . import trials
@@ -68,6 +77,8 @@ CONDITIONS = "conditions"
 LAYOUTS = "layouts_digest"
 GAME = "game"
 """Key in the check's report. Its value is the document of the game that the check played."""
+MAX_OTHER_CONDITIONS = 3
+"""The most further checks that an upload waits for. A tournament's start queues any others."""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
 
 log = logging.getLogger(__name__)
@@ -83,7 +94,8 @@ def run_check(check: Check, *, gif: bool = True) -> None:
     The student's code runs only in child processes. Raise `work.LeaseLost` if another worker has
     taken over the check. Server errors propagate, and the check is then retried.
 
-    The check plays the course's game. Pass `gif=False` to skip the GIF of the check's match.
+    The verdict is for the course's game. Code that passes is also checked for the open tournaments
+    that differ from it. Pass `gif=False` to skip the GIF of the check's match.
     """
     agent = check.agent
     inputs = CheckInputs.of(agent)
@@ -92,6 +104,7 @@ def run_check(check: Check, *, gif: bool = True) -> None:
         return
     notes = inputs.notes(check.report.get("warnings", []))
     result = inputs.run(lambda report: _save_progress(check, storable_report(report, notes)))
+    others = _check_for_tournaments(inputs, result)
     if game_of(agent.team.course_id).document() != notes[GAME]:
         # The change of game has not queued a re-check, because there was no verdict yet.
         work.postpone(check, report={"main": inputs.archive.main, "warnings": notes["warnings"]})
@@ -100,7 +113,60 @@ def run_check(check: Check, *, gif: bool = True) -> None:
     gif_sha256 = store_gif(result.get("replay"), check) if gif else ""
     with transaction.atomic():
         work.finish(check, report=storable_report(result, notes), gif_sha256=gif_sha256)
+        Recheck.objects.bulk_create(others)
         conclude(agent, result)
+
+
+def _check_for_tournaments(inputs: CheckInputs, result: Report) -> list[Recheck]:
+    """Check accepted code where the team can still play. Add a warning to `result` if it fails.
+
+    Code that staff have provided is left to the start, because no student reads its report.
+    """
+    agent = inputs.agent
+    if fault_in(result) or not agent.uploaded_by_id or agent.is_imported or agent.team.is_baseline:
+        return []
+    game = game_of(agent.team.course_id)
+    passed = Conditions.of(result.get("backend", inputs.backend), inputs.game.document())
+    names: dict[str, tuple[Conditions, list[str]]] = {}
+    for one in open_tournaments(game.course_id):
+        own = Conditions.of_tournament(one, game.library)
+        is_eligible = own.backend == "native" or not result.get("native_only")
+        if own != passed and is_eligible and may_take_part(one, agent.team):
+            names.setdefault(repr(own), (own, []))[1].append(name_for_students(one))
+    rows = []
+    for own, tournaments in list(names.values())[:MAX_OTHER_CONDITIONS]:
+        other = CheckInputs.of(agent, own)
+        if backend_status(own.backend).missing or other.numpy_step():
+            continue
+        fault = fault_in(other.run(lambda report: None))
+        # The guide promises numpy, so staff must install it.
+        lacks_numpy = fault and own.backend == "native" and "'numpy'" in fault["message"]
+        fields = {"state": work.WorkState.DONE, "finished_at": timezone.now(), "fault": fault}
+        rows.append(Recheck.under(own, agent.pk, is_from_upload=not lacks_numpy, **fields))
+        if fault:
+            warning = (
+                f"This submission cannot play in {listed(tournaments)}, because it fails with the"
+                f" settings used there. {fault_text(fault)}"
+            )
+            result["warnings"] = [warning, *result.get("warnings", [])]
+    return rows
+
+
+def fault_in(result: Report) -> dict[str, Any] | None:
+    """Return the error that the checked submission would have in a tournament, if any."""
+    fault = result.get("layout_fault") or result.get("fault")
+    if not fault and result["verdict"] != "ready":
+        fault = crash("The submission did not pass the check.")
+    return plain_document(fault) if fault else None
+
+
+def crash(message: str) -> dict[str, Any]:
+    return {"kind": str(FaultKind.CRASH), "message": message, "traceback": []}
+
+
+def fault_text(fault: Mapping[str, Any]) -> str:
+    message = readable_message(fault["message"])
+    return describe_fault({**fault, "message": message, "own_move": None})
 
 
 def conclude(agent: Agent, result: Report) -> None:
@@ -114,22 +180,31 @@ def conclude(agent: Agent, result: Report) -> None:
 
 @dataclass(frozen=True)
 class CheckInputs:
-    """A submission's code, with the game and the layouts on which it is checked."""
+    """A submission's code, with the game, the layouts and the backend of its check.
+
+    With `falls_back`, code that needs a module which the sandbox lacks is checked natively.
+    """
 
     agent: Agent
     archive: TeamArchive
     game: Game
     layouts: Sequence[Layout]
+    backend: str
+    falls_back: bool
 
     @classmethod
-    def of(cls, agent: Agent) -> CheckInputs:
+    def of(cls, agent: Agent, conditions: Conditions | None = None) -> CheckInputs:
+        """Return the inputs for a tournament's `conditions`, or else for the course's game."""
         game = game_of(agent.team.course_id)
+        own = conditions or game.conditions
         archive = read_archive(store.path(agent.sha256))
-        return cls(agent, archive, load_game(game.document()), check_layouts(game))
+        played = load_game({"length": game.length, **own._asdict()})
+        falls_back = conditions is None and offers_native()
+        return cls(agent, archive, played, check_layouts(game), own.backend, falls_back)
 
     @cached_property
     def uses_numpy(self) -> bool:
-        return settings.SANDBOX == "wasm" and imports(self.archive, "numpy", self.game.library)
+        return self.backend == "wasm" and imports(self.archive, "numpy", self.game.library)
 
     def numpy_step(self) -> str:
         """Request the numpy image if needed. Return its build status, or "" if not waiting."""
@@ -149,7 +224,7 @@ class CheckInputs:
 
     def run(self, on_step: Callable[[Report], None]) -> Report:
         with blame.site_errors(ignore=(work.LeaseLost, work.Preempted)):
-            report = _run_engine_check(self.archive, self.agent, on_step, self.layouts, self.game)
+            report = _run_engine_check(self, on_step)
             if report.get("plays_in") == ["native"]:
                 report[PACKAGES] = native_packages.packages_of(self.archive, self.game.library)
             return report
@@ -165,19 +240,14 @@ def conditions_digest(game: Mapping[str, Any], layouts: Sequence[Layout]) -> str
     return hashlib.sha256(json.dumps([*conditions, game], sort_keys=True).encode()).hexdigest()
 
 
-def _run_engine_check(
-    archive: TeamArchive,
-    agent: Agent,
-    on_step: Callable[[Report], None],
-    layouts: Sequence[Layout],
-    game: Game,
-) -> Report:
+def _run_engine_check(inputs: CheckInputs, on_step: Callable[[Report], None]) -> Report:
     """Run the engine's check on a free lab machine, or else locally, and return the report.
 
     A machine with older software rejects a custom `game` instead of playing by the wrong rules.
     """
-    image = image_for_team(archive, game.library) if settings.SANDBOX == "wasm" else None
-    if image is not None and not offers_native():
+    agent, archive, game, layouts = inputs.agent, inputs.archive, inputs.game, inputs.layouts
+    image = image_for_team(archive, game.library) if inputs.backend == "wasm" else None
+    if image is not None and not inputs.falls_back:
         files = [(str(store.path(agent.sha256)), agent.sha256)]
         if game.library:
             files.append((str(store.path(game.library.sha256)), f"{game.library.sha256}.zip"))
@@ -197,9 +267,9 @@ def _run_engine_check(
 
     return check_agent(
         archive,
-        backend=settings.SANDBOX,
+        backend=inputs.backend,
         image=image,
-        native=offers_native(),
+        native=inputs.falls_back,
         layouts=layouts,
         on_step=on_step,
         **game.arguments(),

@@ -1,11 +1,11 @@
-"""Checking submissions again after the course's rules, time limits or library have changed.
+"""Checking submissions again, after a change of the course's game or for a tournament.
 
 An accepted submission that now fails stays accepted, so that undoing the change repairs everything.
 A team's newest submission that was rejected and now passes is accepted. It keeps its time of
 submission, so it meets the deadlines that it met then.
 
-One re-check runs at a time across the site, and it yields to the checks of new submissions. No
-tournament waits for it.
+One re-check runs at a time across the site, and it yields to the checks of new submissions.
+`fitness` decides which ones a tournament waits for.
 """
 
 from __future__ import annotations
@@ -16,20 +16,20 @@ from datetime import timedelta
 from typing import Any
 
 from django.db import transaction
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 
 from pacman_engine.check.report import Report
-from pacman_engine.teams.faults import FaultKind
 from tournament.core.background import work, work_queue
 from tournament.core.background.work import WorkState
-from tournament.core.sanitize import plain_document
+from tournament.core.sandbox_backends import backend_status
 from tournament.domain.agents.models import PLAYS, Agent, Check, Team
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import AnyCourse
 from tournament.domain.files.references import release
-from tournament.domain.games.models import Recheck
+from tournament.domain.games.models import OF_COURSE, Recheck
+from tournament.domain.tournaments.conditions import Conditions
 from tournament.results.notices.services import Notification, notify_teams
 
 from . import checks
@@ -40,8 +40,12 @@ MAX_CHECK_WAIT = timedelta(seconds=2)
 
 
 def discard(course: AnyCourse) -> None:
-    """Delete the course's re-checks. One that is running loses its lease, and stores nothing."""
-    keys = Recheck.objects.filter(agent__team__course=course).values_list("pk", flat=True)
+    """Delete the re-checks with the course's game, and any others that have no outcome.
+
+    One that is running loses its lease, and stores nothing.
+    """
+    outdated = Q(**OF_COURSE) | ~Q(state=WorkState.DONE)
+    keys = Recheck.objects.filter(outdated, agent__team__course=course).values_list("pk", flat=True)
     Recheck.objects.filter(pk__in=list(keys)).delete()
 
 
@@ -56,7 +60,7 @@ def queue(course: AnyCourse) -> int:
     rejected = set(newest.filter(state=AgentState.REJECTED).values_list("pk", flat=True))
     keys = sorted({*rejected, *ready_agents(course).values_list("pk", flat=True)})
     rows = [Recheck(agent_id=key, was_rejected=key in rejected) for key in keys]
-    Recheck.objects.bulk_create(rows, batch_size=200)
+    Recheck.objects.bulk_create(rows, batch_size=200, ignore_conflicts=True)
     transaction.on_commit(lambda: work_queue.wake_next(KIND), robust=True)
     return len(rows)
 
@@ -73,7 +77,11 @@ def run_recheck(recheck: Recheck) -> None:
     if any(work.started_before(other, recheck) for other in _running()):
         work.postpone(recheck)
         return
-    inputs = checks.CheckInputs.of(recheck.agent)
+    conditions = Conditions(**recheck.conditions) if recheck.conditions else None
+    if conditions and (missing := backend_status(conditions.backend).missing):
+        work.fail(recheck, missing, permanent=True)  # Backing off would hold up all the others.
+        return
+    inputs = checks.CheckInputs.of(recheck.agent, conditions)
     if inputs.numpy_step():
         work.renew_lease(recheck, needs_numpy=True)
         work.back_off(recheck, "The server is setting up numpy.")
@@ -110,12 +118,11 @@ def _store(recheck: Recheck, inputs: checks.CheckInputs, result: Report) -> None
     notes = inputs.notes(list(inputs.archive.notes))
     is_accepted = agent.state == AgentState.REJECTED and not fault
     gif = checks.store_gif(result.get("replay"), agent.check_row) if is_accepted else ""
+    had_passed = agent.state == AgentState.READY and not agent.check_row.report.get("layout_fault")
     with transaction.atomic():
-        work.finish(
-            recheck,
-            fault=plain_document(fault) if fault else None,
-            needs_numpy=notes[checks.HAD_NUMPY],
-        )
+        work.finish(recheck, fault=fault, needs_numpy=notes[checks.HAD_NUMPY])
+        if fault and had_passed:
+            transaction.on_commit(lambda: _notify_failure(recheck), robust=True)
         if is_accepted:
             check = Check.objects.filter(pk=agent.check_row.pk)
             release(check)
@@ -126,16 +133,25 @@ def _store(recheck: Recheck, inputs: checks.CheckInputs, result: Report) -> None
 
 def _fault(agent: Agent, result: Report) -> dict[str, Any] | None:
     """Return the error that the submission would have in a tournament, if any."""
-    fault: dict[str, Any] | None = result.get("layout_fault") or result.get("fault")
-    if fault:
-        return fault
-    if result["verdict"] != "ready":
-        message = "The submission did not pass the check."
-    elif result.get("native_only") and agent.state == AgentState.READY and not agent.native_only:
-        message = f"The sandbox does not have the module {', '.join(result['lacks'])}."
-    else:
-        return None
-    return {"kind": str(FaultKind.CRASH), "message": message, "traceback": []}
+    fault = checks.fault_in(result)
+    was_in_sandbox = agent.state == AgentState.READY and not agent.native_only
+    if not fault and result.get("native_only") and was_in_sandbox:
+        return checks.crash(f"The sandbox does not have the module {', '.join(result['lacks'])}.")
+    return fault
+
+
+def error_text(recheck: Recheck) -> str:
+    return checks.fault_text(recheck.fault) if recheck.fault else ""
+
+
+@transaction.atomic
+def _notify_failure(recheck: Recheck) -> None:
+    agent = recheck.agent
+    where = "a tournament's own settings" if recheck.conditions else "the course's changed game"
+    title = f"v{agent.version} fails a new check"
+    text = f"v{agent.version} was checked again with {where}, and failed. {error_text(recheck)}"
+    notification = Notification(f"failed-recheck-{recheck.pk}", title, text, "my-team/", "My team")
+    notify_teams(agent.team.course_id, {agent.team_id: notification})
 
 
 @transaction.atomic
@@ -158,7 +174,8 @@ class RecheckStatus:
 
     @classmethod
     def of(cls, course: AnyCourse) -> RecheckStatus:
-        rows = Recheck.objects.filter(agent__team__course=course).select_related("agent__team")
+        rows = Recheck.objects.filter(agent__team__course=course, **OF_COURSE)
+        rows = rows.select_related("agent__team")
         return cls(sorted(rows, key=lambda one: one.agent.team.name_key))
 
     @property

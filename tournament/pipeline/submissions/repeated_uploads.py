@@ -17,6 +17,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.agents.models import Agent, Team, UploadKey
 from tournament.domain.agents.selectors import latest_agent
 from tournament.domain.agents.states import AgentState
+from tournament.domain.games.models import OF_COURSE
 from tournament.domain.games.selectors import check_layouts, game_of
 from tournament.pipeline.submissions.trial_ladder import changes_since
 
@@ -77,6 +78,8 @@ def _needs_new_check(agent: Agent) -> bool:
     """Return True if re-uploading this code could give a better check result or a new level."""
     check = getattr(agent, "check_row", None)
     if check is None or check.state == WorkState.FAILED or agent.native_only:
+        return True
+    if agent.rechecks.filter(fault__isnull=False).exclude(**OF_COURSE).exists():
         return True
     game = game_of(agent.team.course_id)
     if agent.state != AgentState.REJECTED:

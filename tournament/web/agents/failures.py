@@ -7,8 +7,12 @@ from dataclasses import dataclass
 from django.db.models import Exists, OuterRef
 from django.urls import reverse
 
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.states import AgentState
+from tournament.domain.games.models import Recheck
+from tournament.domain.games.selectors import game_of
+from tournament.domain.tournaments.conditions import Conditions, name_for_students, open_tournaments
 from tournament.domain.tournaments.models import Entry, Fault
 from tournament.domain.tournaments.visibility import public_jobs
 from tournament.results import forfeits
@@ -41,7 +45,8 @@ def failures_of(agent: Agent) -> list[Failure]:
     if agent.state == AgentState.CHECKING:
         return []
     found = _in_matches(agent) if agent.state == AgentState.READY else []
-    found = _in_recheck(agent, found)
+    if agent.state == AgentState.READY and vars(agent).get("fails_recheck", True):
+        found = _in_rechecks(agent, found)
     fault = fault_of(agent.check_row) if hasattr(agent, "check_row") else None
     error = forfeits.in_check(fault) if fault else None
     if not error or any(
@@ -80,18 +85,32 @@ def from_forfeits(summary: forfeits.ForfeitSummary | None, entry: Entry | None) 
     ]
 
 
-def _in_recheck(agent: Agent, found: list[Failure]) -> list[Failure]:
-    """Prepend to `found` any error that `agent` has had since the course's game changed."""
-    recheck = getattr(agent, "recheck", None) if agent.state == AgentState.READY else None
-    if not (recheck and recheck.fault):
-        return found
-    error = forfeits.in_check(recheck.fault)
-    cost = (
-        f"v{agent.version} fails its check since the course's game changed. It is still accepted,"
-        " but will probably forfeit its matches"
-    )
-    others = [one for one in found if cause_of_log(one.error.fault) != cause_of_log(error.fault)]
-    return [Failure(agent, error, cost), *others]
+def _in_rechecks(agent: Agent, found: list[Failure]) -> list[Failure]:
+    """Prepend to `found` the errors with the course's changed game and in open tournaments."""
+    for recheck in agent.rechecks.filter(fault__isnull=False).order_by("-setup"):
+        if recheck.fault and (cost := _cost_of(agent, recheck)):
+            error = forfeits.in_check(recheck.fault)
+            cause = cause_of_log(error.fault)
+            others = [one for one in found if cause_of_log(one.error.fault) != cause]
+            found = [Failure(agent, error, cost), *others]
+    return found
+
+
+def _cost_of(agent: Agent, recheck: Recheck) -> str:
+    """Return what a failed re-check means for the team, or "" if it no longer matters."""
+    if not recheck.conditions:
+        return (
+            f"v{agent.version} fails its check since the course's game changed. It is still"
+            " accepted, but will probably forfeit its matches"
+        )
+    game, key = game_of(agent.team.course_id), {"setup": recheck.setup, "library": recheck.library}
+    tournaments = open_tournaments(game.course_id)
+    names = [
+        name_for_students(one)
+        for one in tournaments
+        if Conditions.of_tournament(one, game.library).key == key
+    ]
+    return f"v{agent.version} fails its check with the settings of {listed(names)}" * bool(names)
 
 
 def _in_matches(agent: Agent) -> list[Failure]:

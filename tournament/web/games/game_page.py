@@ -7,17 +7,14 @@ from functools import cached_property
 
 from django.forms import BoundField
 
-from pacman_engine.match.fault_text import describe_fault
 from pacman_engine.rules.options import OPTIONS
-from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.library import Library
 from tournament.core.files import store
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Agent
 from tournament.domain.games.libraries import load_library
-from tournament.domain.games.models import Recheck
 from tournament.domain.tournaments.settings_table import LIMITS
-from tournament.pipeline.submissions.rechecks import RecheckStatus
+from tournament.pipeline.submissions.rechecks import RecheckStatus, error_text
 from tournament.web.layouts.svg import Drawing
 
 from .forms import GameForm
@@ -141,10 +138,3 @@ class RechecksCard:
             for rechecks, outcome, tone in groups
             for one in rechecks
         ]
-
-
-def error_text(recheck: Recheck) -> str:
-    if not (fault := recheck.fault):
-        return ""
-    message = readable_message(fault["message"])
-    return describe_fault({**fault, "message": message, "own_move": None})

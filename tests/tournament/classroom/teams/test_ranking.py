@@ -16,6 +16,7 @@ from tournament.domain.agents.ranking import is_ranked
 from tournament.domain.courses.enrolment import appoint
 from tournament.domain.courses.models import FIRST, Enrolment
 from tournament.domain.tournaments.entrants import entrant_before_deadline
+from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline import controls, entry_controls
 from tournament.pipeline.planning import extensions
 from tournament.results.ratings.leaderboard import leaderboard
@@ -83,7 +84,7 @@ def test_a_team_needs_a_student_of_the_class(team_of, member, has_roster, expect
     team_of("Other", on_roster=has_roster)
     team = team_of("Own", **member)
     assert is_ranked(team) == expected
-    assert bool(entrant_before_deadline(team.pk, "wasm").agent) == expected
+    assert bool(entrant_before_deadline(team.pk, Tournament(backend="wasm")).agent) == expected
 
 
 def test_one_listed_student_is_enough(stranger, listed, make_user):

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
-from functools import cache
 from typing import Any
 
 from django.http import HttpRequest
@@ -14,9 +13,11 @@ from ninja import Field, Query, Router, Schema
 from tournament.classroom.series.planned_deadlines import PlannedDeadline, planned_deadlines
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments import deadline_rule, late_window
+from tournament.domain.tournaments.conditions import Conditions
 from tournament.domain.tournaments.deadlines import is_open
 from tournament.domain.tournaments.entrants import Entrant, entrant_before_deadline, must_qualify
 from tournament.domain.tournaments.late_rate import Rates
+from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.team_deadlines import TeamDeadline, open_deadlines
 from tournament.web.api.access import BearerToken
 from tournament.web.api.pagination import Page, PageQuery, paginate
@@ -74,9 +75,13 @@ def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -
     """
     access = current_access(request)
 
-    @cache
-    def entrant_for(backend: str) -> Entrant | None:
-        return entrant_before_deadline(access.team, backend) if access.team else None
+    entrants: dict[str, Entrant] = {}
+
+    def entrant_for(run: Tournament) -> Entrant | None:
+        setup = Conditions.of(run.backend, vars(run)).setup
+        if access.team and setup not in entrants:
+            entrants[setup] = entrant_before_deadline(access.team, run)
+        return entrants.get(setup)
 
     found = [
         _existing(one, access.team, entrant_for)
@@ -90,9 +95,9 @@ def list_deadlines(request: HttpRequest, course: str, query: Query[PageQuery]) -
 
 
 def _existing(
-    one: TeamDeadline, team: int | None, entrant_for: Callable[[str], Entrant | None]
+    one: TeamDeadline, team: int | None, entrant_for: Callable[[Tournament], Entrant | None]
 ) -> dict[str, Any]:
-    run, entrant = one.tournament, entrant_for(one.tournament.backend)
+    run, entrant = one.tournament, entrant_for(one.tournament)
     if team and one.is_overtime:
         entrant = late_window.entrant_of(run, team, run.extensions.filter(team=team).first())
     elif entrant:
@@ -107,7 +112,7 @@ def _existing(
 
 
 def _planned(
-    one: PlannedDeadline, entrant_for: Callable[[str], Entrant | None], rates: Rates
+    one: PlannedDeadline, entrant_for: Callable[[Tournament], Entrant | None], rates: Rates
 ) -> dict[str, Any]:
     own = one.with_window
     penalty = rates.sentence(one.run.unsaved) if own.free_until else ""
@@ -116,7 +121,7 @@ def _planned(
         "tournament": None,
         "deadline": own.closes,
         "extension": _extension(own, penalty) if own.closes > one.run.deadline else None,
-        **_submission(entrant_for(one.run.series.pattern.get("backend", ""))),
+        **_submission(entrant_for(one.run.unsaved)),
     }
 
 

@@ -20,7 +20,7 @@ from tournament.domain.tournaments.settings_table import GAME, SETTINGS
 from tournament.pipeline.games import GameChange, change_game
 from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
 from tournament.pipeline.planning.setting_validation import validate_game
-from tournament.pipeline.submissions.rechecks import RecheckStatus
+from tournament.pipeline.submissions.rechecks import RecheckStatus, error_text
 from tournament.web.api.access import BearerToken
 from tournament.web.api.error_handlers import invalid
 from tournament.web.api.form_input import StrictBody
@@ -32,7 +32,6 @@ from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
 from tournament.web.games.change_message import change_message
 from tournament.web.games.forms import read_library, too_large_message
-from tournament.web.games.game_page import error_text
 
 router = Router(tags=["Courses"])
 _PATH = "/courses/{slug:course}/game"

@@ -1,0 +1,199 @@
+"""Tests that submissions are checked where they play, and of what a start then waits for."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+import pacman_engine.check
+from pacman_engine.teams.library import Library
+from tests.tournament.factories import make_tournament
+from tests.tournament.pipeline.submissions.test_rechecks import FAULT, LIBRARY, run_rechecks
+from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE, upload_agent
+from tournament.classroom.grades.models import Grading
+from tournament.core import sandbox_backends
+from tournament.core.background import work_queue
+from tournament.domain.agents.models import Agent
+from tournament.domain.games.models import Recheck
+from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.tournaments.entrants import NotPlayingReason, agents_of, entrants_of
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.pipeline.games import change_game
+from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning.pinned_versions import pins_for
+from tournament.pipeline.submissions import checks
+from tournament.pipeline.submissions.fitness import entrant_obstacles
+from tournament.results.notices.models import Notice
+
+pytestmark = [pytest.mark.django_db, pytest.mark.database, pytest.mark.usefixtures("runtime_image")]
+OTHER_LIBRARY = Library({"plans.py": b"DEPTH = 2\n"})
+CHANGES = [{"backend": "native"}, {"rules": "full-sight"}, {"limits": {"move": 2}}]
+
+
+@pytest.fixture(autouse=True)
+def engine(monkeypatch, settings):
+    """Replace the check. The last line of the code is the condition under which it passes."""
+
+    def check_agent(archive, *, backend, rules, limits, library, **options):
+        is_usual = (backend, rules, limits.move) == ("wasm", "modern", 3)
+        names = {"is_usual": is_usual, "library": library, "OLD": LIBRARY, "NEW": OTHER_LIBRARY}
+        outcome = eval(archive.files[archive.main].splitlines()[-1].lstrip(b"# "), names)
+        failure = {"verdict": "rejected", "fault": FAULT} if not outcome else {}
+        warned = {"layout_fault": FAULT} if outcome == "open field" else {}
+        return {**READY, "backend": backend, **failure, **warned}
+
+    settings.SANDBOX, settings.NATIVE_TRUSTED, settings.WHOLE_MATCHES = "wasm", True, False
+    monkeypatch.setattr(sandbox_backends, "_missing_for_native", str)
+    monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
+    monkeypatch.setattr(work_queue, "wake", lambda *_: None)
+
+
+@pytest.fixture
+def submit(bob, bobs_team):
+    def submit(passes_if):
+        agent = upload_agent(bobs_team, bob, SOURCE + f"# {passes_if}\n".encode())
+        work_queue.run(checks.KIND, agent.check_row.pk)
+        return Agent.objects.get(pk=agent.pk)
+
+    return submit
+
+
+def obstacles(tournament):
+    found = entrant_obstacles(tournament, agents_of(entrants_of(tournament)))
+    return [one.key.partition("-")[0] for one in found]
+
+
+def grade(tournament):
+    Grading.objects.create(course=tournament.course, name="Final", tournament=tournament)
+
+
+def started_with(agent, **fields):
+    layouts = [offered_layouts(course=agent.team.course_id)[0].name]
+    fields |= vars(pins_for("wasm"))
+    run = make_tournament("Week", state="running", layouts=layouts, backend="wasm", **fields)
+    Entry.objects.create(tournament=run, team=agent.team, agent=agent, number=1)
+    return run
+
+
+def test_nothing_waits_while_nothing_has_changed(submit, django_assert_max_num_queries):
+    draft, agent = make_tournament(), submit("True")
+    with django_assert_max_num_queries(4):
+        assert entrant_obstacles(draft, [agent]) == []
+    assert not Recheck.objects.exists()
+
+
+@pytest.mark.parametrize("repair", ["undo", "resubmit"])
+def test_a_start_waits_until_a_team_that_staff_broke_can_play(
+    repair, course, ada, bob, submit, django_capture_on_commit_callbacks
+):
+    change_game(course, ada, library=LIBRARY)
+    draft, _ = make_tournament(), submit("library == OLD")
+    change_game(course, ada, library=OTHER_LIBRARY)
+    assert obstacles(draft) == ["pending"]
+    with django_capture_on_commit_callbacks(execute=True):
+        run_rechecks()
+    assert obstacles(draft) == ["failing"]
+    assert Notice.objects.filter(user=bob, key__startswith="failed-recheck").count() == 1
+    submit("True") if repair == "resubmit" else change_game(course, ada, library=LIBRARY)
+    assert obstacles(draft) == []
+
+
+def test_a_team_that_was_already_broken_is_no_obstacle(course, ada, submit):
+    submit("not library and 'open field'")
+    change_game(course, ada, library=LIBRARY)
+    run_rechecks()
+    assert obstacles(make_tournament()) == []
+
+
+def test_a_start_waits_for_a_rejected_submission_that_a_change_may_repair(course, ada, submit):
+    draft, agent = make_tournament(), submit("library")
+    change_game(course, ada, library=LIBRARY)
+    assert obstacles(draft) == ["pending"]
+    run_rechecks()
+    assert (obstacles(draft), agents_of(entrants_of(draft))) == ([], [agent])
+
+
+@pytest.mark.parametrize("own", CHANGES)
+@pytest.mark.parametrize(("passes_if", "expected"), [("True", []), ("is_usual", ["failing"])])
+def test_earlier_code_is_checked_with_a_drafts_own_settings(own, passes_if, expected, submit):
+    submit(passes_if)
+    draft = make_tournament(**own)
+    assert obstacles(draft) == obstacles(draft) == ["pending"]
+    run_rechecks()
+    assert obstacles(draft) == expected
+    assert obstacles(make_tournament("Usual")) == []
+
+
+def test_a_draft_that_keeps_the_old_rules_ignores_failures_under_the_new_ones(course, ada, submit):
+    submit("is_usual")
+    change_game(course, ada, rules="full-sight")
+    run_rechecks()
+    assert obstacles(make_tournament(rules="modern")) == []
+
+
+@pytest.mark.parametrize("own", CHANGES)
+def test_an_upload_that_fails_where_it_would_play_is_reported_and_does_not_enter(
+    own, submit, bob, client_of
+):
+    draft = make_tournament(submissions_close_at=timezone.now() + timedelta(days=1), **own)
+    usual = make_tournament("Usual")
+    works, fails = submit("True"), submit("is_usual")
+    (entrant,) = entrants_of(draft)
+    assert (entrant.agent.pk, entrant.reason) == (works.pk, NotPlayingReason.FAILS_HERE)
+    assert agents_of(entrants_of(usual)) == [fails]
+    assert obstacles(draft) == []
+    assert draft.name in fails.check_row.report["warnings"][0]
+    assert f"settings of {draft.name}" in client_of(bob).get("/my-team/").text
+
+
+def test_students_do_not_learn_the_name_of_an_unannounced_draft(submit, bob, client_of):
+    draft = make_tournament(backend="native")
+    assert draft.name not in client_of(bob).get(submit("is_usual").get_absolute_url()).text
+
+
+@pytest.mark.parametrize(("is_graded", "expected"), [(True, ["unchecked"]), (False, [])])
+def test_only_a_graded_start_waits_after_a_server_error(is_graded, expected, submit):
+    submit("is_usual or 1 / 0")
+    draft = make_tournament(backend="native")
+    if is_graded:
+        grade(draft)
+    obstacles(draft)
+    run_rechecks()
+    assert obstacles(draft) == expected
+
+
+def test_staff_confirm_a_failure_once_for_ungraded_tournaments(course, ada, submit):
+    agent = submit("not library")
+    change_game(course, ada, library=LIBRARY)
+    run_rechecks()
+    started_with(agent, library=LIBRARY.sha256)
+    draft = make_tournament()
+    assert obstacles(draft) == []
+    grade(draft)
+    assert obstacles(draft) == ["failing"]
+
+
+@pytest.mark.parametrize(("passes_if", "version"), [("library", 2), ("library == NEW", 1)])
+def test_code_for_extra_time_is_checked_with_the_library_of_the_started_tournament(
+    passes_if, version, course, ada, bobs_team, submit
+):
+    change_game(course, ada, library=LIBRARY)
+    run = started_with(submit("True"), library=LIBRARY.sha256)
+    change_game(course, ada, library=OTHER_LIBRARY)
+    submit(passes_if)
+    extensions.extend(tournament=run, team=bobs_team, reason="Ill", actor=ada)
+    assert run.entries.get().agent.version == 1
+    run_rechecks()
+    assert extensions.settle(run.extensions.get())
+    assert run.entries.get().agent.version == version
+
+
+def test_an_upload_in_the_late_window_is_checked_with_the_old_library(course, ada, submit):
+    change_game(course, ada, library=LIBRARY)
+    run = started_with(submit("True"), library=LIBRARY.sha256)
+    now, day = timezone.now(), timedelta(days=1)
+    Tournament.objects.update(submissions_close_at=now - day, late_until=now + day)
+    change_game(course, ada, library=OTHER_LIBRARY)
+    assert run.name in submit("library == NEW").check_row.report["warnings"][0]
