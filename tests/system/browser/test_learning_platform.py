@@ -216,6 +216,7 @@ def test_a_term_without_files(new_page, site, platform):
     join_from_another_section(new_page(390), platform, link)
     launch_everyone(site, platform)
     release(teacher)
+    follow(teacher, "Each column", "link")
     check(teacher, "preview")
 
     killed = kill_the_worker_while_it_sends(site, platform)

@@ -84,7 +84,7 @@ class Grading(models.Model):
     earlier_terms = models.JSONField(null=True)
     # Set for a manual column, whose grades staff enter as overrides.
     manual_maximum = models.DecimalField(max_digits=6, decimal_places=2, null=True)
-    # The weight in the term's total, relative to the other gradings'. None leaves it out.
+    # The weight in the term's total, relative to the other gradings'. None until staff choose it.
     weight = models.DecimalField(max_digits=5, decimal_places=2, null=True)
     is_shown_to_students = models.BooleanField(default=False, db_default=False)
     published_at = models.DateTimeField(null=True)

@@ -29,6 +29,7 @@ class Released:
 
     title: str
     most: Decimal
+    book: Gradebook
     grades: list[Grade] = field(default_factory=list)
     left_out: dict[int, str] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
@@ -70,12 +71,14 @@ def of_grading(grading: Grading) -> Released:
         raise Refusal("These grades have not been released yet.")
     if not all(one.most for one in grades):
         raise Refusal("This column has no marks.")
-    found, hidden = Released(grading.name, grades[-1].most), selectors.hidden(grading.course_id)
+    hidden, given, left_out = selectors.hidden(grading.course_id), [], {}
     for grade in grades:
         if reason := _withheld((grading.pk, grade.person_id) in hidden, grade.is_excused):
-            found.left_out[grade.person_id] = reason
+            left_out[grade.person_id] = reason
         else:
-            found.grades.append(grade)
+            given.append(grade)
+    book = Gradebook.of_grades(grading, given)
+    found = Released(grading.name, grades[-1].most, book, given, left_out)
     preview = selectors.preview_of(grading, with_users=False)
     if preview.differs or preview.is_pending:
         found.warnings.append("Changes that have not been released are not included.")
@@ -88,7 +91,7 @@ def totals(course: Course, *, missing_as_zero: bool) -> Released:
     book, given, left_out = _totals(course, missing_as_zero)
     people = course.enrolments.select_related("user")
     grades = [total_grade(one, given[one.pk]) for one in people if one.pk in given]
-    found = Released(TOTAL_TITLE, PERCENT, grades, left_out)
+    found = Released(TOTAL_TITLE, PERCENT, book, grades, left_out)
     if book.pending:
         found.warnings.append(
             f"Not released yet: {listed([one.name for one in book.pending])}. The total covers"
@@ -105,12 +108,8 @@ def _totals(
     """Return (gradebook of released grades, students' totals, reasons for missing totals)."""
     people = dict(course.enrolments.filter(role=CourseRole.STUDENT).values_list("pk", "has_left"))
     whole = whole or Gradebook.of(Columns.of(course), [pk for pk in people if not people[pk]])
-    hidden = selectors.hidden(course.pk)
-    cells = {
-        person: {pk: c for pk, c in own.items() if c.is_published and (pk, person) not in hidden}
-        for person, own in whole.cells.items()
-    }
-    book = Gradebook(whole.gradings, cells, whole.graded & {pk for c in cells.values() for pk in c})
+    book = whole.released(course.pk)
+    cells = book.cells
     if not book.counted:
         raise Refusal("There is no total yet, because no weighted column has been released.")
     given, left_out = {}, {}

@@ -215,36 +215,38 @@ def groups_of(preview: Preview, issues: list[TeamIssue]) -> list[Group]:
     )
 
 
-def grades_to_export(grading: Grading) -> list[Grade]:
-    """Return the released grades, or the current ones with overrides if none are released."""
-    if grading.published_at:
-        return published(grading)
-    return preview_of(grading, calculated.read(grading)).grades
-
-
-def export_warning(grading: Grading) -> str:
-    if not grading.published_at:
-        note = publication_blocker(grading) or hidden_runs_note(grading)
-        return f"These grades have not been released. {note}"
-    preview, sentences = preview_of(grading), []
-    if left_out := len(preview.unpublished):
+def export_warning(grading: Grading, preview: Preview, *, released: bool) -> str:
+    """Return what a file with the current or the `released` grades leaves out, or ""."""
+    sentences = [] if released else [hidden_runs_note(grading)]
+    left_out = len(preview.unpublished)
+    if released and left_out:
         sentences.append(f"The file leaves out {counted(left_out, 'unreleased grade')}.")
-    if len(preview.changes) > left_out or preview.is_pending:
+    if released and len(preview.changes) > left_out:
         sentences.append(
             "The file contains the grades as they were released. Later changes are not included."
         )
     if kept := sum(1 for row in preview.kept if row.old):
         sentences.append(f"It has {counted(kept, 'grade')} that a recalculation would lower.")
-    return " ".join(sentences)
+    return " ".join(filter(None, sentences))
 
 
-def export_rows(grading: Grading) -> list[dict[str, Any]]:
-    """Return a download's rows. Writes nothing, as downloads use a read-only snapshot."""
+def visible_grades(grading: Grading) -> list[Grade]:
+    """Return the released grades, except those that would reveal hidden results."""
+    withheld = hidden(grading.course_id)
+    return [one for one in published(grading) if (grading.pk, one.person_id) not in withheld]
+
+
+def export_rows(grading: Grading, *, released: bool = False) -> list[dict[str, Any]]:
+    """Return a download's rows, with the current grades or only the `released` ones.
+
+    Writes nothing, as downloads use a read-only snapshot.
+    """
     preview = preview_of(grading, calculated.read(grading))
+    changed = set() if released else {row.person.pk for row in preview.changes}
     kept = {row.person.pk for row in preview.kept}
     disqualified = disqualifications.of_course(grading.course_id)
     borrowed = borrowed_addresses(grading.course_id)
-    grades = published(grading) if grading.published_at else preview.grades
+    grades = visible_grades(grading) if released else preview.grades
     return [
         {
             "full_name": str(one.person),
@@ -258,6 +260,7 @@ def export_rows(grading: Grading) -> list[dict[str, Any]]:
             "kept": one.person_id in kept,
             "provisional": one.is_provisional,
             "sanctions": disqualifications.describe(disqualified.get(one.person_id, [])),
+            "released": one.person_id not in changed,
         }
         for one in grades
     ]

@@ -12,10 +12,12 @@ from tournament.classroom.grades import released
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.released import Released, Values
 from tournament.classroom.grades.rules import Mark
+from tournament.classroom.grades.sending_guard import sending_obstacles
 from tournament.classroom.marks.text import rounded
 from tournament.core.database.folding import fold
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
+from tournament.core.obstacles import Obstacle
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
 from . import connections, status
@@ -190,6 +192,22 @@ class Plan:
     def overlaps(self) -> list[str]:
         found = (other.column.label for one in self.sections for other in one.overlaps)
         return list(dict.fromkeys(found))
+
+    @cached_property
+    def obstacles(self) -> list[Obstacle]:
+        own = self.selection.key
+        maxima = [
+            {
+                one.grading.pk: one.column.maximum or one.grading.most
+                for one in part.others
+                if one.grading
+            }
+            | ({own: part.maximum} if own else {})
+            for part in self.sections
+        ]
+        overlaps = [f"“{label}”" for label in self.overlaps]
+        book, grading = self.grades.book, self.selection.grading
+        return sending_obstacles(book, grading, maxima=maxima, overlaps=overlaps)
 
     @property
     def was_overlap_allowed(self) -> bool:

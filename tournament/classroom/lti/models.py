@@ -146,6 +146,8 @@ class Transfer(Work):
     missing_as_zero = models.BooleanField(default=False)
     # The instructor has confirmed that the course total counts no column too many.
     allows_overlap = models.BooleanField(default=False, db_default=False)
+    # The keys of the obstacles that the instructor has confirmed. See `sending_guard`.
+    confirmed = models.JSONField(null=True)
     # The same marks now go to another column. The row remains as the record of what was sent.
     is_superseded = models.BooleanField(default=False, db_default=False)
     column_url = models.TextField(blank=True)  # empty until a new column has been created

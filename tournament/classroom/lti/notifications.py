@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from django.db import transaction
 from django.urls import reverse
 
 from tournament.classroom.grades.models import Grading
+from tournament.core.obstacles import Obstacle
 from tournament.core.plurals import listed
+from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import TEACHING, Course, GradesSent
 from tournament.domain.tournaments.selectors import TodoItem
 from tournament.results.notices.services import Notification, notify_users
@@ -27,8 +30,23 @@ def notify_if_incomplete(ending: Transfer) -> None:
     if outcome.gaps and all(one.is_over or one == ending for one in outcome.transfers):
         title, path = ending.column_label[:60], outcome.url.removeprefix("/")
         notice = Notification(f"transfer-{ending.pk}", title, f"{outcome}.", path, "View reasons")
-        users = course.enrolments.filter(role__in=TEACHING).values_list("user", flat=True)
-        notify_users(course.pk, dict.fromkeys(users, notice))
+        _notify_staff(course, notice)
+
+
+@transaction.atomic
+def notify_of_wait(transfer: Transfer, obstacles: list[Obstacle]) -> None:
+    """Notify the instructors once of each obstacle that arose after they started a transfer."""
+    course = lock(transfer.connection.course, even_archived=True)
+    path = reverse("grades:gradebook").removeprefix("/")
+    for one in obstacles:
+        text = f"Sending to {transfer.connection.platform} is waiting. {one}"
+        title = transfer.column_label[:60]
+        _notify_staff(course, Notification(f"send-{one.key}", title, text, path, "View gradebook"))
+
+
+def _notify_staff(course: Course, notice: Notification) -> None:
+    users = course.enrolments.filter(role__in=TEACHING).values_list("user", flat=True)
+    notify_users(course.pk, dict.fromkeys(users, notice))
 
 
 def todo_items(

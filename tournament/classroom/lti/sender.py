@@ -15,10 +15,12 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.utils import timezone
 
+from tournament.classroom.grades.sending_guard import sending_obstacles
 from tournament.classroom.marks.text import plain, rounded
 from tournament.core.background import work, work_queue
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
+from tournament.core.obstacles import Unconfirmed, require_confirmed
 from tournament.domain.courses.models import Course
 
 from . import connections
@@ -26,7 +28,7 @@ from .comparison import Comparison, Row
 from .errors import PlatformError, PlatformUnavailable
 from .grade_plan import Selection
 from .models import Connection, Product, SentGrade, Transfer
-from .notifications import notify_if_incomplete
+from .notifications import notify_if_incomplete, notify_of_wait
 from .transfers import KIND, State
 
 if TYPE_CHECKING:
@@ -60,6 +62,9 @@ def run(transfer: Transfer) -> None:
     fields: dict[str, Any] = {"failing_since": None, "retry_at": None}
     try:
         _send_batch(transfer, grades)
+    except Unconfirmed as wait:
+        fields |= {"retry_at": now + MAX_DELAY, "error": str(wait)}
+        notify_of_wait(transfer, wait.obstacles)
     except Refusal as error:
         since = transfer.failing_since or now
         if _is_temporary(error) and now - since < GIVE_UP_AFTER:
@@ -120,6 +125,7 @@ def _send_batch(transfer: Transfer, grades: list[SentGrade]) -> None:
         raise Refusal("These marks now go to another column.")
     selection = Selection(section.course, transfer.grading, transfer.missing_as_zero)
     started, released = time.monotonic(), selection.load()
+    require_confirmed(sending_obstacles(released.book, transfer.grading), transfer.confirmed or ())
     students = section.members.filter(is_staff=False).values("user_id")
     people = list(section.course.enrolments.filter(lti_id__in=students))
     with connections.clients([section], CLIENT_SECONDS) as (client,):

@@ -117,8 +117,12 @@ def counted_missing_as_zero(course: Course) -> bool:
 
 
 def is_sent_in_total(course: Course, grading: Grading, sent: Collection[int | None]) -> bool:
-    """Return True if the grading goes to the learning platform only within the course total."""
-    return course.grades_sent == GradesSent.TOTAL and grading.pk not in sent
+    """Return True if the grading goes to the learning platform only within the course total.
+
+    Until staff choose, weighted gradings do, because the platform's own total ignores the weights.
+    """
+    is_default = not course.grades_sent and bool(grading.weight)
+    return (is_default or course.grades_sent == GradesSent.TOTAL) and grading.pk not in sent
 
 
 def progress(

@@ -11,6 +11,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.core.background import work, work_queue
 from tournament.core.background.work import WorkState
 from tournament.core.errors import Refusal
+from tournament.core.obstacles import Confirmed, require_confirmed
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
@@ -29,12 +30,14 @@ _NUMBERS = ("value", "stored", "seen")
 
 @transaction.atomic
 def start(
-    *, plan: Plan, seen: str, ticked: Collection[str], by: User, allows_overlap: bool = False
+    *, plan: Plan, seen: str, ticked: Collection[str], by: User, confirmed: Confirmed = False
 ) -> None:
     """Queue a plan's grades for sending. `seen` is the digest that the instructor previewed.
 
     A row with a `risk`, such as overwriting a grade, is sent only if its key is in `ticked`. The
     key `ALL_DECLINED` selects such rows that were left unticked last time, and `ALL` the others.
+
+    Raises Unconfirmed unless `confirmed` covers the plan's obstacles.
     """
     selection, sections = plan.selection, [one.section for one in plan.sections]
     lock(selection.course)
@@ -44,8 +47,7 @@ def start(
         raise Refusal(
             "Nothing was sent, because grades or sections have changed. Check and send again."
         )
-    if plan.overlaps and not allows_overlap:
-        raise Refusal("Nothing was sent, because the course total would be wrong.")
+    require_confirmed(plan.obstacles, confirmed)
     queued = [(one, _grades(one, set(ticked))) for one in plan.sections]
     if waiting := {
         one.person_id for _, grades in queued for one in grades if one.state == State.WAITING
@@ -54,7 +56,7 @@ def start(
         connections.log(selection.course, by, f"Started sending {what} to {sections[0].platform}.")
     _supersede(plan)
     for one, grades in queued:
-        _queue(selection, one, grades)
+        _queue(plan, one, grades)
     _store_choice(selection)
 
 
@@ -92,13 +94,15 @@ def _supersede(plan: Plan) -> None:
             Transfer.objects.filter(pk=last.pk).update(is_superseded=True)
 
 
-def _queue(selection: Selection, part: SectionPlan, grades: list[SentGrade]) -> None:
+def _queue(plan: Plan, part: SectionPlan, grades: list[SentGrade]) -> None:
+    selection = plan.selection
     is_waiting = any(one.state == State.WAITING for one in grades)
     transfer = Transfer.objects.create(
         connection=part.section,
         grading=selection.grading,
         missing_as_zero=selection.missing_as_zero,
         allows_overlap=bool(part.overlaps),
+        confirmed=[one.key for one in plan.obstacles],
         column_url=part.column.url,
         column_label=part.column.label,
         maximum=part.maximum,

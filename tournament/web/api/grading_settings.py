@@ -29,6 +29,10 @@ _NAMES = {
 """Maps the form's field names to the API's, where they differ."""
 
 
+WEIGHT = (
+    "The relative weight in the total, or 0 for none. The default is 1 while all columns have 1."
+    " Otherwise there is no default, and no total once the column has grades."
+)
 _NOT_A_BASELINE = "Each team must be a baseline in the tournament."
 _Table = Annotated[
     list[Annotated[list[float | Slug], Field(min_length=2, max_length=2)]], Field(max_length=100)
@@ -104,6 +108,7 @@ class NewGrading(StrictBody):
         description="How certain it must be, in percent, that a team is stronger than a baseline."
         " By default, a team beats a baseline by winning more pairings against it than it loses.",
     )
+    weight: float | None = Field(None, description=WEIGHT)
     late_penalty: float | None = Field(
         None,
         description="The percentage of the maximum that each started day of lateness costs, for"
@@ -136,7 +141,7 @@ def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
     """Return the keyword arguments for `grading_services.save`, or raise a Problem."""
     if body.marks and body.marks.parts is not None:
         grading.parts = write_parts(_read_parts(body.marks.parts, grading), int)
-    blank, names = GradingForm(None, grading=grading), dict(_NAMES)
+    blank, names = GradingForm(None, grading=grading, needs_weight=False), dict(_NAMES)
     given = {"baselines": blank.playing} | body.model_dump(exclude_none=True, exclude={"marks"})
     if body.baselines is not None:
         given["baselines"] = team_keys(grading.course, "baselines", body.baselines)
@@ -155,7 +160,7 @@ def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
         message = "This needs a baseline that takes part in the tournament."
         raise invalid(*((names.get(name, name), message) for name in missing))
     unchanged = {name: blank.initial[name] for name in ("name", "source")}
-    form = GradingForm(unchanged | values, grading=grading)
+    form = GradingForm(unchanged | values, grading=grading, needs_weight=False)
     form.asks_about_doubts = False  # The response has them as warnings.
     form.fields["baselines"].error_messages["invalid_choice"] = _NOT_A_BASELINE
     cleaned_data(form, names)

@@ -15,10 +15,11 @@ from django.urls import reverse
 from tournament.classroom import due_releases, undelivered_mail
 from tournament.classroom.disputes import selectors as disputes
 from tournament.classroom.due_releases import Due
+from tournament.classroom.grades.gradebook.weights import unanswered
 from tournament.classroom.lti import notifications as sent_grades
 from tournament.classroom.release import Source, gradings_of
 from tournament.core.background.backlog import Backlog
-from tournament.core.plurals import counted
+from tournament.core.plurals import counted, listed
 from tournament.domain.tournaments.deadlines import is_open
 from tournament.domain.tournaments.selectors import TodoItem, course_todos
 from tournament.domain.tournaments.states import TournamentState
@@ -54,6 +55,7 @@ class Agenda:
             *report.course_stalls(course, queues, self.unsettled),
             *self.decisions(),
             *self.releases,
+            *self.missing_weights,
             *sent_grades.todo_items(course, self.gradings),
             *staff.todo_items(course),
             *(undelivered_mail.todo_items(course) if has_unsent_mail else ()),
@@ -83,6 +85,15 @@ class Agenda:
         )
 
     @property
+    def missing_weights(self) -> list[TodoItem]:
+        names = (
+            [] if self._course.archived_at else [f"“{one}”" for one in unanswered(self.gradings)]
+        )
+        text = f"The total needs a weight for {listed(names)}. Enter 0 if a column does not count."
+        url = f"{reverse('grades:gradebook')}#columns"
+        return [TodoItem(text, url, link="Set weights")] if names else []
+
+    @property
     def missing_grades(self) -> list[TodoItem]:
         """The manual gradings that are still empty when all tournaments are over."""
         return [
@@ -94,7 +105,9 @@ class Agenda:
     @property
     def is_export_due(self) -> bool:
         """True if all grades are complete, and no connected learning platform receives them."""
-        is_complete = self._is_over and not (self._due or self.missing_grades)
+        is_complete = self._is_over and not (
+            self._due or self.missing_grades or self.missing_weights
+        )
         return is_complete and platform_of(self._request) is None
 
     @property

@@ -51,7 +51,9 @@ def sent_grades(
 
 def is_sent_in_total(request: HttpRequest, grading: Grading) -> bool:
     course = course_of(request)
-    sent = status.sent_columns(course) if course.grades_sent else ()
+    if not sections_of(request):
+        return False
+    sent = status.sent_columns(course)
     return status.is_sent_in_total(course, grading, sent)
 
 

@@ -22,6 +22,7 @@ from tournament.web.common.current_course import course_of
 
 from .column_forms import ColumnForm
 from .column_preview import preview_of
+from .weights_form import ask_for_weight
 
 
 @never_cache
@@ -41,6 +42,8 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
 
 def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpResponse:
     form = ColumnForm(request.POST or None, request.FILES or None, grading)
+    if grading is None:
+        ask_for_weight(form, course_of(request).pk)
     context: dict[str, Any] = {"form": form, "column": grading}
     status = 422 if form.is_bound else 200
     if form.is_valid():
@@ -72,7 +75,7 @@ def _save(
     if grading:
         grading = services.update(grading=grading, seen=data["seen"], **fields)
     else:
-        grading = services.create(course=course_of(request), **fields)
+        grading = services.create(course=course_of(request), weight=data.get("weight"), **fields)
     if form.sheet is None:
         return grading, None
     return grading, services.import_grades(
@@ -91,6 +94,4 @@ def _outcome(grading: Grading, plan: Plan | None, *, is_new: bool) -> str:
         sentences += [f"Imported {counted(len(plan.changes), 'grade')}.", plan.source, *plan.notes]
         if plan.unknown:
             sentences.append(f"Skipped {counted(len(plan.unknown), 'row')} without a student.")
-    if is_new and not grading.weight:
-        sentences.append("It is not in the total until you give it a weight.")
     return " ".join(sentences)

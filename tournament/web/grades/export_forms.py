@@ -18,6 +18,7 @@ from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
 from tournament.classroom.tables.table_reader import MAX_BYTES, Unreadable
 from tournament.web.common.number_fields import DecimalField
 
+RELEASED = "released"
 _SALT = "tournament.grades"
 
 
@@ -62,7 +63,16 @@ class FillForm(forms.Form):
         widget=forms.RadioSelect,
     )
 
+    grades = forms.ChoiceField(
+        label="Grades to export",
+        choices={"": "Current grades, as shown here", RELEASED: "Released grades only"},
+        required=False,
+        widget=forms.RadioSelect,
+    )
+
     def __init__(self, data: QueryDict, title: str) -> None:
+        data = data.copy()
+        data.setdefault("grades", "")
         super().__init__(data)
         self.title = title
         self.export = sheet = platforms.sheet_of(*signing.loads(data.get("sheet", ""), salt=_SALT))
@@ -115,7 +125,7 @@ class FillForm(forms.Form):
 
     def options(self) -> list[forms.BoundField]:
         """Return the radio buttons that apply to this export. Call this after validation."""
-        names = ["unit", "missing", "feedback"] if self.needs_unit() else ["missing", "feedback"]
+        names = ["unit"] * self.needs_unit() + ["grades", "missing", "feedback"]
         return [self[name] for name in names if name in self.fields]
 
     def needs_unit(self) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 from django.contrib import messages
@@ -26,13 +27,14 @@ from tournament.classroom.grades.platform_export.export import (
     prepare_export,
 )
 from tournament.core.files.downloads import download
+from tournament.core.obstacles import Unconfirmed, require_confirmed
 from tournament.domain.permissions import Resource
 from tournament.results.exports import tables
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 
-from .export_forms import FillForm, TotalFillForm, UploadForm
+from .export_forms import RELEASED, FillForm, TotalFillForm, UploadForm
 from .export_preview import ExportPreview
 
 
@@ -42,8 +44,11 @@ from .export_preview import ExportPreview
 def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
     """Fill one grading's grades into a file from a learning platform."""
     grading = _get_grading(pk)
+    released = _is_released(request)
     up = {"up": grading.name, "up_url": grading.get_absolute_url()}
-    return _fill(request, FillForm, grading.name, lambda: grading_source(grading), up)
+    return _fill(
+        request, FillForm, grading.name, lambda: grading_source(grading, released=released), up
+    )
 
 
 @never_cache
@@ -55,7 +60,9 @@ def fill_total(request: HttpRequest) -> HttpResponseBase:
         request,
         TotalFillForm,
         exports.TOTAL_TITLE,
-        lambda: exports.total_source(course, missing_as_zero=as_zero),
+        lambda: exports.total_source(
+            course, missing_as_zero=as_zero, released=_is_released(request)
+        ),
         {"up": "Gradebook", "up_url": reverse("grades:gradebook")},
     )
 
@@ -64,14 +71,15 @@ def fill_total(request: HttpRequest) -> HttpResponseBase:
 @require_safe
 @requires(Resource.STAFF)
 def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase:
-    grading = _get_grading(pk)
-    if not grading.published_at and calculated.load(grading).is_pending:
+    grading, released = _get_grading(pk), _is_released(request)
+    if not released and calculated.load(grading).is_pending:
         messages.warning(request, "The grades are being calculated. Try again in a moment.")
         return redirect(grading)
+    rows = partial(selectors.export_rows, grading, released=released)
     return download(
         request,
-        lambda: tables.write_rows("grades", lambda: selectors.export_rows(grading), form),
-        name=_file_name(grading.name, form),
+        lambda: tables.write_rows("grades", rows, form),
+        name=_file_name(grading.name + " released" * released, form),
         kind=tables.CONTENT_TYPES[form],
     )
 
@@ -80,11 +88,20 @@ def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase
 @require_safe
 @requires(Resource.STAFF)
 def download_gradebook(request: HttpRequest, form: str) -> HttpResponseBase:
-    course = course_of(request)
+    course, released = course_of(request), _is_released(request)
+    confirmed = request.GET.getlist("confirm")
+    obstacles = exports.table_obstacles(course, released=released)
+    try:
+        require_confirmed(obstacles, confirmed)
+    except Unconfirmed:
+        context = {"obstacles": obstacles, "confirmed": confirmed, "grades": RELEASED * released}
+        context["up_url"] = reverse("grades:gradebook")
+        return render(request, "grades/download.html", context, status=409)
+    rows = partial(exports.table_rows, course, released=released)
     return download(
         request,
-        lambda: tables.write_rows("gradebook", lambda: exports.table_rows(course), form),
-        name=f"{course.slug}-gradebook.{form}",
+        lambda: tables.write_rows("gradebook", rows, form),
+        name=f"{course.slug}{'-released' * released}-gradebook.{form}",
         kind=tables.CONTENT_TYPES[form],
     )
 
@@ -117,10 +134,14 @@ def _review(
     if form.is_valid() and not form.needs_confirmation:
         source = load()
         export = prepare_export(source, sheet, form.cleaned_data)
+        confirmed = request.POST.getlist("confirm")
         if request.POST.get("download") == export.digest:
-            name = _file_name(source.title, "txt" if sheet.separator == "\t" else "csv")
-            return download(request, lambda: io.BytesIO(export.content), name=name, kind="text/csv")
-        if "download" in request.POST:
+            with flash_result(request):
+                require_confirmed(source.obstacles, confirmed)
+                name = _file_name(source.title, "txt" if sheet.separator == "\t" else "csv")
+                content = partial(io.BytesIO, export.content)
+                return download(request, content, name=name, kind="text/csv")
+        elif "download" in request.POST:
             messages.warning(
                 request, "The file has changed since the last preview. Review it, then download it."
             )
@@ -130,8 +151,15 @@ def _review(
             "preview": ExportPreview(export),
             "seal": export.digest,
             "source_warnings": source.warnings,
+            "obstacles": source.obstacles,
+            "confirmed": confirmed,
         }
     return render(request, "grades/platform_export.html", context)
+
+
+def _is_released(request: HttpRequest) -> bool:
+    """Return True if the user asks for the grades that students see, not the current ones."""
+    return (request.POST or request.GET).get("grades") == RELEASED
 
 
 def _file_name(title: str, extension: str) -> str:

@@ -9,7 +9,7 @@ from html import escape
 from django.urls import reverse
 
 from tournament.classroom.grades.disqualifications import describe
-from tournament.classroom.grades.gradebook.cells import Cell
+from tournament.classroom.grades.gradebook.cells import Cell, latest
 from tournament.classroom.grades.gradebook.table import Gradebook, Row
 from tournament.classroom.grades.gradebook.totals import Total
 from tournament.core.number_parsing import format_number
@@ -83,8 +83,7 @@ class RowWriter:
         text = upcoming = self._total_text(row.total)
         marks = _DRAFT * (row.total.is_complete and not all(one.is_published for one in cells))
         if any(cell.is_outdated for cell in cells):
-            latest = {pk: cell.latest for pk, cell in row.cells.items() if cell.latest}
-            marks, upcoming = marks + _OLD, self._total_text(self.book.total(latest))
+            marks, upcoming = marks + _OLD, self._total_text(self.book.total(latest(row.cells)))
         return marks + _change(text, upcoming)
 
     def _total_text(self, total: Total | None) -> str:

@@ -13,6 +13,7 @@ from django.template.defaultfilters import floatformat
 from tournament.classroom.grades.gradebook.cells import Cell
 from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.gradebook.totals import share_of
+from tournament.classroom.grades.gradebook.weights import weight_text
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.lti.status import Progress
 from tournament.core.number_parsing import format_number
@@ -36,7 +37,7 @@ class TotalColumn:
 
     @property
     def name(self) -> str:
-        return "Total so far" if self.book.pending else "Total"
+        return "Total so far" if self.book.pending or self.book.unweighted else "Total"
 
     @property
     def note(self) -> str:
@@ -102,7 +103,7 @@ class Column:
 
     @property
     def weight(self) -> str:
-        return format_number(self.grading.weight) if self.grading.weight else ""
+        return weight_text(self.grading)
 
     @cached_property
     def share(self) -> str:
@@ -111,8 +112,12 @@ class Column:
         return "" if share is None else format_number(share)
 
     @property
+    def no_share(self) -> str:
+        return "no weight yet" if self.grading.weight is None else "not in the total"
+
+    @property
     def note(self) -> str:
-        share = f"{self.share}%" if self.share else "not in the total"
+        share = f"{self.share}%" if self.share else self.no_share
         is_provisional = any(cell.is_provisional for cell in self.cells)
         return f"of {self.most} · {share}{' · provisional' * is_provisional}"
 

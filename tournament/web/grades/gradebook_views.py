@@ -97,6 +97,7 @@ def _gradebook(
         "can_send_total": bool(total and platform_of(request) and not sends_columns),
         **_next_step(request, sent),
         "columns": headings,
+        "has_unreleased": any(one.needs_release for one in headings),
         "sent": sent.get(None),
         "rows": rows,
         "is_editable": bool(rows) and may(request, Resource.OVERRIDES),
@@ -115,6 +116,7 @@ def _next_step(request: HttpRequest, sent: dict[int | None, Progress]) -> dict[s
         return {"step": None, "is_export_due": False, "unsent": ()}
     agenda = Agenda(request)
     unsent = todo_items(course_of(request), agenda.gradings, sent) if platform_of(request) else []
+    unsent = [*agenda.missing_weights, *unsent]
     step = first_step([*agenda.decisions(), *agenda.releases, *unsent, *agenda.missing_grades])
     return {"step": step, "is_export_due": not step and agenda.is_export_due, "unsent": unsent}
 

@@ -39,8 +39,8 @@ class GradingForm(MarksForm):
         required=False,
     )
 
-    def __init__(self, data: Any, *, grading: Grading) -> None:
-        super().__init__(data, grading=grading)
+    def __init__(self, data: Any, *, grading: Grading, needs_weight: bool = True) -> None:
+        super().__init__(data, grading=grading, needs_weight=needs_weight)
         self.initial["seen"] = version_of(grading) if grading.pk else ""
         self._add_source_field()
         self._add_first_run_field()

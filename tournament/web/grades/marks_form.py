@@ -23,6 +23,7 @@ from tournament.web.common.number_fields import IntegerField
 from .late_rate_form import RATE_FIELDS, LateRateFields, is_edited_with_window
 from .marks_preview import MarksPreview
 from .parts_form import PartsForm
+from .weights_form import ask_for_weight
 
 MAX_SCHEDULED_TOURNAMENTS = 14
 RUN_FIELDS = ("best_runs", "first_day", "last_day")
@@ -100,6 +101,7 @@ class MarksForm(PartsForm, LateRateFields):
         prefix: str | None = None,
         run_days: Iterable[date] | None = None,
         plan: Plan | None = None,
+        needs_weight: bool = True,
     ) -> None:
         super().__init__(data, grading=grading, prefix=prefix, plan=plan)
         self.run_days = run_days
@@ -111,6 +113,8 @@ class MarksForm(PartsForm, LateRateFields):
         for name, is_used in (("confidence", grading.confidence), ("nights", grading.nights > 1)):
             if not (is_used or self.was_posted(name)):
                 del self.fields[name]
+        if not grading.pk:
+            ask_for_weight(self, grading.course_id, insists=needs_weight)
 
     @cached_property
     def preview(self) -> MarksPreview:
@@ -179,6 +183,8 @@ class MarksForm(PartsForm, LateRateFields):
                 data.pop(name, None)
                 self.errors.pop(name, None)
         self._fill_in_blanks()
+        if data.get("weight") is None:  # `grading_services.save` then chooses the default
+            data.pop("weight", None)
         super().clean()
         self.ask_about(self.doubts, self.grading)
         if self.errors:

@@ -24,7 +24,7 @@ class TotalCard:
 
 @dataclass(frozen=True)
 class GradeCard:
-    """One grading's card. `has_total` is false if no grading in the course has a weight."""
+    """One grading's card. `has_total` is false if the student's report has no total."""
 
     item: Item
     has_total: bool
@@ -34,6 +34,8 @@ class GradeCard:
         share, grade, tags = self.item.share, self.item.grade, []
         if self.has_total and share:
             tags.append(f"{floatformat(share, -2)}% of the total")
+        elif self.item.grading.weight is None:
+            tags += ["Weight not set yet"] * self.has_total
         elif self.has_total:
             tags.append("Not part of the total")
         if grade and grade.is_provisional:

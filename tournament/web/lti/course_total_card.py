@@ -7,11 +7,14 @@ from functools import cached_property
 
 from django.urls import reverse
 
+from tournament.classroom.grades.sending_guard import OTHER_SHARES, OVERLAP
 from tournament.classroom.lti.course_total import CourseTotal, Prediction, is_known, predict
 from tournament.classroom.lti.grade_plan import Plan
 from tournament.classroom.lti.messages import Column
 from tournament.classroom.lti.models import Product
+from tournament.classroom.lti.status import transfers_of
 from tournament.classroom.marks.text import format_score, plain
+from tournament.core.obstacles import Obstacle
 from tournament.core.plurals import counted, listed
 from tournament.web.common.excerpt import Excerpt
 
@@ -92,6 +95,17 @@ class CourseTotalCard:
     @property
     def differs(self) -> bool:
         return any(one.difference for one in self.totals)
+
+    @property
+    def obstacles(self) -> list[Obstacle]:
+        """The plan's obstacles, except for an overlap, which has its own question."""
+        return [one for one in self.plan.obstacles if one.key != OVERLAP]
+
+    @property
+    def confirmed(self) -> list[str]:
+        """The keys that start ticked. Weights that were set in the platform stay set there."""
+        earlier = transfers_of(self.plan.selection.course).values_list("confirmed", flat=True)
+        return [key for keys in earlier for key in keys or () if key.startswith(OTHER_SHARES)]
 
     @property
     def overlaps(self) -> str:

@@ -13,6 +13,7 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.classroom.grades.gradebook.exports import TOTAL_TITLE
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.sending_guard import OVERLAP
 from tournament.classroom.lti import grade_plan, status, transfers
 from tournament.classroom.lti.grade_plan import Selection
 from tournament.core.errors import Refusal
@@ -47,7 +48,7 @@ def send(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
                 plan=plan,
                 seen=request.POST.get("seen", ""),
                 ticked=request.POST.getlist("tick"),
-                allows_overlap="overlap" in request.POST,
+                confirmed=request.POST.getlist("confirm") + [OVERLAP] * (OVERLAP in request.POST),
                 by=request.user,
             )
             return redirect(context["sent_url"])

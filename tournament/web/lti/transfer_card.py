@@ -23,6 +23,8 @@ class TransferCard:
                 warnings.append(section + text)
             elif one.failing_since and not one.is_over:
                 warnings.append(f"{section}{one.error} The site keeps trying for a day.")
+            elif one.error and not one.is_over:
+                warnings.append(f"{section}Sending is waiting. {one.error}")
         if outdated := self.progress.outdated:
             grades = counted(outdated, "grade has", "grades have")
             warnings.append(f"{grades} changed or not been sent yet. Send the grades again.")
@@ -31,7 +33,7 @@ class TransferCard:
     @property
     def is_advancing(self) -> bool:
         """True while grades are being sent to a section that responds."""
-        return any(not (one.is_over or one.failing_since) for one in self.progress.transfers)
+        return any(not (one.is_over or one.error) for one in self.progress.transfers)
 
     @property
     def gaps(self) -> list[Gap]:

@@ -54,6 +54,7 @@ class Page:
 
     def download(self):
         data = self["form"].data.dict() | {"download": self["seal"]}
+        data["confirm"] = [one.key for one in self["obstacles"]]
         content = self.client.post(self.url, data).getvalue().decode("utf-8-sig")
         return list(csv.reader(io.StringIO(content)))
 

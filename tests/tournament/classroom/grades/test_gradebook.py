@@ -113,6 +113,7 @@ def export_total(staff, comment="", **answers):
     file = SimpleUploadedFile("a", f"Email address,Term (Real),Term (Feedback)\n{rows}".encode())
     data = staff.post(FILL, {"file": file}).context["form"].data.dict() | {"column": 1} | answers
     page = staff.post(FILL, data)
+    data["confirm"] = [one.key for one in page.context["obstacles"]]
     text = staff.post(FILL, data | {"download": page.context["seal"]}).getvalue().decode()
     return page, {row[0][:3]: row[1:] for row in list(csv.reader(io.StringIO(text)))[1:]}
 
@@ -278,7 +279,7 @@ def test_weights_are_saved_logged_and_removed(staff, rank, entry):
     assert totals(staff)["eve"] == "12.5"
     assert "87.5%" in staff.get("/instructor/activity/").text
     save_weights(staff, {rank: "", entry: 0})
-    assert (saved_weights(), totals(staff)["eve"]) == ([None, None], None)
+    assert (saved_weights(), totals(staff)["eve"]) == ([0, 0], None)
 
 
 @pytest.mark.database

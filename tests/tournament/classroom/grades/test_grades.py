@@ -107,7 +107,9 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     assert "grades have changed" in publish(staff, grading, seen)
     own = student.get("/my-team/grades/").text
     assert ("78.33" in own, "100.00" in own) == (True, False)
-    assert b"Early Birds,78.33,100" in staff.get(f"/gradings/{grading.pk}/grades.csv").getvalue()
+    file = f"/gradings/{grading.pk}/grades.csv"
+    assert b"Early Birds,100.0,100" in staff.get(file).getvalue()
+    assert b"Early Birds,78.33,100" in staff.get(file, {"grades": "released"}).getvalue()
     assert "1 new or changed" in publish(staff, grading)
     assert notifications_of(eve)[-1] == "Your grade has changed."
     assert link not in staff.get("/instructor/").text
@@ -141,10 +143,12 @@ def test_the_downloaded_gradebook_matches_the_preview(grading, staff):
         "1 of 2 rows",
         "Nobody in this course",
         "not in your file: <bdi>bob",
-        "not been released",
+        "students have not seen",
     ):
         assert expected in " ".join(page.text.split())
-    file = staff.post(url, form | {"download": page.context["seal"]}).getvalue()
+    form |= {"download": page.context["seal"]}
+    assert not staff.post(url, form).streaming
+    file = staff.post(url, form | {"confirm": page.context["obstacles"][0].key}).getvalue()
     assert file.startswith(b"Email address,Cup (Real),Cup feedback\r\nEVE@uni.example,7.83,")
 
 

@@ -192,7 +192,7 @@ def test_saving_an_older_scheme_unchanged_keeps_every_rule(staff):
 def test_earlier_marks_are_copied_to_the_tournament_of_the_tab(staff, course):
     original = Grading.objects.create(course=course, name="Old", for_place=7, late_penalty_cap=9)
     cup = make_tournament()
-    submit(staff, f"{cup.get_absolute_url()}grades/?copy={original.pk}")
+    submit(staff, f"{cup.get_absolute_url()}grades/?copy={original.pk}", weight=1)
     assert [(one.name, one.most, one.late_penalty_cap) for one in cup.gradings.all()] == [
         (cup.name, 7, 9)
     ]

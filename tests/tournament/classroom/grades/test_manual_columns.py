@@ -176,8 +176,9 @@ def test_a_column_needs_its_own_name_and_a_maximum(staff, report, fields):
     assert (submit(staff, **fields).status_code, Grading.objects.count()) == (422, 1)
 
 
-def test_a_new_column_stays_out_of_a_total_whose_weights_were_chosen(staff, report):
+def test_a_new_column_needs_a_weight_once_the_weights_were_chosen(staff, report):
     submit(staff, name="Quiz")
     Grading.objects.filter(pk=report.pk).update(weight=3)
-    assert "not in the total until" in submit(staff, name="Talk").text
-    assert [one.weight for one in Grading.objects.all()] == [3, 1, None]
+    assert submit(staff, name="Talk").status_code == 422
+    submit(staff, name="Talk", weight="0")
+    assert [one.weight for one in Grading.objects.all()] == [3, 1, 0]

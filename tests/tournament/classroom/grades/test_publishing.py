@@ -27,9 +27,9 @@ from tournament.classroom.grades.gradebook.cells import KEPT as KEPT_LABEL
 from tournament.classroom.grades.gradebook.cells import OUTDATED
 from tournament.classroom.grades.gradebook.exports import table_rows
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.platform_export.export import grading_source
 from tournament.classroom.grades.selectors import (
     export_rows,
-    export_warning,
     own_grades,
 )
 from tournament.classroom.series.models import Series
@@ -64,7 +64,7 @@ def lower_eves_result():
 
 
 def gradebook_row(course, name):
-    return next(row for row in table_rows(course) if row["full_name"] == name)
+    return next(row for row in table_rows(course, released=True) if row["full_name"] == name)
 
 
 def test_a_disqualification_lowers_a_published_grade(grading, staff, rivals, course, eve):
@@ -107,7 +107,7 @@ def test_the_gradebook_and_the_exports_mark_a_kept_grade(grading, staff, course)
     assert KEPT_LABEL not in gradebook_row(course, "bob")["notes"]
     assert staff.get("/instructor/gradebook/").text.count(f'aria-label="{KEPT_LABEL}"') == 1
     assert [row["full_name"] for row in export_rows(grading) if row["kept"]] == ["eve"]
-    assert export_warning(grading)
+    assert grading_source(grading, released=True).warnings
 
 
 def test_downloading_outdated_grades_writes_nothing_in_its_snapshot(grading, staff):
@@ -179,11 +179,11 @@ def test_a_team_with_an_open_extension_can_be_published_later(grading, staff, ri
     only = form_with(staff.get(f"/gradings/{grading.pk}/publish/"), "only")["only"]
     assert publish(staff, grading, only=list(only)) == {"bob": 100, "vic": 0}
     grading.refresh_from_db()
-    assert {row["full_name"] for row in export_rows(grading)} == {"bob", "vic"}
-    assert export_warning(grading)
+    assert {row["full_name"] for row in export_rows(grading, released=True)} == {"bob", "vic"}
+    assert grading_source(grading, released=True).warnings
     assert todo_items(course)
     assert publish(staff, grading, only=f"team-{rivals[1].pk}") == {"bob": 100, "eve": 80, "vic": 0}
-    assert not export_warning(grading)
+    assert not grading_source(grading, released=True).warnings
     assert not todo_items(course)
 
 

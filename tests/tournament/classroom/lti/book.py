@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from tests.tournament.classroom.grades.publishing import release
 from tests.tournament.classroom.lti.fake_platform import ACTIVITY
-from tests.tournament.classroom.lti.steps import path_of, submit
+from tests.tournament.classroom.lti.steps import path_of, submit, submit_anyway
 from tournament.classroom.grades import override_services
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.lti import transfers
@@ -52,6 +52,9 @@ class Book:
     def send(self, column, query=None, **fields):
         """Confirm the preview, and return the outcome's page after the worker has finished."""
         return self.finish(submit(self.preview(column, query), **fields))
+
+    def send_anyway(self, column, **fields):
+        return self.finish(submit_anyway(self.preview(column), **fields))
 
     def finish(self, page):
         for _ in range(100):

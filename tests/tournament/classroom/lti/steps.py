@@ -57,6 +57,11 @@ def submit(page, **fields):
     return page.client.post(path_of(page), parser.values | fields, follow=True)
 
 
+def submit_anyway(page, **fields):
+    """Like `submit`, but tick the box of every obstacle, except that of an overlap."""
+    return submit(page, confirm=[one.key for one in page.context["totals"].obstacles], **fields)
+
+
 def sync(client, **fields):
     page = client.get(SYNC)
     return submit(page, **{"import": page.context["plan"].digest}, **fields)

@@ -194,7 +194,7 @@ def test_a_new_column_follows_the_choice_of_only_the_total(book, report, moodle)
     book.send(extra, overlap="on")
     assert Course.objects.get().grades_sent == "total"
     moodle.delete_column(CREATED)
-    book.send(report)
+    book.send_anyway(report)
     assert (Course.objects.get().grades_sent, TOTAL in book.status()) == ("columns", False)
     assert Transfer.objects.get(grading=None).grades.count() == 2
 

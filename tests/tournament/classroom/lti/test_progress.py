@@ -321,18 +321,19 @@ def reminders(course, *arguments, **options):
 
 
 def test_a_reminder_needs_a_released_column_and_a_section_that_accepts_grades(course):
-    quiz = add_column(course, "Quiz")
+    add_column(course, "Quiz")
     assert reminders(course) == []
     add_section(course, grade_scopes=[])
     assert reminders(course) == []
     add_section(course)
-    assert reminders(course) == [("“Quiz” Moodle", f"/gradings/{quiz.pk}/send/")]
+    assert reminders(course) == [("“Quiz” Moodle", "/instructor/gradebook/send/")]
     course.gradings.update(published_at=None)
     assert reminders(course) == []
 
 
 def test_one_reminder_names_all_columns_that_were_never_sent(course, monday, anna, essay):
     quiz, _ = add_column(course, "Quiz"), add_column(course, "Oral")
+    course.grades_sent = GradesSent.COLUMNS
     send(monday, essay, {anna: 75})
     assert reminders(course) == [("“Quiz” “Oral” Moodle", f"/gradings/{quiz.pk}/send/")]
 

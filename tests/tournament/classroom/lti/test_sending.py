@@ -33,6 +33,7 @@ def test_a_release_leads_to_a_preview_and_to_confirmed_grades(book, moodle):
     report = book.add(amuller="17,5", lwei=0, is_released=False)
     assert "not been released" in book.preview(report).text
     page = submit(book.staff.get(f"/gradings/{report.pk}/publish/"), only=NO_TEAM)
+    page = book.staff.get(page.context["totals"].choices[0].url)
     assert path_of(page) == f"/gradings/{report.pk}/send/"
     assert (moodle.columns, moodle.scores) == ({}, [])
     page = submit(page)

@@ -76,7 +76,7 @@ def test_grades_that_others_replace_in_the_only_column_are_not_counted(book, rep
     moodle.add_activity_column()
     launch(moodle, moodle.anna)
     page = book.send(report)
-    book.send(book.add("Quiz", amuller=10), tick="all")
+    book.send_anyway(book.add("Quiz", amuller=10), tick="all")
     assert moodle.grades(ACTIVITY) == {"amuller": 50, "lwei": 0}
     assert set(reasons(book.staff.get(path_of(page)))) == {"amuller"}
 
@@ -108,7 +108,7 @@ def test_the_preview_predicts_each_course_total(book, report, platform):
     page = book.preview(report)
     assert page.context["plan"].ungraded == [student("olive")]
     assert ("Olive Absent" in page.text, "Nora New" in page.text) == (True, True)
-    book.send(report)
+    book.send_anyway(report)
     platform.edit(CREATED, platform.lin, 6)
     page = book.preview(quiz)
     assert "Olive Absent will have 20 of 20 (100%), against 25% here" in page.text
@@ -151,7 +151,7 @@ def test_the_dashboard_mentions_grades_until_nothing_is_left_to_do(book, report,
     for url in ("/instructor/", "/instructor/gradebook/"):
         page = book.staff.get(url)
         assert "have not been sent" in page.text
-        assert page.context["step"].url == f"/gradings/{report.pk}/send/"
+        assert page.context["step"].url == TOTAL
     moodle.locked.add((CREATED, moodle.lin))
     page = submit(book.preview(report))
     assert dashboard(book) == []

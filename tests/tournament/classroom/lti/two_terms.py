@@ -13,7 +13,7 @@ from functools import partial
 from django.test import Client
 
 from tests.tournament.classroom.lti.fake_platform import FIRST, SECOND, THIRD
-from tests.tournament.classroom.lti.steps import launch, path_of, signed_in, submit
+from tests.tournament.classroom.lti.steps import launch, path_of, signed_in, submit, submit_anyway
 from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tournament.classroom.courses.lifecycle import archive, create_course
 from tournament.classroom.grades import override_services
@@ -147,10 +147,10 @@ class TwoTerms:
             override_services.enter(**cell, text=str(marks[user_id]))
         self.book.clock.shift(2)
         page = submit(self.staff.get(f"{column.get_absolute_url()}publish/"), only=NO_TEAM)
-        if is_first and term.sends_total:
-            page = self.staff.get(page.context["totals"].choices[1].url)
+        if is_first and not term.sends_total:
+            page = self.staff.get(page.context["totals"].choices[0].url)
         counts = page.context["plan"].counts
-        sent = self.book.finish(submit(page)).context["sent"]
+        sent = self.book.finish(submit_anyway(page)).context["sent"]
         assert (sent.confirmed, len(sent.gaps)) == (counts.current + counts.ready, counts.left_out)
         assert not counts.undecided
 

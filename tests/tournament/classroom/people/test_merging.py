@@ -92,8 +92,9 @@ def exported(staff, grading, address):
     url = f"/gradings/{grading.pk}/fill/"
     export = SimpleUploadedFile("a", f"Email address,Contest (Real)\n{address},-\n".encode())
     form = staff.post(url, {"file": export}).context["form"].data.dict() | {"most": 100}
-    seal = staff.post(url, form).context["seal"]
-    return staff.post(url, form | {"download": seal}).getvalue().decode()
+    page = staff.post(url, form).context
+    form |= {"download": page["seal"], "confirm": [one.key for one in page["obstacles"]]}
+    return staff.post(url, form).getvalue().decode()
 
 
 def test_merging_considers_every_foreign_key_to_a_person():
@@ -149,7 +150,7 @@ def test_everything_in_the_course_moves_to_the_kept_account(
     assert person_of(vic).accommodations.get().hours == 48
     assert sorted(mail.to[0] for mail in mailoutbox) == [bob.email, vic.email]
     assert "vic" in exclusion_reason(course, bob)
-    assert "bob@uni.example,100" in exported(staff, grading, bob.email)
+    assert "bob@uni.example,95" in exported(staff, grading, bob.email)
 
 
 @pytest.mark.parametrize(

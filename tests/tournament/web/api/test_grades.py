@@ -117,7 +117,7 @@ def test_changing_a_published_grade_needs_confirmation(staff, grading, ada, eve,
     override(client_of(ada), grading, eve, 30)
     grades = by_student(staff, f"/gradings/{grading.pk}/grades")
     assert {name: one["published"]["value"] for name, one in grades.items()} == {
-        row["full_name"]: row["grade"] for row in export_rows(Grading.objects.get())
+        row["full_name"]: row["grade"] for row in export_rows(Grading.objects.get(), released=True)
     }
     assert grades["eve"]["current"]["value"] == 30
     for flag in ("is_outdated", "is_overridden"):

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from tournament.classroom.grades import overrides
 from tournament.classroom.grades.comparison import stored_grades
-from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.rules import Decision, Overrides, decide
 from tournament.domain.courses.models import Course
 
@@ -35,6 +35,11 @@ class Cell(NamedTuple):
     is_kept: bool = False
     upcoming: Cell | None = None
 
+    @classmethod
+    def of(cls, grade: Grade, *, is_published: bool) -> Cell:
+        flags = (grade.base_reason is not None, grade.is_excused, grade.is_provisional)
+        return cls(grade.value, grade.most, is_published, *flags)
+
     @property
     def labels(self) -> list[str]:
         states = (not self.is_published, self.is_overridden, self.is_outdated, self.is_kept)
@@ -49,6 +54,11 @@ class Cell(NamedTuple):
 
 Cells = Mapping[int, Mapping[int, Cell]]
 """Cells by enrolment ID, and then by grading ID."""
+
+
+def latest(own: Mapping[int, Cell]) -> dict[int, Cell]:
+    """Return one student's cells as the next release would leave them."""
+    return {pk: cell.latest for pk, cell in own.items() if cell.latest}
 
 
 @dataclass(frozen=True)

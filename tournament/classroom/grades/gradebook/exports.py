@@ -10,8 +10,10 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.classroom.grades.overrides import EXCUSED
 from tournament.classroom.grades.platform_export.export import Source
 from tournament.classroom.grades.selectors import grade_warnings
+from tournament.classroom.grades.sending_guard import sending_obstacles
 from tournament.core.errors import Refusal
 from tournament.core.number_parsing import format_number
+from tournament.core.obstacles import Obstacle
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.enrolled_people import borrowed_addresses
 from tournament.domain.courses.models import Course, Enrolment
@@ -19,18 +21,21 @@ from tournament.domain.courses.models import Course, Enrolment
 from .cells import Cell, Columns
 from .table import Gradebook, Row, rows_of, students
 from .totals import Total, share_of
+from .weights import unanswered
 
 TOTAL_TITLE = "Term grade"  # Canvas and Moodle treat some titles with "total" as calculated columns
 _NAMES_LISTED = 10
 
 
-def table_rows(course: Course) -> Iterator[dict[str, Any]]:
+def table_rows(course: Course, *, released: bool = False) -> Iterator[dict[str, Any]]:
     """Yield a row for each student, including those who left the course with a grade.
+
+    The rows have the current grades, as the gradebook shows them, or only the `released` ones.
 
     A missing grade is an empty cell, and so is an incomplete total. `notes` explains both. An
     excuse is `EX`. Writes nothing, because downloads are built from a read-only snapshot.
     """
-    book, rows = load_gradebook(course)
+    book, rows = load_gradebook(course, released=released)
     headings, stale = _headings(book.gradings), _stale_gradings(book, rows)
     borrowed = borrowed_addresses(course)
     for row in rows:
@@ -54,16 +59,22 @@ def table_rows(course: Course) -> Iterator[dict[str, Any]]:
         }
 
 
-def total_source(course: Course, *, missing_as_zero: bool) -> Source:
+def table_obstacles(course: Course, *, released: bool) -> list[Obstacle]:
+    if not unanswered(list(course.gradings.all())):  # saves loading the grades twice
+        return []
+    return sending_obstacles(load_gradebook(course, released=released)[0], is_for_staff=True)
+
+
+def total_source(course: Course, *, missing_as_zero: bool, released: bool = False) -> Source:
     """Return the students' totals for export. Raises Refusal if the gradebook has no total.
 
     Also raises Refusal while unreleased grades that the total needs are being recalculated. A
     student with a missing grade is left out unless `missing_as_zero` is true.
     """
-    book, rows = load_gradebook(course)
+    book, rows = load_gradebook(course, released=released)
     if book.total_obstacle:
         raise Refusal(book.total_obstacle)
-    outdated = [one for one in _stale_gradings(book, rows) if one.weight]
+    outdated = [one for one in _stale_gradings(book, rows) if one.weight and not released]
     for grading in outdated:
         calculated.enqueue_if_outdated(grading)
     # The grades of a running tournament change all the time, so they only cause a warning.
@@ -89,6 +100,7 @@ def total_source(course: Course, *, missing_as_zero: bool) -> Source:
         most=book.counted_share,
         grades=grades,
         warnings=warnings,
+        obstacles=sending_obstacles(book),
         no_grade_note="This person has no total. A weighted grade is missing, or all are excused.",
     )
 
@@ -110,10 +122,12 @@ def _exported(cell: Cell | None) -> float | str | None:
     return EXCUSED if cell.is_excused else float(cell.value)
 
 
-def load_gradebook(course: Course) -> tuple[Gradebook, list[Row]]:
+def load_gradebook(course: Course, *, released: bool = False) -> tuple[Gradebook, list[Row]]:
+    """Return the gradebook with its current grades or only its `released` ones, and its rows."""
     current = list(students(course))
-    book = Gradebook.of(Columns.of(course), [one.pk for one in current])
-    former = [one for one in students(course, has_left=True) if one.pk in book.cells]
+    whole = Gradebook.of(Columns.of(course), [one.pk for one in current])
+    book = whole.released(course.pk) if released else whole.current()
+    former = [one for one in students(course, has_left=True) if book.cells.get(one.pk)]
     return book, rows_of(book, [*current, *former])
 
 
@@ -154,6 +168,8 @@ def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
                 notes.append("not yet recalculated")
             if cell.most != grading.most:
                 notes.append(f"out of {format_number(cell.most)}")
+            if grading in book.unweighted:
+                notes.append("left out of the total, because it has no weight")
             if grading in book.pending:
                 notes.append("not yet part of the total")
         else:
@@ -187,11 +203,6 @@ def _total_warnings(book: Gradebook, rows: list[Row]) -> Iterator[str]:
         for row in rows
         if grading.pk in row.cells
     ]
-    if unpublished := [grading for grading, cell in cells if not cell.is_published]:
-        yield (
-            f"The totals include grades that are not released: {_names(unpublished)}. The file"
-            " reveals them to students, even if the results are hidden."
-        )
     if outdated := [grading for grading, cell in cells if cell.is_outdated]:
         yield f"The totals use released grades that are out of date: {_names(outdated)}."
     if kept := [grading for grading, cell in cells if cell.is_kept]:

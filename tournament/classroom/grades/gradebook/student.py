@@ -11,6 +11,7 @@ from tournament.classroom.grades.models import Grade, Grading
 from tournament.domain.courses.models import Course
 
 from .totals import PERCENT, Total, percent_of, total_of, weight_sum
+from .weights import unanswered
 
 
 @dataclass(frozen=True)
@@ -26,6 +27,8 @@ class Item:
 @dataclass(frozen=True)
 class Report:
     """A student's grades and total. `total` is None if no grading has a weight.
+
+    It is also None while the student has a grade whose weight staff have yet to choose.
 
     The total has the student's released grades only. Weighted gradings without such a grade are
     listed in `total.pending` if they are shown to students, and summed in `unnamed_share` if not.
@@ -54,4 +57,5 @@ def report_for(user_id: int, course: Course) -> Report:
         Item(one, grades.get(one.pk), rules.get(one.pk, []), shares.get(one)) for one in listed
     ]
     unnamed = percent_of(whole - weight_sum(listed), whole - weight_sum(total.excused))
-    return Report(items, total if whole else None, unnamed)
+    has_total = whole and not any(one.pk in grades for one in unanswered(gradings))
+    return Report(items, total if has_total else None, unnamed)

@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from tournament.classroom.grades import disqualifications
+from tournament.classroom.grades import disqualifications, selectors
 from tournament.classroom.grades.models import CalculatedGrade, Grade, Grading, Override
 from tournament.domain.agents.enrolled_people import people
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 
-from .cells import Cell, Cells, Columns, load_cells
+from .cells import Cell, Cells, Columns, latest, load_cells
 from .totals import Total, Weighting, total_of, weight_sum
+from .weights import unanswered
 
 
 @dataclass(frozen=True)
@@ -54,6 +55,32 @@ class Gradebook:
         cells = {person.pk: load_cells(columns).get(person.pk, {})}
         return cls(columns.gradings, cells, frozenset(one.pk for one in columns.gradings) & graded)
 
+    @classmethod
+    def of_grades(
+        cls, grading: Grading, grades: Iterable[Grade], unreleased: Collection[int] = ()
+    ) -> Gradebook:
+        """Return a gradebook with only one grading's `grades`. `unreleased` has enrolment IDs."""
+        cells = {
+            one.person_id: {grading.pk: Cell.of(one, is_published=one.person_id not in unreleased)}
+            for one in grades
+        }
+        return cls(list(grading.course.gradings.all()), cells, frozenset([grading.pk]))
+
+    def current(self) -> Gradebook:
+        """Return the gradebook with every cell's latest grade, which a release would give."""
+        cells = {person: latest(own) for person, own in self.cells.items()}
+        return Gradebook(self.gradings, cells, self.graded)
+
+    def released(self, course: int) -> Gradebook:
+        """Return the gradebook with only the grades that students see."""
+        hidden = selectors.hidden(course)
+        cells = {
+            who: {pk: c for pk, c in own.items() if c.is_published and (pk, who) not in hidden}
+            for who, own in self.cells.items()
+        }
+        with_grades = {pk for own in cells.values() for pk in own}
+        return Gradebook(self.gradings, cells, self.graded & with_grades)
+
     @cached_property
     def disqualified(self) -> disqualifications.ByStudent:
         return disqualifications.of_course(self.gradings[0].course_id) if self.gradings else {}
@@ -65,6 +92,11 @@ class Gradebook:
     @cached_property
     def pending(self) -> list[Grading]:
         return [one for one in self.gradings if one.weight and one.pk not in self.graded]
+
+    @property
+    def unweighted(self) -> list[Grading]:
+        """The gradings that would count by now, if staff had given them a weight."""
+        return [one for one in unanswered(self.gradings) if one.pk in self.graded]
 
     @property
     def weight_sum(self) -> Decimal:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 
 from django.db import transaction
@@ -18,7 +18,7 @@ from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.audit import MAX_MESSAGE_LENGTH
 
-from .totals import share_of
+from .totals import share_of, weight_sum
 
 MAX_WEIGHT = Decimal("999.99")
 _EQUAL = Decimal(1)
@@ -27,21 +27,32 @@ _EQUAL = Decimal(1)
 def default_weight(course: Course | int) -> Decimal | None:
     """Return the weight of a new grading: 1 while all gradings have weight 1.
 
-    Otherwise staff have chosen the weights, so the grading is left out until they give it one.
+    Otherwise staff have chosen the weights, so only they can choose this one.
     """
     weights = Grading.objects.filter(course=course).values_list("weight", flat=True)
     return _EQUAL if all(weight == _EQUAL for weight in weights) else None
 
 
+def unanswered(gradings: Sequence[Grading]) -> list[Grading]:
+    """Return the gradings whose weight staff have yet to choose, unless the course has no total."""
+    return [one for one in gradings if one.weight is None] if weight_sum(gradings) else []
+
+
 def digest(gradings: Iterable[Grading]) -> str:
     """Return a hash of the gradings' IDs and weights, used to detect a concurrent change."""
-    weights = sorted((one.pk, format_number(one.weight or Decimal())) for one in gradings)
+    weights = sorted((one.pk, weight_text(one)) for one in gradings)
     return repr_digest(weights)
+
+
+def weight_text(grading: Grading) -> str:
+    return "" if grading.weight is None else format_number(grading.weight)
 
 
 @transaction.atomic
 def save(*, course: Course, weights: Mapping[int, Decimal | None], seen: str, actor: User) -> None:
-    """Replace all of a course's weights. A grading with no weight, or 0, is left out of the total.
+    """Replace all of a course's weights. A weight of 0 leaves a grading out of the total.
+
+    Clearing a weight sets it to 0, but a grading that never had one still needs an answer.
 
     `weights` is keyed by grading ID, and `seen` is the `digest` of the gradings that the user saw.
     Raises Refusal if they have changed, a weight is out of range, or the course is archived.
@@ -56,7 +67,8 @@ def save(*, course: Course, weights: Mapping[int, Decimal | None], seen: str, ac
     if not weights.keys() <= {one.pk for one in gradings}:
         raise Refusal("One of these columns is not in this course. Nothing was saved.")
     for grading in gradings:
-        grading.weight = weight = weights.get(grading.pk) or None
+        if (weight := weights.get(grading.pk)) is not None or grading.weight:
+            grading.weight = weight or Decimal()
         if weight and not (0 < weight <= MAX_WEIGHT and weight == rounded(weight)):
             raise Refusal(
                 f"The weight of “{grading}” must be from 0 to {MAX_WEIGHT}, with at most two"

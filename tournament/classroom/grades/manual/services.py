@@ -45,10 +45,12 @@ def version_of(grading: Grading) -> str:
 
 
 @transaction.atomic
-def create(*, course: Course, name: str, maximum: Decimal, actor: User) -> Grading:
+def create(
+    *, course: Course, name: str, maximum: Decimal, actor: User, weight: Decimal | None = None
+) -> Grading:
     lock(course)
     _check(Grading(course=course), name, maximum)
-    weight = default_weight(course)
+    weight = default_weight(course) if weight is None else weight
     grading = course.gradings.create(name=name, manual_maximum=maximum, weight=weight)
     calculated.refresh(grading)  # otherwise it would wait for a calculation that it does not need
     sentence = f"Added the column “{grading}”, with a maximum of {format_number(maximum)}."

@@ -11,12 +11,15 @@ from typing import Any
 
 from django.utils.text import Truncator
 
-from tournament.classroom.grades import selectors
+from tournament.classroom.grades import calculated, selectors
+from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.models import Grade, Grading
+from tournament.classroom.grades.sending_guard import sending_obstacles
 from tournament.classroom.marks.text import format_score, rounded
 from tournament.classroom.tables.cells import is_text_column
 from tournament.classroom.tables.import_questions import examples
 from tournament.core.number_parsing import format_number
+from tournament.core.obstacles import Obstacle
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.enrolled_people import merges
 from tournament.domain.courses.models import Enrolment
@@ -43,6 +46,7 @@ class Source:
     most: Decimal
     grades: list[Grade]
     warnings: list[str]
+    obstacles: list[Obstacle]
     no_grade_note: str = NO_GRADE_NOTE
     memberless: Callable[[], dict[int, Grade]] = dict  # loads the grades of teams without members
 
@@ -217,8 +221,13 @@ class Export:
             yield f"{counted(self.comments, 'existing comment')} will be replaced."
 
 
-def grading_source(grading: Grading) -> Source:
-    grades, warning = selectors.grades_to_export(grading), selectors.export_warning(grading)
+def grading_source(grading: Grading, *, released: bool = False) -> Source:
+    """Return a grading's current grades for export, or only its `released` ones."""
+    preview = selectors.preview_of(grading, calculated.read(grading))
+    grades = selectors.visible_grades(grading) if released else preview.grades
+    warning = selectors.export_warning(grading, preview, released=released)
+    changed = set() if released else {row.person.pk for row in preview.changes}
+    book = Gradebook.of_grades(grading, grades, unreleased=changed)
     most = grades[0].most if grades else grading.most
     warnings = [warning] if warning else []
     warnings += selectors.grade_warnings(grading.course_id, grades, grading)
@@ -233,6 +242,7 @@ def grading_source(grading: Grading) -> Source:
         most,
         grades,
         warnings,
+        sending_obstacles(book, grading),
         memberless=lambda: memberless_grades(grading),
     )
 

@@ -11,11 +11,12 @@ from ninja import Field, Query, Router, Schema
 from tournament.classroom.grades import calculated, disqualifications, models, selectors
 from tournament.classroom.grades.comparison.preview import Change
 from tournament.classroom.grades.disqualifications import ByStudent
-from tournament.classroom.grades.gradebook import listing, totals
-from tournament.classroom.grades.gradebook.cells import Columns
+from tournament.classroom.grades.gradebook import listing, table, totals
+from tournament.classroom.grades.gradebook.cells import Columns, latest
 from tournament.classroom.grades.gradebook.student import Item, report_for
 from tournament.classroom.grades.gradebook.table import Row, load_rows
 from tournament.classroom.grades.rules import Mark
+from tournament.classroom.grades.sending_guard import sending_obstacles
 from tournament.domain.courses.models import Enrolment
 from tournament.domain.permissions import Resource
 from tournament.web.api.access import BearerToken
@@ -72,6 +73,7 @@ class GradebookGrade(Marks):
     """The published grade, or else the calculated grade with overrides."""
 
     grading: int = Field(description="The grading's ID.")
+    current: Marks | None = Field(description="The grade that publishing would give now.")
     is_published: bool
     is_excused: bool = Field(description="If true, `value` is not a grade and does not count.")
     is_overridden: bool
@@ -86,7 +88,7 @@ class GradebookRow(Schema):
     disqualified_from: list[str] = Field(description=_DISQUALIFIED)
     grades: list[GradebookGrade]
     total: Marks | None = Field(
-        description="The weighted total of the columns graded so far, including unpublished grades."
+        description="The weighted total of the `current` grades in the columns graded so far."
         " Null if one of those grades is missing, or if the gradebook has no total."
     )
 
@@ -100,6 +102,7 @@ class Gradebook(Page[GradebookRow]):
 
 class GradebookQuery(PageQuery):
     has_left: bool = Field(False, description="List the students who have left the course instead.")
+    confirm: bool = Field(False, description="Give totals that leave out columns without a weight.")
 
 
 class OwnGrade(Schema):
@@ -145,10 +148,11 @@ def get_gradebook(
     if query.has_left:
         people = listing.find_students(columns.course, has_left=True)
     rows = partial(load_rows, columns, book, has_left=query.has_left)
-    describe = partial(_gradebook_row, book.disqualified)
+    obstacles = [] if query.confirm else sending_obstacles(book, is_for_staff=True)
+    describe = partial(_gradebook_row, book, has_total=not obstacles)
     return {
         **paginate(request, query, people, lambda keys: map(describe, rows(keys))),
-        "total_obstacle": book.total_obstacle,
+        "total_obstacle": " ".join(map(str, obstacles)) or book.total_obstacle,
         "calculating": sorted(calculated.pending_gradings(columns.course.pk)),
     }
 
@@ -210,14 +214,20 @@ def _grade(disqualified: ByStudent, row: Change) -> Grade:
     )
 
 
-def _gradebook_row(disqualified: ByStudent, row: Row) -> GradebookRow:
-    total = row.total
+def _gradebook_row(book: table.Gradebook, row: Row, *, has_total: bool) -> GradebookRow:
+    current = latest(row.cells)
+    total = book.total(current) if has_total else None
     return GradebookRow(
         student=_student(row.person),
         team_name=row.team or None,
-        disqualified_from=[one.name for one in disqualified.get(row.person.pk, ())],
+        disqualified_from=[one.name for one in book.disqualified.get(row.person.pk, ())],
         grades=[
-            GradebookGrade(grading=pk, out_of=float(cell.most), **cell._asdict())
+            GradebookGrade(
+                grading=pk,
+                out_of=float(cell.most),
+                current=_marks(current[pk]) if pk in current else None,
+                **cell._asdict(),
+            )
             for pk, cell in sorted(row.cells.items())
         ],
         total=_marks(total) if total and total.is_complete else None,

@@ -28,7 +28,12 @@ from tournament.web.api.form_input import (
     query_dict,
     team_keys,
 )
-from tournament.web.api.grading_settings import NewGrading, NewSeriesGrading, validated_rules
+from tournament.web.api.grading_settings import (
+    WEIGHT,
+    NewGrading,
+    NewSeriesGrading,
+    validated_rules,
+)
 from tournament.web.api.pagination import Page, PageQuery, paginate
 from tournament.web.api.problems import confirmation_required
 from tournament.web.api.schemas import TournamentReference, absolute_url
@@ -37,12 +42,13 @@ from tournament.web.common.current_course import course_of
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.grades import views
 from tournament.web.grades.column_forms import ColumnForm
-from tournament.web.grades.weights_form import WeightsForm
+from tournament.web.grades.weights_form import WeightsForm, ask_for_weight
 
 from .series import series_of
 
 router = Router(tags=["Grades"])
 _WARNINGS = "Sentences about provisional grades, and about disqualified students who get marks."
+_NO_WEIGHT = "This column has no weight yet. Set one, or 0 if it does not count."
 
 
 class Grading(Schema):
@@ -55,7 +61,7 @@ class Grading(Schema):
     series: str | None = Field(description="The name of the series whose best runs are graded.")
     out_of: float = Field(description="The highest possible grade without extra credit.")
     weight: float | None = Field(description="The share of the term's total, in percent.")
-    relative_weight: float | None = Field(description="The weight as it was set.")
+    relative_weight: float | None = Field(description="The weight as it was set, or null.")
     is_manual: bool = Field(description="Whether staff enter the grades, as overrides.")
     rules: list[str] = Field(description="The rules, as sentences.")
     parts: list[dict[str, Any]] = Field(description="The marks, as in a request's `marks.parts`.")
@@ -81,11 +87,13 @@ class GradingStatus(Grading):
 class NewManualColumn(StrictBody):
     name: Text
     out_of: float = Field(description="The highest possible grade.")
+    weight: float | None = Field(None, description=WEIGHT)
 
 
 class NewWeights(StrictBody):
     weights: dict[Slug, float] = Field(
-        description="Weights by the ID of a grading. One that is omitted or 0 is not in the total.",
+        description="Weights by the ID of a grading. One with 0 is not in the total. One that is"
+        " omitted gets 0, unless it has no weight yet.",
         examples=[{"1": 2, "2": 1}],
     )
 
@@ -162,10 +170,17 @@ def create_manual_column(
     request: SignedInRequest, course: str, body: NewManualColumn
 ) -> Status[dict[str, Any]]:
     """Add a column such as a written report. Enter its grades as overrides, then publish them."""
-    form = ColumnForm(query_dict({"name": body.name, "maximum": body.out_of}), None, None)
+    weight = "" if body.weight is None else body.weight
+    data = query_dict({"name": body.name, "maximum": body.out_of, "weight": weight})
+    form = ColumnForm(data, None, None)
+    ask_for_weight(form, course_of(request).pk, insists=False)
     given = cleaned_data(form, {"maximum": "out_of"})
     grading = manual.create(
-        course=course_of(request), name=given["name"], maximum=given["maximum"], actor=request.user
+        course=course_of(request),
+        name=given["name"],
+        maximum=given["maximum"],
+        weight=given["weight"],
+        actor=request.user,
     )
     return Status(201, get_grading(request, grading.pk))
 
@@ -195,7 +210,8 @@ def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
         "obstacle": selectors.publication_blocker(grading),
         "issues": list(map(str, selectors.team_issues(grading))),
         "warnings": selectors.grade_warnings(grading.course_id, preview.marks, grading)
-        + grading.terms.doubts,
+        + grading.terms.doubts
+        + [_NO_WEIGHT] * (grading.weight is None),
         "unpublished_changes": None if preview.is_pending else len(preview.changes),
         "digest": None if preview.is_pending else preview.digest,
     }

@@ -1,0 +1,195 @@
+"""Tests that no total passes over a column, and that a download has the grades of its page."""
+
+import csv
+import io
+from decimal import Decimal
+from importlib import import_module
+from types import SimpleNamespace
+
+import lxml.html
+import pytest
+from django.apps import apps
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+
+from tests.tournament.classroom.grades.publishing import override, release
+from tests.tournament.factories import make_tournament
+from tests.tournament.web.api.clients import API, api_client
+from tests.tournament.web.api.test_tournament_management import post
+from tournament.classroom.grades.gradebook.table import Gradebook
+from tournament.classroom.grades.manual import services as manual
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.sending_guard import sending_obstacles
+
+BOOK, CSV, FILL = (f"/instructor/gradebook{end}" for end in ("/", ".csv", "/fill/"))
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+@pytest.fixture
+def add(course, staff, ada, bob):
+    def add(name, mark=None, weight=None):
+        column = manual.create(
+            course=course, name=name, maximum=Decimal(100), actor=ada, weight=weight
+        )
+        if mark is not None:
+            override(staff, column, bob, mark)
+            release(column, ada)
+        return column
+
+    return add
+
+
+@pytest.fixture
+def league(add):
+    """A released column with a chosen weight, in which bob has 60."""
+    return add("League", 60, Decimal(2))
+
+
+def bobs_row(response):
+    (row,) = csv.DictReader(io.StringIO(response.getvalue().decode("utf-8-sig")))
+    return row
+
+
+def press(client, url, field, **values):
+    """Post the page's form that has `field`, as it stands but for `values`."""
+    (form,) = lxml.html.fromstring(client.get(url).text).xpath(f"//form[.//*[@name='{field}']]")
+    data = {}
+    for name, value in form.form_values():
+        data.setdefault(name, []).append(value)
+    return client.post(form.get("action") or url, data | values)
+
+
+def exported_total(staff, *, anyway=False, **answers):
+    """Return bob's total in a platform's file, or None if the download is refused."""
+    file = SimpleUploadedFile("a", b"Email address,Term (Real)\nbob@uni.example,-\n")
+    data = staff.post(FILL, {"file": file}).context["form"].data.dict() | {"column": 1} | answers
+    page = staff.post(FILL, data).context
+    data |= {"download": page["seal"], "confirm": [one.key for one in page["obstacles"]] * anyway}
+    response = staff.post(FILL, data)
+    return bobs_row(response)["Term (Real)"] if response.streaming else None
+
+
+def api_gradebook(user, query=""):
+    return api_client(user).get(f"{API}/courses/first/gradebook{query}").json()
+
+
+@pytest.mark.parametrize("preset", ["round-robin", "graded-league"])
+@pytest.mark.parametrize("weight", [0, 3])
+def test_a_new_graded_tournament_needs_a_weight(staff, league, preset, weight):
+    url, deadline = f"/tournaments/new/?preset={preset}", {"submissions_close_at": ""}
+    assert press(staff, url, "graded", **deadline).status_code == 422
+    assert press(staff, url, "graded", **deadline, **{"marks-weight": weight}).status_code == 302
+    assert [one.weight for one in Grading.objects.all()] == [2, weight]
+
+
+def test_a_column_for_an_existing_tournament_needs_a_weight(staff, league):
+    url = f"{make_tournament().get_absolute_url()}grades/"
+    assert press(staff, url, "parts").status_code == 422
+    press(staff, url, "parts", weight="1,5")
+    assert [one.weight for one in Grading.objects.all()] == [2, 1.5]
+
+
+def test_no_weight_is_asked_for_while_all_are_equal(staff, add):
+    add("Quiz")
+    assert press(staff, "/tournaments/new/?preset=round-robin", "graded").status_code == 302
+    assert [one.weight for one in Grading.objects.all()] == [1, 1]
+
+
+@pytest.mark.parametrize("given", [{}, {"weight": 0}, {"weight": 1.5}])
+def test_the_api_stores_a_weight_only_if_it_is_given(ada, league, given):
+    client, cup = api_client(ada), make_tournament()
+    column = post(client, "/courses/first/manual-columns", name="Talk", out_of=5, **given).json()
+    grading = post(client, f"/tournaments/{cup.slug}/gradings", **given).json()
+    for one in (column, grading):
+        assert (one["relative_weight"], bool(one["warnings"])) == (given.get("weight"), not given)
+
+
+def test_no_total_passes_over_grades_without_a_weight(staff, league, add, ada, bob, client_of):
+    final = add("Final", 90)
+    refused = staff.get(CSV)
+    assert (refused.status_code, exported_total(staff)) == (409, None)
+    assert api_gradebook(ada)["items"][0]["total"] is None
+    assert "Final" in api_gradebook(ada)["total_obstacle"]
+    assert client_of(bob).get("/my-team/grades/").context["report"].total is None
+    assert staff.get(BOOK).context["step"].url == f"{BOOK}#columns"
+
+    row = bobs_row(staff.get(CSV, {"confirm": refused.context["obstacles"][0].key}))
+    assert (row["total"], "Final" in row["notes"]) == ("60.0", True)
+    assert exported_total(staff, anyway=True) == "60.00"
+    assert api_gradebook(ada, "?confirm=true")["items"][0]["total"]["value"] == 60
+
+    press(staff, BOOK, f"weight_{final.pk}")  # A blank is no answer.
+    assert staff.get(CSV).status_code == 409
+    for weight, total in ((0, 60), (1, 70), ("", 60)):
+        press(staff, BOOK, f"weight_{final.pk}", **{f"weight_{final.pk}": weight})
+        assert float(bobs_row(staff.get(CSV))["total"]) == float(exported_total(staff)) == total
+        assert client_of(bob).get("/my-team/grades/").context["report"].total.value == total
+
+
+def test_a_column_without_grades_or_weight_holds_up_no_export(staff, league, add):
+    add("Final")
+    assert (bobs_row(staff.get(CSV))["total"], exported_total(staff)) == ("60.0", "60.00")
+    assert staff.get(BOOK).context["step"].url == f"{BOOK}#columns"
+
+
+@pytest.mark.database
+def test_the_upgrade_keeps_every_total(staff, league, add):
+    add("Quiz", 90), add("Final")
+    migration = import_module("tournament.classroom.grades.migrations.0014_answered_weights")
+    migration.store_zeros(apps, SimpleNamespace(connection=connection))
+    assert [one.weight for one in Grading.objects.all()] == [2, 0, None]
+    assert bobs_row(staff.get(CSV))["total"] == "60.0"
+
+
+def test_a_file_has_the_pages_grades_or_only_released_ones(staff, league, add, ada, bob):
+    assert "grades=released" not in staff.get(BOOK).text
+    override(staff, league, bob, 80)
+    override(staff, add("Report", weight=Decimal(2)), bob, 40)
+    assert f"{CSV}?grades=released" in staff.get(BOOK).text
+    for query, expected in (
+        ({}, ["80.0", "40.0", "60.0"]),
+        ({"grades": "released"}, ["60.0", "", "30.0"]),
+    ):
+        assert list(bobs_row(staff.get(CSV, query)).values())[5:8] == expected
+        column = bobs_row(staff.get(f"/gradings/{league.pk}/grades.csv", query))
+        assert (column["grade"], column["released"]) == (expected[0], str(bool(query)))
+    (row,) = api_gradebook(ada)["items"]
+    assert (row["total"]["value"], row["grades"][0]["current"]["value"]) == (60, 80)
+
+
+def test_unreleased_grades_reach_a_platforms_file_only_on_request(staff, league, ada, bob):
+    override(staff, league, bob, 80)
+    assert exported_total(staff) is None
+    assert exported_total(staff, grades="released") == "60.00"
+    assert exported_total(staff, anyway=True) == "80.00"
+    release(league, ada)
+    assert exported_total(staff) == "80.00"
+
+
+@pytest.mark.parametrize(
+    ("weights", "maxima", "differs"),
+    [
+        ((1, 1), [{1: 100}], True),
+        ((5, 1), [{1: 100}], False),
+        ((5, 1), [{1: 100, 2: 20}, {1: 100, 2: 100}], True),
+        ((1, 1), [{1: 20, 2: 20}], False),
+        ((1, 0), [{1: 100}], False),
+        ((1, 0), [{1: 100, 2: 20}], True),
+        ((1, None), [{2: 20}], True),
+        ((0, 0), [{1: 100, 2: 20}], False),
+    ],
+)
+def test_columns_are_sent_separately_only_if_their_points_follow_the_weights(
+    db, weights, maxima, differs
+):
+    gradings = [
+        Grading(pk=pk, course_id=1, manual_maximum=Decimal(most), weight=weight and Decimal(weight))
+        for pk, most, weight in zip((1, 2), (100, 20), weights, strict=True)
+    ]
+    book = Gradebook(gradings, {}, frozenset())
+    assert bool(sending_obstacles(book, gradings[0], maxima=maxima)) == differs
+    assert not sending_obstacles(book, maxima=maxima)
