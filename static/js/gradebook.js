@@ -67,6 +67,7 @@ async function post(link, text) {
   // The token in the page is stale if the user has signed in again in another tab.
   const token = document.cookie.match(/(?:^|; )csrftoken=([^;]+)/)?.[1] ?? bar.querySelector("input").value;
   const body = new URLSearchParams({ cell: text, seen: link.dataset.seen ?? "", csrfmiddlewaretoken: token });
+  body.set("form_origin", bar.querySelector("[name=form_origin]").value);
   let response;
   try {
     response = await fetch(link.href, { method: "POST", body, keepalive: true });

@@ -61,7 +61,7 @@ export class SubmitDialog {
     const body = new FormData(form, submitter);
     submitter.disabled = true;
     if (form.matches("[data-upload]")) await this.upload(form);
-    else await this.visit(form.getAttribute("action") ?? this.url, { method: "POST", body });
+    else await this.visit(form.getAttribute("action") ?? this.url, { method: "POST", body, headers: { Accept: "text/html" } });
     submitter.disabled = false;
   }
 

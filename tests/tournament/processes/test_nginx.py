@@ -9,6 +9,7 @@ import subprocess
 import sys
 import uuid
 from collections.abc import Iterator
+from contextlib import closing
 from functools import partial
 from http.client import HTTPConnection, HTTPSConnection
 from pathlib import Path
@@ -241,3 +242,25 @@ def test_a_port_that_bypasses_the_proxy_is_detected(proxy: Proxy, as_the_site: A
     settings.WEB_HOST = "0.0.0.0"
     [hint] = as_the_site(proxy)
     assert "only the proxy can reach WEB_PORT" in hint
+
+
+@pytest.mark.parametrize("is_direct", [False, True])
+def test_a_chunked_form_is_read(proxy: Proxy, web: tuple[int, int], is_direct: bool):
+    trusting = ssl.create_default_context(cafile=str(proxy.certificate))
+    link = (
+        HTTPConnection("127.0.0.1", web[0])
+        if is_direct
+        else HTTPSConnection("localhost", web[1], context=trusting)
+    )
+    token = "t" * 32
+    headers = {
+        "Content-Type": "application/x-www-form-urlencoded",
+        "Cookie": f"csrftoken={token}",
+        "Origin": proxy.https,
+        "X-Forwarded-Proto": "https",
+    }
+    body = urlencode({**BOB, "csrfmiddlewaretoken": token}).encode()
+    with closing(link):
+        link.request("POST", "/accounts/sign-in/", iter([body[:9], body[9:]]), headers)
+        with link.getresponse() as response:
+            assert response.status == 302

@@ -19,7 +19,8 @@ from tournament.core.http.concurrency import (
     slots,
 )
 from tournament.volunteers.project import downloads, uploads
-from tournament.web.boinc.middleware import declared_length, plain_response
+from tournament.web.boinc.middleware import plain_response
+from tournament.web.common.request_bodies import declared_length
 from tournament.web.replays.views import CACHE_IMMUTABLE
 
 CHUNK_SIZE = 65_536

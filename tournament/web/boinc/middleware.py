@@ -33,6 +33,8 @@ class BoincMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         if not is_boinc_path(request.path_info):
             return self._get_response(request)
+        if "Transfer-Encoding" in request.headers:  # Django would read an empty body.
+            return plain_response("Send the request with a Content-Length header.", status=411)
         set_socket_timeout(request)
         try:
             match = request.resolver_match = resolve(request.path_info)
@@ -64,17 +66,3 @@ def is_boinc_path(path: str) -> bool:
 def plain_response(text: str, *, status: int) -> HttpResponse:
     """Return a one-line plain text response, to be read in a BOINC client's log."""
     return HttpResponse(f"{text}\n", status=status, content_type="text/plain; charset=utf-8")
-
-
-_MAX_DIGITS = 15
-
-
-def declared_length(request: HttpRequest) -> int | None:
-    """Return the request's Content-Length, or None if it is missing or not a decimal number.
-
-    A value with more than 15 digits is returned as 10^15, which exceeds every size limit.
-    """
-    text = request.META.get("CONTENT_LENGTH") or ""
-    if not (text.isascii() and text.isdigit()):
-        return None
-    return int(text) if len(text) <= _MAX_DIGITS else 10**_MAX_DIGITS

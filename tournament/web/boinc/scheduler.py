@@ -12,7 +12,8 @@ from tournament.core.http.concurrency import BOINC_UPLOADS, TooBusy, slots
 from tournament.domain.accounts.throttle import client_address
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.project import downloads, project_settings, uploads
-from tournament.web.boinc.middleware import declared_length, plain_response
+from tournament.web.boinc.middleware import plain_response
+from tournament.web.common.request_bodies import declared_length
 
 MAX_REQUEST_BYTES = 8_000_000  # up to 64 reports, each with 64 kB of program output
 READ_TIMEOUT = 20.0  # seconds allowed for receiving a request

@@ -13,7 +13,7 @@ from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import set_urlconf
+from django.urls import ResolverMatch, set_urlconf
 from django.utils import timezone
 
 from tournament.domain.courses.enrolment import ARCHIVED
@@ -60,6 +60,10 @@ _IMAGE_VIEWS = {"replays:gif", "replays:still"}  # identical for all users, so s
 _COOKIE_MAX_AGE = 365 * 86_400
 
 
+def is_course_view(found: ResolverMatch) -> bool:
+    return found.app_name in _COURSE_APPS or found.view_name in ("home", "live_strip")
+
+
 def activate_course(request: HttpRequest) -> None:
     """Use the time zone and the URL prefix of the request's course for the rest of the request."""
     course = course_of(request)
@@ -98,12 +102,11 @@ class CourseMiddleware:
         found = request.resolver_match
         if found is None or found.view_name in _IMAGE_VIEWS:
             return None
-        is_course_view = found.app_name in _COURSE_APPS or found.view_name in ("home", "live_strip")
         if split_course_prefix(request.path)[0] and not (
-            is_course_view and access_from_prefix(request)
+            is_course_view(found) and access_from_prefix(request)
         ):
             raise Http404("This course or page does not exist.")
-        if not is_course_view:
+        if not is_course_view(found):
             return None
         if "pk" in found.kwargs and len(course_access(request.user)) > 1:
             _reject_hidden_result(request, int(found.kwargs["pk"]))

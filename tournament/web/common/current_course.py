@@ -2,7 +2,7 @@
 
 The URL of an object, such as a team, tournament or match, refers to that object's course, whatever
 prefix the URL has. Any other URL refers to the course in its `/courses/SLUG/` prefix or, without a
-prefix, to the visitor's own course.
+prefix, to the course that a posted form was shown in, or else to the visitor's own course.
 """
 
 from __future__ import annotations
@@ -67,8 +67,9 @@ def current_access(request: HttpRequest) -> CourseAccess:
     if "_course_access" not in vars(request):
         accesses = course_access(request.user)
         owner = _course_id_of_object(request) if len(accesses) > 1 else None
+        named = accesses[owner] if owner else access_from_prefix(request)
         vars(request)["_course_access"] = (
-            accesses[owner] if owner else access_from_prefix(request) or default_access(request)
+            named or vars(request).get("_preferred_access") or default_access(request)
         )
     found: CourseAccess = vars(request)["_course_access"]
     return found
@@ -77,6 +78,12 @@ def current_access(request: HttpRequest) -> CourseAccess:
 def set_current_access(request: HttpRequest, access: CourseAccess) -> None:
     """Make `current_access` and `course_of` return this course for the rest of the request."""
     vars(request)["_course_access"] = access
+
+
+def prefer_course(request: HttpRequest, access: CourseAccess) -> None:
+    """Make this the request's course, unless its URL identifies another one."""
+    vars(request).pop("_course_access", None)
+    vars(request)["_preferred_access"] = access
 
 
 def reject_deleted_course(request: HttpRequest) -> None:

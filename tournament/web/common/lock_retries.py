@@ -58,6 +58,10 @@ def may_have_stored(request: HttpRequest, error: BaseException | None) -> bool:
     return commits.any or (commits.has_tried and database_outage(error) == DATABASE_UNREACHABLE)
 
 
+def has_tried_to_store(request: HttpRequest) -> bool:
+    return bool(vars(request).get("commits", _Commits()).has_tried)
+
+
 class _Commits:
     """Notes whether a request has committed a write that must not be repeated."""
 

@@ -14,6 +14,8 @@ from django.urls import reverse
 from tournament.domain.permissions import CourseArchived, SignInNeeded
 from tournament.web.common import browser_data, wanted_page
 from tournament.web.common.current_course import split_course_prefix
+from tournament.web.common.forms.origin import origin_of
+from tournament.web.common.forms.refusals import Unsent, mark_unsent, return_url
 
 MY_TEAM_PATH = "/my-team/"
 
@@ -45,11 +47,14 @@ def ask_to_sign_in(request: HttpRequest) -> HttpResponse:
     if request.method in ("GET", "HEAD"):
         return redirect_to_login(request.get_full_path())
     messages.warning(request, "You were signed out, so nothing was saved. Sign in and try again.")
+    if origin := origin_of(request):
+        mark_unsent(request, Unsent(origin.signed(), needs_sign_in=True))
+        return redirect_to_login(return_url(request, origin))
     return redirect_to_login(_return_url(request))
 
 
 def _return_url(request: HttpRequest) -> str:
-    """Return the URL to go back to after signing in, for a form posted while signed out.
+    """Return the URL to go back to after signing in, for a post that does not name its page.
 
     This is normally the referrer. It is *My team* if the referrer is on another site or below
     `/my-team/`, where forms with errors are shown at URLs that accept only POST.

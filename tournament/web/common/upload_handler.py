@@ -16,6 +16,19 @@ from .access import View
 
 MAX_IN_MEMORY_BYTES = 5_000_000
 """The size up to which an upload is kept in memory. Larger uploads go to a temporary file."""
+_EXPLAIN_THE_LIMIT = {"agents:upload", "games", "rosters", "similarity", "submission_import"}
+"""The views and namespaces that read `request.upload_too_large` themselves."""
+
+
+def unexplained_size_error(request: HttpRequest) -> str:
+    """Return the error for a discarded file that the view would take for no file, or ""."""
+    found = request.resolver_match
+    if not (found and getattr(request, "upload_too_large", False)):
+        return ""
+    if {found.view_name, found.namespace} & _EXPLAIN_THE_LIMIT:
+        return ""
+    megabytes = settings.UPLOAD_MAX_BYTES / 10**6
+    return f"Nothing was saved, because the upload is larger than {megabytes:g} MB."
 
 
 def upload_limit(limit: Callable[[HttpRequest], int]) -> Callable[[View], View]:

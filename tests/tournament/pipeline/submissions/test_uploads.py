@@ -254,19 +254,6 @@ def test_a_json_upload_without_a_team_gets_an_error(client_of: Any, vic: User) -
     assert NO_TEAM in response.json()["error"]
 
 
-def test_a_form_rendered_for_another_user_is_rejected(
-    client: Any, client_of: Any, eve: User, eves_team: Any
-) -> None:
-    page = client_of(eve).get("/my-team/").text
-    [sender] = re.findall(r'name="sender" value="([^"]+)"', page)
-    response = client.post("/my-team/upload/", upload_form(sender=sender))
-    assert response.status_code == 422
-    assert "signed in as bob, in the team Night Owls." in response.text
-    assert not Agent.objects.exists()
-    [sender] = re.findall(r'name="sender" value="([^"]+)"', response.text)
-    assert client.post("/my-team/upload/", upload_form(sender=sender)).status_code == 302
-
-
 def test_uploading_two_files_is_rejected_with_advice(client: Any) -> None:
     both = [SimpleUploadedFile(name, SOURCE) for name in ("myTeam.py", "plans.py")]
     response = client.post("/my-team/upload/", {"file": both, "consent": "on"})

@@ -167,4 +167,4 @@ def test_staff_who_forgot_the_box_can_upload_the_same_code_again(case):
 @pytest.mark.parametrize(("kind", "is_reversed"), [(KINDS["accommodation"], False)])
 def test_a_form_with_an_error_keeps_its_tick(case):
     page = case.member.post("/my-team/upload/", {"keep": case.cup.slug})
-    assert (page.status_code, form_with(page, "sender")["keep"]) == (422, [case.cup.slug])
+    assert (page.status_code, form_with(page, "based_on")["keep"]) == (422, [case.cup.slug])

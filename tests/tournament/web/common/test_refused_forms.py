@@ -5,7 +5,7 @@ import pytest
 
 from tests.tournament.page_forms import visit
 from tournament.classroom.disputes import services
-from tournament.web.common.refused_forms import refill
+from tournament.web.common.forms.refill import FormPage
 
 TEXT = '\n"><script>alert(1)</script> & 猫\nsecond line'
 
@@ -64,7 +64,9 @@ PAGE = """<!doctype html><html><body>
 def test_only_the_posted_form_is_filled_and_only_with_what_was_typed(note):
     typed = {"note": [note], "text": [TEXT + "\x00"], "day": ["2"], "team": ["b"]}
     posted = typed | {"row": ["2"], "seen": ["yesterday"], "proof": ["secret"]}
-    filled = refill(PAGE, "/save/", posted)
+    page = FormPage(PAGE, "/")
+    page.find("/save/", posted).fill(posted, keeps_version=False, shows_stored=False)
+    filled = str(page)
     first, second = (dict(one.form_values()) for one in lxml.html.fromstring(filled).forms)
     assert first == {"row": "1", "note": "first"}
     wanted = {"row": "2", "seen": "today", "note": note, "text": "\n" + TEXT}

@@ -25,7 +25,7 @@ def league(clock, client_of, ada, rivals):
 
 
 def upload(student, **changes):
-    form = form_with(student.get("/my-team/"), "sender") | {"consent": "on"}
+    form = form_with(student.get("/my-team/"), "based_on") | {"consent": "on"}
     file = SimpleUploadedFile("myTeam.py", SOURCE)
     response = student.post("/my-team/upload/", form | {"file": file} | changes)
     if response.status_code == 302:

@@ -118,14 +118,8 @@ def team_page(
         "recent": pairings[:PAIRINGS_IN_OVERVIEW],
         "upload": upload,
         "late_offers": upload_offers(request, status_of_team["statements"]),
-        "sender": sender_id(request, team),
     }
     return render(request, "agents/my_team.html", context, status=status)
-
-
-def sender_id(request: HttpRequest, team: Team) -> str:
-    """Return "USER_ID.TEAM_ID", which stops a stale upload form from submitting as someone else."""
-    return f"{request.user.pk}.{team.pk}"
 
 
 def record_context(

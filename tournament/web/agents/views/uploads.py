@@ -34,14 +34,10 @@ from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.time_plot import TimeUse, time_plot
 from tournament.web.play.submissions import describe_submission
 
-from .team import late_boxes, sender_id, team_page
+from .team import late_boxes, team_page
 from .trial_matches import TEAM_ONLY_REASON
 
 NO_TEAM = "Create or join a team before you submit."
-SENDER_CHANGED = (
-    "Nothing was submitted, because this page was opened for a different account or team. You are"
-    " now signed in as {user}, in the team {team}. To submit for this team, choose the file again."
-)
 
 
 @requires(Resource.ACCOUNT)
@@ -60,12 +56,9 @@ def submit(request: SignedInRequest) -> HttpResponse:
         messages.error(request, NO_TEAM)
         return redirect("agents:my_team")
     form = UploadForm(request.POST, request.FILES, was_too_large=_was_too_large(request))
-    sender_changed = request.POST.get("sender", "") not in ("", sender_id(request, team))
-    if sender_changed:
-        form.reject(SENDER_CHANGED.format(user=request.user, team=team))
     agent = _store_upload(request, team, form)
     if agent is None and wants_json:
-        answer = {"error": form.first_error(), "reload": sender_changed, "choices": form.choices}
+        answer = {"error": form.first_error(), "reload": False, "choices": form.choices}
         newer = {"newer": describe_submission(form.conflict.agent)} if form.conflict else {}
         return JsonResponse({**answer, **newer}, status=422)
     if agent is None:

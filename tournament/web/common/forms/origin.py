@@ -1,0 +1,79 @@
+"""A signed hidden field that says for whom, and on which page, a form was shown.
+
+`{% csrf_token %}` is redefined to add it, so no form can lack it. A post without the field, from a
+script or from a page of an earlier release, acts on the state that it finds.
+"""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+from urllib.parse import urlsplit
+
+from django import template
+from django.core import signing
+from django.http import HttpRequest
+from django.template.defaulttags import CsrfTokenNode
+from django.utils.html import format_html
+
+from tournament.web.common.browser_data import account_tag
+from tournament.web.common.current_course import current_access
+
+FIELD = "form_origin"
+register = template.Library()
+
+
+class Origin(NamedTuple):
+    """`page` is the URL that shows the form again. `versions` is from `versions.of_page`."""
+
+    account: str
+    course: int
+    team: int | None
+    page: str
+    versions: dict[str, str]
+
+    def signed(self) -> str:
+        return signing.Signer(salt=FIELD).sign_object(self)
+
+
+def read_origin(request: HttpRequest) -> Origin | None:
+    """Take the field out of the post, so that a page that repeats the post gets a new one.
+
+    Raises BadSignature if the site did not write the field.
+    """
+    if FIELD in request.POST:
+        posted: Any = request.POST.copy()
+        signed = posted.pop(FIELD)[-1]
+        request.POST = posted
+        vars(request)[FIELD] = Origin(*signing.Signer(salt=FIELD).unsign_object(signed))
+    return origin_of(request)
+
+
+def origin_of(request: HttpRequest) -> Origin | None:
+    """Return the result of `read_origin`, without reading the request's body."""
+    return vars(request).get(FIELD)
+
+
+@register.simple_tag(takes_context=True)
+def csrf_token(context: template.Context) -> str:
+    token, request = CsrfTokenNode().render(context), getattr(context, "request", None)
+    if not (token and hasattr(request, "session")):
+        return token
+    if "_new_origin" not in vars(request):
+        vars(request)["_new_origin"] = _current(request).signed()  # type: ignore[arg-type]
+    signed = vars(request)["_new_origin"]
+    return format_html('{}<input type="hidden" name="{}" value="{}">', token, FIELD, signed)
+
+
+def _current(request: HttpRequest) -> Origin:
+    from . import versions  # It imports forms, which a process that only sends email never needs.
+
+    access, posted, page = current_access(request), origin_of(request), request.get_full_path()
+    if posted:  # The URL of a post may not show anything.
+        page = posted.page
+    elif request.headers.get("X-Requested-With") == "live" and "Referer" in request.headers:
+        page = urlsplit(request.headers["Referer"])._replace(scheme="", netloc="").geturl()
+    page = "/" + page.lstrip("/\\")  # never another site
+    shown = versions.of_page(request, page)
+    if posted and "preview" in request.POST:  # The form still has the values that it began with.
+        shown |= posted.versions
+    return Origin(account_tag(request), access.course.pk, access.team, page, shown)
