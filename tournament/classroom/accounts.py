@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from django.db import transaction
+
 from tournament.core.errors import Refusal
 from tournament.domain.accounts.addresses import account_with, is_only_typed
 from tournament.domain.accounts.models import User
+from tournament.domain.courses import activity
 from tournament.domain.courses.enrolment import appoint, owners_of
-from tournament.domain.courses.models import Course, CourseRole
+from tournament.domain.courses.models import Course, CourseRole, role_with_article
 
 
 class UnknownPerson(Refusal, LookupError):
@@ -54,7 +57,13 @@ def make_instructor(*, name: str, course: Course | None = None, owner: bool = Fa
     where = course or courses.filter(archived_at=None).first() or courses[0]
     owners = owners_of(where)
     owns = owner or not owners or user.pk in owners
-    appoint(course=where, user=user, role=CourseRole.OWNER if owns else CourseRole.INSTRUCTOR)
+    role = CourseRole.OWNER if owns else CourseRole.INSTRUCTOR
+    with transaction.atomic():
+        is_new = not where.enrolments.filter(user=user, role=role).exists()
+        appoint(course=where, user=user, role=role)
+        if is_new:  # The log needs an actor, and the operator has no account.
+            sentence = f"Was made {role_with_article(role)} by the site's operator."
+            activity.log(where, user, sentence)
     return user
 
 

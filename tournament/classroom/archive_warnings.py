@@ -10,12 +10,20 @@ from tournament.core.plurals import listed
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import active_extensions, format_moment
 from tournament.domain.tournaments.selectors import TodoItem
-from tournament.domain.tournaments.states import STARTED_STATES
+from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 
 def archive_consequence(course: Course) -> str:
-    """Return what an owner confirms by archiving, which names any grades that it erases."""
+    """Return what an owner confirms by archiving, which names what it ends or erases."""
     start = "Nobody will be able to join the course, submit code or start tournaments."
+    if leagues := [str(one) for one in course.series.exclude(next_at=None).order_by("pk")]:
+        start += (
+            f" This ends the schedule of {listed(leagues)}, so no more runs are played until you"
+            " save its settings again."
+        )
+    timed = course.tournaments.filter(state=TournamentState.DRAFT, starts_itself=True, series=None)
+    if drafts := [str(one) for one in timed.order_by("pk")]:
+        start += f" {listed(drafts)} will no longer start automatically."
     if erased := [str(person) for person in erased_with(course)]:
         return (
             f"{start} The grades of these students, who deleted their accounts, are erased for"

@@ -20,6 +20,7 @@ from tournament.core.errors import Refusal
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import unique_slug
 from tournament.domain.agents.models import CourseEvent
+from tournament.domain.courses import activity
 from tournament.domain.courses.enrolment import appoint, lock
 from tournament.domain.courses.models import Course, CourseRole, DeletedCourse
 from tournament.domain.layouts.models import CourseLayout
@@ -137,7 +138,7 @@ def _check_team_sizes(course: Course) -> None:
 
 
 @transaction.atomic
-def archive(*, course: Course) -> None:
+def archive(*, course: Course, by: User | None = None) -> None:
     """Archive the course and end its series. Raises Refusal while a tournament is in progress."""
     row = lock(course)
     for tournament in row.tournaments.select_for_update().order_by("pk"):
@@ -151,10 +152,14 @@ def archive(*, course: Course) -> None:
     row.tournaments.filter(state=TournamentState.DRAFT).update(starts_itself=False)
     row.archived_at = timezone.now()
     row.save()
+    activity.log(row, by, "Archived the course.")
 
 
-def reopen(*, course: Course) -> None:
-    Course.objects.filter(pk=course.pk, deleted_at=None).update(archived_at=None)
+@transaction.atomic
+def reopen(*, course: Course, by: User | None = None) -> None:
+    rows = Course.objects.filter(pk=course.pk, deleted_at=None)
+    if rows.exclude(archived_at=None).update(archived_at=None):
+        activity.log(course, by, "Reopened the course.")
 
 
 @contextmanager

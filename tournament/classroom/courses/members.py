@@ -8,20 +8,23 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from django.db import connection
-from django.db.models import Exists, ManyToOneRel, OuterRef
+from django.db.models import Exists, ManyToOneRel, OuterRef, QuerySet
 from django.db.models.expressions import Combinable
 
 from tournament.classroom.teams import assignment
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
 from tournament.core.sentences import (
+    Part,
     mention,
     private_reason,
     share_mentions,
+    subject_key,
 )
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.enrolled_people import team_of, unclaimed_entries
 from tournament.domain.agents.models import CourseEvent, Membership, Team
+from tournament.domain.courses import activity
 from tournament.domain.courses.enrolment import appoint, check_role_change, lock, sync_user_role
 from tournament.domain.courses.models import Course, CourseRole, Enrolment, InvitationMail
 from tournament.domain.tournaments.models import AuditEvent, Participant
@@ -30,6 +33,7 @@ INVITATION_USED = (
     "This invitation has already been used or was withdrawn. If you have an account, sign in."
     " Otherwise, ask your instructor for a new invitation."
 )
+_NEVER_REGISTERED = "a person who never registered"
 _NOT_RECORDS = (
     "courses.Enrolment.user",
     "courses.InvitationMail.enrolment",
@@ -37,19 +41,19 @@ _NOT_RECORDS = (
 )
 
 
-def claim_roster_entry(*, entry: Enrolment, user: User, by_staff: bool = False) -> None:
+def claim_roster_entry(*, entry: Enrolment, user: User, by: User | None = None) -> None:
     """Link a roster entry to `user`, who takes over its role, team and past tournaments.
 
     A user who is already in a team stays in that team. The caller must have verified that the entry
     belongs to the user. Raises Refusal if the entry can no longer be claimed, for example because
     someone else has claimed it. Also raises Refusal if the user is already on the roster.
 
-    With `by_staff`, the user is notified of their new team.
+    If the staff member `by` makes the link, it is logged, and the user is notified of their team.
     """
-    atomically(lambda: _claim(entry, user, by_staff))
+    atomically(lambda: _claim(entry, user, by))
 
 
-def _claim(entry: Enrolment, user: User, by_staff: bool) -> None:
+def _claim(entry: Enrolment, user: User, by: User | None) -> None:
     course = lock(entry.course_id)
     person = unclaimed_entries().filter(pk=entry.pk, token=entry.token).first()
     if person is None:
@@ -64,7 +68,9 @@ def _claim(entry: Enrolment, user: User, by_staff: bool) -> None:
     share_log_entries(course, placeholder, user)
     has_team = Membership.objects.filter(course=course, user=user).exists()
     moves = {placeholder: None, **({} if has_team else {user: team_of(person)})}
-    assignment.apply_moves(course, moves, silent=[] if by_staff else [user])
+    assignment.apply_moves(course, moves, silent=[] if by else [user])
+    account, listed = mention(user, name=user.username), mention(user, name=str(person))
+    activity.log(course, by, "Linked the account " + account + " to " + listed + ".")
     entered = list(user.participations.values_list("entry__tournament", flat=True))
     Participant.objects.filter(user=placeholder, entry__tournament__in=entered).delete()
     Participant.objects.filter(user=placeholder).update(user=user)
@@ -125,9 +131,15 @@ def remove(*, person: Enrolment, by: User) -> None:
         for fresh in course.enrolments.filter(pk=person.pk):
             check_role_change(fresh, CourseRole.STUDENT, by)
             teams = assignment.apply_moves(course, {fresh.user: None}, silent=[fresh.user])
+            log_removals(course, [] if fresh.has_left else [fresh], by)
             mark_left([fresh], teams)
 
     atomically(change)
+
+
+def log_removals(course: Course, people: Sequence[Enrolment], by: User) -> None:
+    names = (mention(one.user, name=str(one)) for one in people)
+    activity.log(course, by, *("Removed " + name + " from the course." for name in names))
 
 
 def add_back(*, person: Enrolment, team: Team | None, by: User) -> None:
@@ -160,8 +172,21 @@ def mark_left(people: Sequence[Enrolment], teams: Mapping[int, int] | None = Non
             sync_user_role(one.user)
     unclaimed = rows.filter(*_without_records(), user__is_placeholder=True)
     users = list(unclaimed.values_list("user", flat=True))
+    _forget_names(CourseEvent.objects.filter(course__in={one.course_id for one in people}), users)
     rows.filter(user__in=users).delete()
     _delete_placeholders(users)
+
+
+def _forget_names(events: QuerySet[CourseEvent], users: Collection[int]) -> None:
+    """Erase deleted placeholders from the log. They have no account with which to ask for that."""
+    keys = {subject_key(User(pk=one)) for one in users}
+
+    def replace(part: Part) -> Part:
+        is_theirs = part.subjects and keys.issuperset(part.subjects)
+        return Part("" if part.is_reason else _NEVER_REGISTERED) if is_theirs else part
+
+    for event in events.filter(parts__icontains='"user-').order_by("pk") if keys else ():
+        event.rewrite(event.stored_parts(), replace)
 
 
 def _without_records() -> Iterator[Combinable]:

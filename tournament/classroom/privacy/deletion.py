@@ -42,6 +42,7 @@ from tournament.domain.agents.models import (
     Team,
 )
 from tournament.domain.agents.selectors import authored_by
+from tournament.domain.courses import activity
 from tournament.domain.courses.enrolment import check_role_change, owners_of
 from tournament.domain.courses.models import Course, CourseRole, Enrolment
 from tournament.domain.tournaments.models import (
@@ -103,7 +104,7 @@ def delete_person(*, user: User) -> str:
     return atomically(lambda: _delete(_lock_for_deletion(user.pk)))
 
 
-def delete_student(*, person: Enrolment) -> str:
+def delete_student(*, person: Enrolment, by: User | None = None) -> str:
     """Delete a student's account on behalf of the course owner, and return a summary message.
 
     Raises Refusal if the person is a staff member or also belongs to another course. Without the
@@ -118,7 +119,13 @@ def delete_student(*, person: Enrolment) -> str:
         )
     if person.role != CourseRole.STUDENT:
         raise Refusal(f"{person} is a staff member. Change their role to student first.")
-    return delete_person(user=user)
+
+    def change() -> str:
+        outcome = _delete(_lock_for_deletion(user.pk))
+        activity.log(person.course, by, "Deleted a student's account and grades.")
+        return outcome
+
+    return atomically(change)
 
 
 def _lock_for_deletion(pk: int) -> User:

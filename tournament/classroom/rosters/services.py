@@ -12,10 +12,11 @@ from tournament.classroom.tables.import_questions import PREVIEW_OUTDATED
 from tournament.classroom.teams import assignment, personal_names
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
+from tournament.core.sentences import mention
 from tournament.domain.accounts.models import User, no_address
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.models import Team
-from tournament.domain.courses import enrolment
+from tournament.domain.courses import activity, enrolment
 from tournament.domain.courses.models import Course, CourseRole, Enrolment, InvitationMail
 
 from .import_plan import Plan, Step
@@ -71,6 +72,8 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
     Enrolment.objects.bulk_create(
         (_new_enrolment(course, user, step, by) for user, step in new), 500
     )
+    _log_import(course, plan, everybody, by)
+    members.log_removals(course, leaving, by)
     members.mark_left(leaving, before)  # locks users, which come before invitations
     for step in plan.steps:
         if step.person and step.description:
@@ -78,6 +81,18 @@ def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) 
         if step.person and step.is_promoted:
             Enrolment.objects.filter(pk=step.person.pk).update(role=CourseRole.ASSISTANT)
     return [user for user, _ in everybody]
+
+
+def _log_import(course: Course, plan: Plan, everybody: list[tuple[User, Step]], by: User) -> None:
+    if not (plan.new or plan.changed):
+        return
+    assistants = (
+        "Made " + mention(user, name=str(step.person or _new_enrolment(course, user, step, by)))
+        for user, step in everybody
+        if step.makes_assistant or step.is_promoted
+    )
+    summary = f"Imported a roster: {len(plan.new)} new, {len(plan.changed)} changed."
+    activity.log(course, by, summary, *(one + " a teaching assistant." for one in assistants))
 
 
 def create_placeholders(number: int) -> list[User]:

@@ -15,11 +15,14 @@ from django.db.models import Count, F
 from tournament.core.database.locks import lock_rows
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import Refusal
+from tournament.core.plurals import counted
+from tournament.core.sentences import mention
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.agents.enrolled_people import NOT_CLOSED, people
 from tournament.domain.agents.models import Invitation, Membership, Team
 from tournament.domain.agents.states import InvitationState
+from tournament.domain.courses import activity
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.states import LIVE_STATES
@@ -72,7 +75,7 @@ def apply_moves(
     return before
 
 
-def move(*, course: Course, user: User, to: Team | str | None) -> None:
+def move(*, course: Course, user: User, to: Team | str | None, by: User | None = None) -> None:
     """Move a user to an existing team, to a new team with the name `to`, or to none (None)."""
 
     def change() -> None:
@@ -81,15 +84,17 @@ def move(*, course: Course, user: User, to: Team | str | None) -> None:
                 "Nothing was changed, because this person created an account or left the course"
                 " after you opened the page. Reload the page."
             )
-        apply_moves(
-            course,
-            {user: membership.create_empty_teams(course, [to])[0] if isinstance(to, str) else to},
-        )
+        team = membership.create_empty_teams(course, [to])[0] if isinstance(to, str) else to
+        before = apply_moves(course, {user: team}).get(user.pk)
+        if before != (team and team.pk):
+            old = " from " + mention(Team.objects.get(pk=before)) if before else ""
+            new = " to " + mention(team) if team else " to no team"
+            activity.log(course, by, "Moved " + activity.name_in(course, user) + old + new + ".")
 
     atomically(change)
 
 
-def merge(*, team: Team, into: Team) -> None:
+def merge(*, team: Team, into: Team, by: User | None = None) -> None:
     """Move all members of `team` to the team `into`, and revoke the open invitations to `team`.
 
     Submissions and results stay with the emptied team.
@@ -97,13 +102,17 @@ def merge(*, team: Team, into: Team) -> None:
 
     def change() -> None:
         apply_moves(lock(team.course_id), dict.fromkeys(team.members.all(), into))
+        sentence = "Moved all members of " + mention(team) + " to " + mention(into) + "."
+        activity.log(team.course, by, sentence)
         sent = Invitation.objects.filter(team=team, state=InvitationState.OPEN)
         sent.update(state=InvitationState.REVOKED)
 
     atomically(change)
 
 
-def assign_randomly(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
+def assign_randomly(
+    *, course: Course, size: int, roster_only: bool = False, by: User | None = None
+) -> list[Team]:
     """Randomly assign all students without a team to new teams, and return those teams.
 
     The teams are as equal in size as possible, and have at most `size` members. As an exception, if
@@ -128,14 +137,18 @@ def assign_randomly(*, course: Course, size: int, roster_only: bool = False) -> 
         free = (name for n in count(1) if same_name_key(name := f"Team {n}") not in taken)
         created = membership.create_empty_teams(course, list(islice(free, number)))
         apply_moves(row, dict(zip(users, cycle(created))))
+        students, teams = counted(len(users), "student"), counted(number, "new team")
+        activity.log(row, by, f"Assigned {students} randomly to {teams}.")
         return created
 
     return atomically(change)
 
 
 @transaction.atomic
-def make_lead(*, member: Membership) -> None:
-    lock(member.course_id)
+def make_lead(*, member: Membership, by: User | None = None) -> None:
+    course = lock(member.course_id)
+    name = activity.name_in(course, member.user)
+    activity.log(course, by, "Made " + name + " the lead of " + mention(member.team) + ".")
     Membership.objects.filter(team=member.team_id).update(is_lead=False)
     if not Membership.objects.filter(pk=member.pk).update(is_lead=True):
         raise Refusal(f"{member.user} is no longer in this team.")

@@ -11,12 +11,13 @@ from django.utils import timezone
 
 from tournament.core.errors import Refusal
 from tournament.core.plurals import counted
+from tournament.core.sentences import mention
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title, same_name_key, unique_slug
 from tournament.domain.agents.models import MAX_TEAM_NAME, Invitation, Membership, Team
 from tournament.domain.agents.selectors import lock_team
 from tournament.domain.agents.states import InvitationState
-from tournament.domain.courses import enrolment
+from tournament.domain.courses import activity, enrolment
 from tournament.domain.courses.models import AnyCourse, Course, new_join_token
 from tournament.domain.permissions import Resource, allowed
 from tournament.domain.tournaments.deadlines import format_moment
@@ -95,7 +96,7 @@ def taken_slugs(teams: QuerySet[Team]) -> set[str]:
 
 
 @transaction.atomic
-def rename(*, team: Team, name: str) -> None:
+def rename(*, team: Team, name: str, by: User | None = None) -> None:
     """Rename the team wherever it is shown, including its URL, and update `team` itself.
 
     The team's GIFs are withdrawn at once, and rendered again in the background.
@@ -104,7 +105,10 @@ def rename(*, team: Team, name: str) -> None:
     others = enrolment.lock(team.course_id).teams.exclude(pk=team.pk)
     if others.filter(name_key=same_name_key(name)).exists():
         raise Refusal(NAME_TAKEN)
-    stored_names.rename_in_notices(store_names({team: name}, {}))
+    old_names = store_names({team: name}, {})
+    # The earlier name may be a person's, and could not be erased from the log.
+    activity.log(team.course, by, "Renamed a team to " + mention(team) + ".")
+    stored_names.rename_in_notices(old_names)
 
 
 def store_names(names: Mapping[Team, str], private_names: Mapping[Team, str]) -> dict[Team, str]:
@@ -186,11 +190,13 @@ def leave(*, user: User, course: AnyCourse) -> Team:
 def remove(*, member: Membership, by: User) -> None:
     """Remove a member from a team. Raises Refusal unless `by` is the team lead or staff."""
     is_staff = allowed(by, Resource.TEAMS, member.team)
-    (enrolment.lock if is_staff else lock_for_students)(member.course_id)
+    course = (enrolment.lock if is_staff else lock_for_students)(member.course_id)
     lock_team(member.team_id)
     leads = Membership.objects.filter(team_id=member.team_id, user=by, is_lead=True).exists()
     if not (leads or is_staff):
         raise Refusal("Only the team lead can remove members.")
+    name = activity.name_in(course, member.user)
+    activity.log(course, by, "Removed " + name + " from " + mention(member.team) + ".")
     _delete_membership(member)
     revoke_known_invitations(teams=[member.team_id], users=[member.user_id])
     if member.user_id != by.pk:

@@ -7,7 +7,9 @@ from typing import Any
 from django.db import transaction
 
 from tournament.core.errors import Refusal
+from tournament.core.sentences import mention
 from tournament.domain.accounts.models import Role, User
+from tournament.domain.courses import activity
 from tournament.domain.courses.models import (
     TEACHING,
     AnyCourse,
@@ -15,6 +17,7 @@ from tournament.domain.courses.models import (
     CourseRole,
     Enrolment,
     key_of,
+    role_with_article,
 )
 
 ARCHIVED = "{} has been archived and is now read-only."
@@ -81,10 +84,16 @@ def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None)
     """
     course = lock(course, even_archived=by is None)
     User.objects.select_for_update().get(pk=user.pk)
-    person, _ = Enrolment.objects.get_or_create(course=course, user=user)
+    person, is_new = Enrolment.objects.get_or_create(course=course, user=user)
     if role == CourseRole.OWNER and not user.is_active:
         raise Refusal(f"{person} has no active account and cannot be made an owner.")
     check_role_change(person, role, by)
+    name, new_role = mention(user, name=str(person)), role_with_article(role)
+    if is_new or person.has_left:
+        activity.log(course, by, "Added " + name + f" to the course as {new_role}.")
+    elif role != person.role:
+        was = role_with_article(person.role)
+        activity.log(course, by, "Made " + name + f" {new_role} instead of {was}.")
     person.role, person.has_left, person.is_admitted = role, False, True
     person.save(update_fields=["role", "has_left", "is_admitted"])
     sync_user_role(user)

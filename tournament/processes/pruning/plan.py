@@ -48,12 +48,14 @@ class Plan:
 
     `releases` maps digests to the IDs of their `ReleasedFile` rows. `referenced` is the number of
     stored files that rows refer to. `referenced` and `orphans` are set only with `with_orphans`.
+    So is `is_outdated`: files went on being stored after the newest one that the database knows.
     """
 
     due: list[File] = field(default_factory=list)
     waiting: list[File] = field(default_factory=list)
     orphans: list[File] = field(default_factory=list)
     referenced: int = 0
+    is_outdated: bool = False
     releases: dict[str, list[int]] = field(default_factory=dict)
 
 
@@ -88,11 +90,21 @@ def make_plan(
 
 
 def _add_orphans(plan: Plan, references: Container[str], *, stored_by: float) -> None:
+    newest = 0.0
     for digest in store.names() - {file.name for file in (*plan.due, *plan.waiting)}:
         if digest in references:
             plan.referenced += 1
+            newest = max(newest, _stored_at(digest))
         elif file := _stored_file(digest, ORPHANS, stored_by=stored_by):
             plan.orphans.append(file)
+    known_until = newest + ORPHAN_AGE.total_seconds()
+    plan.is_outdated = any(_stored_at(file.name) > known_until for file in plan.orphans)
+
+
+def _stored_at(digest: str) -> float:
+    with contextlib.suppress(FileNotFoundError, store.Missing):
+        return max((path.stat().st_mtime for path in store.paths(digest)), default=0)
+    return 0
 
 
 def _stored_file(digest: str, kind: str, *, stored_by: float) -> File | None:

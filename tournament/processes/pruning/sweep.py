@@ -57,8 +57,9 @@ def prune(
 ) -> Report:
     """Prune the site. Raises `store.DeletionBlocked` during a backup, a restore or another run.
 
-    Raises Refusal if `delete_orphans` would delete most of the store, unless `force` is true. A
-    periodic run does not look for orphans, and reads the references only if a file may be due.
+    Raises Refusal if `delete_orphans` meets what seems to be a wrong or old database, unless
+    `force` is true. A periodic run does not look for orphans, and reads the references only if a
+    file may be due.
     """
     with contextlib.nullcontext() if dry_run else store.deleting():
         report = Report((retention.expired if dry_run else retention.apply)(timezone.now()))
@@ -73,6 +74,12 @@ def prune(
                     f"files in {store.root()}, and {len(plan.orphans):,} are orphans. Check that "
                     "DATABASE_URL and VAR_DIR belong to the same site, and that the database is "
                     "not an old copy. To delete the orphans anyway, add --force."
+                )
+            if plan.is_outdated and not force:
+                raise Refusal(
+                    "No files were deleted. Some orphans are newer than every file that the "
+                    "database knows, so it may be an old copy. Check DATABASE_URL. To delete the "
+                    "orphans anyway, add --force."
                 )
             plan.due, plan.orphans = plan.due + plan.orphans, []
         report.waiting, report.orphans = plan.waiting, plan.orphans

@@ -54,7 +54,8 @@ class ClosedDeadline:
 class DeadlinesCard:
     """A team's deadlines. `late` is set if the `newest` submission missed a deadline.
 
-    `penalties` has the late penalties of `newest` and of any other submission that the team chose.
+    `penalties` has the late penalties of `newest`, the newest accepted submission, and any other
+    that the team chose.
     """
 
     deadlines: Sequence[TeamDeadline]

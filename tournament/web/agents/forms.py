@@ -49,8 +49,8 @@ class MergeForm(forms.Form):
         Team.objects.none(),
         label="Merge into",
         empty_label="Choose a team",
-        help_text="All members move to the selected team. Submissions and results are not moved,"
-        " and the staff can still see them on this page.",
+        help_text="All members move to the selected team. This team then plays no more"
+        " tournaments. Its submissions and results are not moved, and stay on this page.",
     )
 
     def __init__(self, *args: Any, team: Team) -> None:

@@ -35,8 +35,12 @@ class MemberRow:
 
     member: Any  # a `Membership` with the annotations of `members_of()`
     is_for_staff: bool
+    is_only_member: bool = False
 
-    removal_warning = REMOVAL_WARNING
+    @property
+    def removal_warning(self) -> str:
+        emptied = " The team will be empty, and will not enter any more tournaments."
+        return REMOVAL_WARNING + emptied * self.is_only_member
 
     @property
     def links_to_person(self) -> bool:
@@ -57,7 +61,8 @@ class MemberList:
 
     @cached_property
     def rows(self) -> list[MemberRow]:
-        return [MemberRow(member, self.is_for_staff) for member in self.members]
+        members = list(self.members)
+        return [MemberRow(one, self.is_for_staff, len(members) == 1) for one in members]
 
 
 @dataclass(frozen=True)

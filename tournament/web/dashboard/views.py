@@ -31,6 +31,7 @@ from . import confirmations, rows
 from .checklist_card import ChecklistCard
 from .filters import ALL, ALONE, EXTENDED, FILTERS
 from .list_card import ListCard
+from .next_step import idle_step
 from .progress import CourseProgress, TeamStatus, course_progress
 
 PER_PAGE = 12
@@ -52,6 +53,10 @@ def dashboard(request: HttpRequest) -> HttpResponse:
         **_list_context(request, progress, alone),
         **_attention_context(request, agenda),
     }
+    is_free = agenda and not context["step"]
+    suggestion = idle_step(request, agenda, progress, alone) if agenda and is_free else None
+    context["idle_step"] = suggestion
+    context["is_idle"] = agenda and is_free and not suggestion and agenda.is_idle
     has_tournament = progress.upcoming or progress.last
     if agenda and not (has_tournament or agenda.unsettled) and is_being_set_up(course):
         steps = checklist(course)
@@ -116,12 +121,9 @@ def _attention_context(request: HttpRequest, agenda: Agenda | None) -> dict[str,
     if may(request, Resource.CREATE_COURSE):  # instructors, even if the course is archived
         needs = [*confirmations.todo_items(course), *needs]
     step = first_step(needs)
-    idle_step = agenda.idle_step if agenda and not step else None
     return {
         "needs": sorted(needs, key=lambda one: one is not step),
         "step": step,
-        "idle_step": idle_step,
-        "is_idle": agenda and not step and agenda.is_idle,
         "backlogs": failing,
         "failed": failed_checks(course)[:MAX_FAILED_CHECKS] if has_failed_checks else [],
     }

@@ -85,6 +85,17 @@ def test_orphans_are_deleted_on_request_unless_they_are_new(clock):
     assert store.names() == {needed, new}
 
 
+def test_an_old_copy_of_the_database_cannot_delete_later_files(clock):
+    for content in (b"one", b"two"):
+        refer_to(store.put(content))
+    clock.shift(2 * DAY)
+    later = store.put(b"submitted after the copy was made")
+    clock.shift(2 * DAY)
+    with pytest.raises(CommandError, match="--force"):
+        run_prune("--orphans")
+    assert store.has(later)
+
+
 def test_deleting_most_of_the_store_as_orphans_must_be_forced(clock):
     digest = store.put(b"from another database")
     clock.shift(2 * DAY)

@@ -136,7 +136,7 @@ def test_a_form_does_not_undo_a_newer_change_unseen(staff, course):
 def test_a_drafts_form_does_not_take_back_a_moved_deadline(staff, rivals):
     deadline = (timezone.now() + timedelta(days=3)).replace(second=0, microsecond=0)
     cup = make_tournament(
-        "Cup", all_ready=True, submissions_close_at=deadline, layouts=["tinyCapture"]
+        "Cup", all_ready=True, submissions_close_at=deadline, layouts=["candle-row"]
     )
     first, second = (visit(staff, f"{cup.get_absolute_url()}settings/") for _ in "12")
     later = deadline + timedelta(days=1)

@@ -3,6 +3,7 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from tests.tournament.page_forms import visit
 from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE, complete_check
 from tests.tournament.simulated_term import DAY, notifications_of
 from tests.tournament.web.agents.html_checker import HtmlChecker
@@ -48,6 +49,15 @@ def test_the_form_as_it_is_offered_keeps_the_result(league, bob, client_of):
     assert "Use v2 for" not in league.staff.get(report.request["PATH_INFO"]).text
     assert final_marks(league) == "100"
     assert league.play(DAYS[1]).entries.get(team__name=OWLS).agent.version == 2
+
+
+def test_accepted_code_can_still_be_chosen_after_a_rejected_upload(league, bob, client_of):
+    student = client_of(bob)
+    upload(student)
+    upload(student, file=SimpleUploadedFile("myTeam.py", SOURCE + b"# v3"))
+    Agent.objects.filter(version=3).update(state="rejected")
+    visit(student, "/my-team/").press("Use v2")
+    assert final_marks(league) == "30 late"
 
 
 def test_the_box_chooses_the_window_and_staff_can_restore_the_entry(league, bob, rivals, client_of):

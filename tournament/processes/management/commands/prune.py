@@ -45,7 +45,7 @@ class Command(BaseCommand):
         parser.add_argument(
             "--force",
             action="store_true",
-            help="with --orphans, delete them even if they are most of the store",
+            help="with --orphans, delete them even if the database seems to be wrong or old",
         )
         parser.add_argument("--periodic", action="store_true", help=SUPPRESS)  # for the master
 

@@ -12,12 +12,14 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
+from tournament.classroom.grades.gradebook.student import report_for
 from tournament.classroom.grades.results.late_penalties import Statements, UploadOffer
 from tournament.classroom.teams import membership
 from tournament.core.errors import Refusal
 from tournament.domain.agents import selectors
 from tournament.domain.agents.enrolled_people import may_be_invited
 from tournament.domain.agents.models import Agent, Membership, Team
+from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.enrolment import ARCHIVED, exclusion_reason
 from tournament.domain.permissions import Resource, allowed, may_see_members, require
 from tournament.domain.tournaments.team_deadlines import (
@@ -98,6 +100,7 @@ def no_team_page(
         ),
         "may_be_invited": may_be_invited(request.user, course),
         "may_enrol": not closed and not current_access(request).role,
+        "has_grades": bool(report_for(request.user.pk, course).items),
         "closed": closed or membership.closed_reason(course),
     }
     return render(request, "agents/no_team.html", context, status=status)
@@ -190,6 +193,9 @@ def _deadlines_card(
     if latest:
         offers = statements.offers
         chosen = {one.playing.version for one in offers if one.playing.version != one.kept.version}
+        if offers and latest.state != AgentState.READY:  # The last accepted code can still enter.
+            accepted = selectors.latest_ready_agent(latest.team)
+            chosen |= {accepted.version} if accepted else set()
         shown[:0] = latest.team.agents.filter(version__in=chosen - {latest.version})
     penalties = [(agent, statements.about(agent)) for agent in shown]
     return DeadlinesCard(deadlines, latest, late_submission(deadlines, latest), penalties)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_POST
 
@@ -27,30 +27,30 @@ _RANKING_MESSAGES = {
 
 @require_POST
 @requires(Resource.TEAMS)
-def add_member(request: HttpRequest, slug: str) -> HttpResponse:
+def add_member(request: SignedInRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug, is_baseline=False)
     with flash_result(request, "Member added."):
         person = validated_data(MemberForm(request.POST, team=team))["person"]
-        assignment.move(course=team.course, user=person.user, to=team)
+        assignment.move(course=team.course, user=person.user, to=team, by=request.user)
     return redirect(team)
 
 
 @require_POST
 @requires(Resource.TEAMS)
-def rename(request: HttpRequest, slug: str) -> HttpResponse:
+def rename(request: SignedInRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug)
     with flash_result(request, "Team renamed. Its URL, replays and GIFs change too."):
-        membership.rename(team=team, **validated_data(TeamForm(request.POST)))
+        membership.rename(team=team, by=request.user, **validated_data(TeamForm(request.POST)))
     return redirect(team)
 
 
 @require_POST
 @requires(Resource.TEAMS)
-def merge(request: HttpRequest, slug: str) -> HttpResponse:
+def merge(request: SignedInRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug, is_baseline=False)
     with flash_result(request, f"The members of {team} have been moved to this team."):
         into = validated_data(MergeForm(request.POST, team=team))["into"]
-        assignment.merge(team=team, into=into)
+        assignment.merge(team=team, into=into, by=request.user)
         team = into
     return redirect(team)
 
@@ -71,20 +71,22 @@ def choose_ranking(request: SignedInRequest, slug: str) -> HttpResponse:
 
 @require_POST
 @requires(Resource.TEAMS)
-def make_lead(request: HttpRequest, pk: int) -> HttpResponse:
+def make_lead(request: SignedInRequest, pk: int) -> HttpResponse:
     member = get_object_or_404(Membership, pk=pk, user__is_placeholder=False)
     with flash_result(request, f"{member.user} is now the team lead."):
-        assignment.make_lead(member=member)
+        assignment.make_lead(member=member, by=request.user)
     return redirect(member.team)
 
 
 @require_POST
 @requires(Resource.TEAMS)
-def assign_randomly(request: HttpRequest) -> HttpResponse:
+def assign_randomly(request: SignedInRequest) -> HttpResponse:
     with flash_result(request):
         count = len(
             assignment.assign_randomly(
-                course=course_of(request), **validated_data(RandomTeamsForm(request.POST))
+                course=course_of(request),
+                by=request.user,
+                **validated_data(RandomTeamsForm(request.POST)),
             )
         )
         messages.success(

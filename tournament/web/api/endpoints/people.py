@@ -91,7 +91,7 @@ def change_role(request: SignedInRequest, id: int, body: NewRole) -> dict[str, A
 
 
 @router.put("/people/{int:id}/team", auth=BearerToken(Resource.TEAMS), response=Person)
-def change_team(request: HttpRequest, id: int, body: TeamChange) -> dict[str, Any]:
+def change_team(request: SignedInRequest, id: int, body: TeamChange) -> dict[str, Any]:
     """Move a person to another team. Tournaments that have started are not affected."""
     course, person = course_of(request), _person(request, id)
     if body.team is not None and body.new_team:
@@ -99,7 +99,7 @@ def change_team(request: HttpRequest, id: int, body: TeamChange) -> dict[str, An
     team = None if body.team is None else team_keys(course, "team", [body.team])[0]
     form = ChangeTeamForm({"team": team, "name": body.new_team}, course=course.pk)
     to = cleaned_data(form, {"name": "new_team"})
-    assignment.move(course=course, user=person.user, to=to["name"] or to["team"])
+    assignment.move(course=course, user=person.user, to=to["name"] or to["team"], by=request.user)
     return _describe(_person(request, id))
 
 

@@ -118,9 +118,10 @@ def confirm_name_and_access(request: SignedInRequest) -> HttpResponse:
 
 @require_POST
 @requires(Resource.OWN_COURSE)
-def archive(request: HttpRequest) -> HttpResponse:
+def archive(request: SignedInRequest) -> HttpResponse:
     """Archive the current course, or reopen it if the POST data has no `archived` value."""
     is_archiving = bool(request.POST.get("archived"))
     with flash_result(request, "Course archived." if is_archiving else "Course reopened."):
-        (lifecycle.archive if is_archiving else lifecycle.reopen)(course=course_of(request))
+        change = lifecycle.archive if is_archiving else lifecycle.reopen
+        change(course=course_of(request), by=request.user)
     return redirect("course:settings")

@@ -93,7 +93,7 @@ def link_account(request: SignedInRequest, pk: int) -> HttpResponse:
             if not plan.moves_only_roster_entry:
                 return redirect("course:merge", own.pk, entry.pk)
             return _merge(request, plan, {}, plan.digest)
-        members.claim_roster_entry(entry=entry, user=user, by_staff=True)
+        members.claim_roster_entry(entry=entry, user=user, by=request.user)
         calculated.enqueue(entry.course_id)
         messages.success(request, f"The account is now linked to {entry}.")
     return redirect(entry)

@@ -142,7 +142,7 @@ def change_team(request: SignedInRequest, pk: int) -> HttpResponse:
             members.add_back(person=found, team=given["team"], by=request.user)
             text = f"{found} is back in the course, {place}, with their results and grades."
         else:
-            assignment.move(course=found.course, user=found.user, to=team)
+            assignment.move(course=found.course, user=found.user, to=team, by=request.user)
             text = (
                 f"{found} is now {place}. Tournaments that have already started are not affected."
             )
@@ -190,7 +190,7 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
 
 @require_POST
 @requires(Resource.OWN_COURSE)
-def delete(request: HttpRequest, pk: int) -> HttpResponse:
+def delete(request: SignedInRequest, pk: int) -> HttpResponse:
     with flash_result(request):
-        messages.success(request, delete_student(person=get_person(request, pk)))
+        messages.success(request, delete_student(person=get_person(request, pk), by=request.user))
     return redirect("agents:people")
