@@ -15,6 +15,7 @@ from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 
 from tournament.core.http.concurrency import set_socket_timeout
+from tournament.web.api.problems import Problem
 
 MULTIPART = "multipart/form-data"
 _FORM_TYPES = (MULTIPART, "application/x-www-form-urlencoded")
@@ -24,11 +25,11 @@ _INCOMPLETE = "The request did not arrive completely, so nothing was stored. Sen
 
 
 class UnreadBody(BadRequest):
-    """The body cannot be read in full. `code` is the API's name for the reason."""
+    """The body cannot be read in full. By default, the reason is that it ends early."""
 
-    def __init__(self, message: str = _INCOMPLETE, status: int = 400, code: str = "") -> None:
-        super().__init__(message)
-        self.status, self.code = status, code or "incomplete-upload"
+    def __init__(self, problem: Problem | None = None) -> None:
+        self.problem = problem or Problem(400, "incomplete-upload", _INCOMPLETE)
+        super().__init__(self.problem.detail)
 
 
 def declared_length(request: HttpRequest) -> int | None:
@@ -53,7 +54,7 @@ class RequestBodyMiddleware:
             is_page = request.method == "POST" and not hasattr(request, "urlconf")
             if is_page and request.content_type not in _FORM_TYPES:
                 message = f"Send the form as {' or '.join(_FORM_TYPES)}."
-                raise UnreadBody(message, 415, "unsupported-media-type")
+                raise UnreadBody(Problem(415, "unsupported-media-type", message))
             vars(request)["_stream"] = _WholeBody(request, length)
         return self.get_response(request)
 
@@ -61,16 +62,16 @@ class RequestBodyMiddleware:
 def _read_chunks(request: HttpRequest) -> None:
     """Read a chunked body into memory, and give the request its length."""
     limit = settings.DATA_UPLOAD_MAX_MEMORY_SIZE
-    too_long = UnreadBody("Send the request with a Content-Length header.", 411, "length-required")
+    too_long = Problem(411, "length-required", "Send the request with a Content-Length header.")
     if not request.META.get("wsgi.input_terminated"):  # The server cannot find the body's end.
-        raise too_long
+        raise UnreadBody(too_long)
     set_socket_timeout(request)
     try:
         body = request.META["wsgi.input"].read(limit + 1)
     except Exception as error:  # Each server has its own exceptions for a broken chunk.
         raise UnreadBody from error
     if len(body) > limit:
-        raise too_long
+        raise UnreadBody(too_long)
     request.META["CONTENT_LENGTH"], vars(request)["_stream"] = str(len(body)), BytesIO(body)
 
 

@@ -8,7 +8,6 @@ from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 
 from tournament.classroom.tables.table_reader import TOO_LARGE
-from tournament.web.api.problems import Problem
 from tournament.web.common.request_bodies import UnreadBody
 
 
@@ -16,9 +15,9 @@ def bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
     """Render the "Bad request" page. For an oversized form, state the limit with status 413."""
     if isinstance(exception, UnreadBody):
         if hasattr(request, "urlconf"):
-            return Problem(exception.status, exception.code, str(exception)).response()
+            return exception.problem.response()
         page = render_to_string("400.html", {"limit": "", "reason": str(exception)})
-        return HttpResponse(page, status=exception.status)
+        return HttpResponse(page, status=exception.problem.status)
     limit = ""
     if isinstance(exception, RequestDataTooBig):
         is_roster = request.resolver_match and "rosters" in request.resolver_match.app_names

@@ -173,7 +173,10 @@ def test_an_untouched_form_becomes_the_chosen_preset(staff):
     page = staff.get(NEW)
     for key in ("league", "final", "practice", "final", "league", "baselines", "graded-league"):
         page = switch(staff, page, key)
-        fresh, token = staff.get(f"{NEW}?preset={key}"), {"csrfmiddlewaretoken": ""}
+        fresh, token = (
+            staff.get(f"{NEW}?preset={key}"),
+            {"csrfmiddlewaretoken": "", "form_origin": ""},
+        )
         assert form_with(page, "name") | token == form_with(fresh, "name") | token
     assert nothing_exists()
 

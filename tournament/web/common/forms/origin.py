@@ -23,7 +23,7 @@ register = template.Library()
 
 
 class Origin(NamedTuple):
-    """`page` is the URL that shows the form again. `versions` is from `versions.of_page`."""
+    """`page` is the URL that shows the form again, or "". See also `versions.of_page`."""
 
     account: str
     course: int
@@ -67,13 +67,21 @@ def csrf_token(context: template.Context) -> str:
 def _current(request: HttpRequest) -> Origin:
     from . import versions  # It imports forms, which a process that only sends email never needs.
 
-    access, posted, page = current_access(request), origin_of(request), request.get_full_path()
-    if posted:  # The URL of a post may not show anything.
-        page = posted.page
-    elif request.headers.get("X-Requested-With") == "live" and "Referer" in request.headers:
-        page = urlsplit(request.headers["Referer"])._replace(scheme="", netloc="").geturl()
-    page = "/" + page.lstrip("/\\")  # never another site
+    access, posted, page = current_access(request), origin_of(request), _page(request)
     shown = versions.of_page(request, page)
     if posted and "preview" in request.POST:  # The form still has the values that it began with.
         shown |= posted.versions
     return Origin(account_tag(request), access.course.pk, access.team, page, shown)
+
+
+def _page(request: HttpRequest) -> str:
+    """Return the page's own URL, which is not that of a post or of a live fragment."""
+    url = request.get_full_path()
+    if posted := origin_of(request):
+        return posted.page
+    if request.method == "POST" or request.headers.get("X-Requested-With") == "live":
+        referrer = urlsplit(request.headers.get("Referer", ""))
+        if referrer.netloc != request.get_host():
+            return ""
+        url = referrer._replace(scheme="", netloc="").geturl()
+    return "/" + url.lstrip("/\\")  # never another site

@@ -53,12 +53,13 @@ def mark_unsent(request: HttpRequest, unsent: Unsent) -> None:
 
 def return_url(request: HttpRequest, origin: Origin) -> str:
     """Return the URL of the form's page, with its course if the URL alone may now mean another."""
-    courses, path = course_access(request.user), unquote(urlsplit(origin.page).path)
+    courses, page = course_access(request.user), origin.page or "/"
+    path = unquote(urlsplit(page).path)
     if len(courses) > 1 and origin.course in courses and not split_course_prefix(path)[0]:
         with suppress(Resolver404):
             if is_course_view(resolve(path, settings.ROOT_URLCONF)):
-                return courses[origin.course].course.get_absolute_url() + origin.page[1:]
-    return origin.page
+                return courses[origin.course].course.get_absolute_url() + page[1:]
+    return page
 
 
 class RefusedFormMiddleware:
@@ -111,7 +112,12 @@ def _after_redirect(request: HttpRequest, response: HttpResponse) -> None:
         _remember(request, return_url(request, origin))
     elif request.session.accessed and request.user.is_authenticated and _has_error(request):
         # After a partial success, the view knows where to go on.
-        if origin and _posted(request)["values"] and not has_tried_to_store(request):
+        if (
+            origin
+            and origin.page
+            and _posted(request)["values"]
+            and not has_tried_to_store(request)
+        ):
             back = return_url(request, origin)
             if "?" in back or _path(request, back) != _path(request, response["Location"]):
                 response["Location"] = back

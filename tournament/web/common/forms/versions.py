@@ -23,9 +23,11 @@ from tournament.classroom.undelivered_mail import undelivered
 from tournament.domain.agents import enrolled_people
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
+from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Participant
 from tournament.pipeline.planning.setting_choices import stored_settings
 from tournament.results.notices.selectors import unread
+from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, split_course_prefix
 from tournament.web.courses.forms import CourseSettingsForm
 from tournament.web.series.forms import SeriesForm
@@ -34,6 +36,7 @@ from tournament.web.series.forms import SeriesForm
 class Page(NamedTuple):
     course: Course
     user: int | None
+    is_staff: bool
     url: dict[str, Any]
     query: QueryDict
 
@@ -76,7 +79,7 @@ def _series(page: Page) -> object:
 
 def _team(page: Page) -> object:
     teams = Team.objects.filter(slug=page.url["slug"]).order_by("memberships__user")
-    return list(teams.values_list("name", "ranking", "memberships__user"))
+    return page.is_staff and list(teams.values_list("name", "ranking", "memberships__user"))
 
 
 def _person(page: Page) -> object:
@@ -139,7 +142,8 @@ def of_page(request: HttpRequest, url: str) -> dict[str, str]:
         found = resolve(split_course_prefix(unquote(parts.path))[1], settings.ROOT_URLCONF)
     except Resolver404:
         return {}
-    page = Page(course_of(request), request.user.pk, found.kwargs, QueryDict(parts.query))
+    is_staff = may(request, Resource.STAFF)
+    page = Page(course_of(request), request.user.pk, is_staff, found.kwargs, QueryDict(parts.query))
 
     @cache
     def digest(read: Callable[[Page], object]) -> str:
