@@ -34,6 +34,13 @@ def make_teams(number, prefix="Team"):
     return teams
 
 
+def playing_teams(number):
+    """Create teams that enter a tournament without being selected."""
+    teams = make_teams(number)
+    Team.objects.filter(pk__in=[team.pk for team in teams]).update(plays_without_members=True)
+    return teams
+
+
 def add_agent(team, *, state="ready", uploaded_at=None, sha256=None):
     """Create the team's next submission, by default with other code than the earlier ones."""
     agent = _agent(team, team.agents.count() + 1)

@@ -14,6 +14,7 @@ from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.core.database.locks import lock_rows
+from tournament.core.obstacles import Confirmed, require_confirmed
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.late_code import LateCode, late_code_in, prechecked
@@ -21,6 +22,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import withholding
 from tournament.pipeline import controls
+from tournament.pipeline.release_guard import release_obstacles
 
 Source = Tournament | Series
 
@@ -80,19 +82,21 @@ def release(
     seen: str = "",
     only: Collection[str] | None = None,
     lower: Collection[str] = (),
+    confirmed: Confirmed = False,
 ) -> services.Publication | None:
     """Make the results of `runs` public, and then release the grades of `grading`, if given.
 
     If the grades are refused, the results stay hidden. A grading without grades is skipped. `seen`
     is the digest of the `after_release` preview. See `services.publish` for the rest.
     """
+    require_confirmed(release_obstacles(runs), confirmed)  # to name them all at once
     if runs:
         lock(runs[0].course_id)
         graded = source_tournaments(grading) if grading else []
         # No tournament may be locked after the stored totals, which the first run updates.
         lock_rows(Tournament.objects.filter(pk__in=[run.pk for run in (*runs, *graded)]))
     for run in runs:
-        controls.set_visibility(tournament=run, actor=actor)
+        controls.set_visibility(tournament=run, actor=actor, confirmed=confirmed)
     if grading is None:
         return None
     try:

@@ -11,20 +11,28 @@ from typing import NamedTuple
 
 from tournament.core.errors import Refusal
 
+PENDING = "pending"
+"""The prefix of the key of an obstacle that the site is working on, such as a queued check."""
+
 
 class Obstacle(NamedTuple):
     """One reason not to act now. `cause` and `remedy` are whole sentences, for staff.
 
     `key` stays the same while the cause does. Staff are notified once for each key, and a page
-    confirms only the keys that it showed. `remedy` says how the wait ends.
+    confirms only the keys that it showed. `remedy` says how the wait ends. A key has no spaces.
     """
 
     key: str
     cause: str
     remedy: str
+    ends_by_itself: bool = False
 
     def __str__(self) -> str:
-        return f"{self.cause} {self.remedy}"
+        return self.cause + " " + self.remedy  # An f-string would drop a `Sentence`'s parts.
+
+    @property
+    def is_pending(self) -> bool:
+        return self.key.startswith(PENDING)
 
 
 type Confirmed = Collection[str] | bool
@@ -39,9 +47,18 @@ class Unconfirmed(Refusal):
         self.obstacles = obstacles
 
 
+def unconfirmed(obstacles: Iterable[Obstacle], confirmed: Confirmed) -> list[Obstacle]:
+    return (
+        [] if confirmed is True else [one for one in obstacles if one.key not in (confirmed or ())]
+    )
+
+
 def require_confirmed(obstacles: Iterable[Obstacle], confirmed: Confirmed) -> None:
     """Raise Unconfirmed unless `confirmed` covers every obstacle."""
-    if confirmed is not True and (
-        left := [one for one in obstacles if one.key not in (confirmed or ())]
-    ):
+    if left := unconfirmed(obstacles, confirmed):
         raise Unconfirmed(left)
+
+
+def keys_of(obstacles: Iterable[Obstacle]) -> str:
+    """Return the value of a form's field that confirms `obstacles`. `str.split` reads it."""
+    return " ".join(one.key for one in obstacles)

@@ -52,6 +52,16 @@ def mention(*subjects: models.Model, name: str = "") -> Sentence:
     return Sentence.of([Part(name or str(subjects[0]), tuple(map(subject_key, subjects)))])
 
 
+def mention_all(subjects: Iterable[models.Model], limit: int = 6) -> str:
+    """Return up to `limit` names in alphabetical order, each as a `mention`."""
+    first, *others = sorted(subjects, key=str)
+    text = mention(first)
+    for one in others[: limit - 1]:
+        text += ", " + mention(one)
+    rest = len(others) + 1 - limit
+    return text + (f" and {rest} more" if rest > 0 else "")
+
+
 def private_reason(text: str, *subjects: models.Model) -> Sentence:
     """Mark `text` as personal data, to be erased if any of the rows `subjects` is deleted."""
     return Sentence.of([Part(text, tuple(map(subject_key, subjects)), is_reason=True)])

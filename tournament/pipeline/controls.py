@@ -16,6 +16,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from tournament.core.errors import Refusal
+from tournament.core.obstacles import Confirmed, require_confirmed
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents import publishing
@@ -38,6 +39,7 @@ from tournament.domain.tournaments.states import (
 from tournament.domain.tournaments.transitions import IllegalTransition, move, move_all
 from tournament.pipeline import blockers, timeout_searches
 from tournament.pipeline.knockout_work import knockout_work
+from tournament.pipeline.release_guard import release_obstacles
 from tournament.results.notices.result_notifications import notify_ranks
 from tournament.results.replays.gif_rendering import render_all
 from tournament.results.totals import update_totals
@@ -74,7 +76,7 @@ def resume(*, tournament: Tournament, actor: Actor) -> None:
 def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
     """Cancel the tournament and its unfinished jobs permanently. Results remain available."""
     with locked_tournament(tournament) as row:
-        move(row, TournamentState.CANCELLED, finished_at=timezone.now())
+        move(row, TournamentState.CANCELLED, finished_at=timezone.now(), waits_for=None)
         dropped = cancel_jobs(row.jobs.all(), OPEN_JOB_STATES)
         detail = why or f"This left {counted(dropped, 'pairing')} unplayed."
         message = f"Cancelled the tournament. {detail}"
@@ -87,15 +89,21 @@ def set_visibility(
     actor: Actor,
     shown_until: datetime | None = None,
     public_at: datetime | None = None,
+    confirmed: Confirmed = False,
 ) -> None:
     """Set which of the tournament's results the public can see.
 
     Results after `shown_until` are hidden, which is called freezing. None shows all results, and
     `HIDDEN` hides all. Hidden results become public at `public_at`, if it is given.
+
+    Raises Unconfirmed if this would show hidden results despite `release_obstacles`.
     """
     with locked_tournament(tournament) as row:
+        if row.visibility.would_show_more(shown_until):
+            require_confirmed(release_obstacles([row]), confirmed)
         row.shown_until, row.public_at = shown_until, shown_until and public_at
-        row.save(update_fields=["shown_until", "public_at"])
+        row.waits_for = None if row.started_at else row.waits_for
+        row.save(update_fields=["shown_until", "public_at", "waits_for"])
         if row.is_knockout and not row.withholds:  # so that hiding it again hides everything
             row.jobs.update(revealed_at=None)
         clock = partial(format_moment, zone=row.course.zone)

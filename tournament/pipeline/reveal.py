@@ -13,10 +13,12 @@ from django.utils import timezone
 
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
+from tournament.core.obstacles import Confirmed, require_confirmed
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.pipeline.controls import Actor
+from tournament.pipeline.release_guard import release_obstacles
 from tournament.results.standings.knockout import Knockout
 
 
@@ -39,11 +41,14 @@ def revealed_count(knockout: Knockout) -> int:
 
 
 @transaction.atomic
-def reveal(*, tournament: Tournament, count: int, version: str, actor: Actor) -> int:
+def reveal(
+    *, tournament: Tournament, count: int, version: str, actor: Actor, confirmed: Confirmed = False
+) -> int:
     """Reveal the first `count` pairings, and return how many are now revealed.
 
     Raises Refusal unless `version` is the current `results_version`, because students would
-    otherwise see results that the projector has not shown.
+    otherwise see results that the projector has not shown. A reveal is a release, so it has the
+    same obstacles.
     """
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     knockout = Knockout.of(row.in_full())
@@ -53,6 +58,7 @@ def reveal(*, tournament: Tournament, count: int, version: str, actor: Actor) ->
     shown = _played(knockout)[:count]
     if len(shown) <= before or not row.withholds:
         return before
+    require_confirmed(release_obstacles([row]), confirmed)
     keys = [job.pk for jobs in shown for job in jobs]
     Job.objects.filter(pk__in=keys, revealed_at=None).update(revealed_at=timezone.now())
     if not before:

@@ -10,8 +10,6 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
-from django.utils import timezone
-
 from tournament.classroom.deletion import courses as deleted_courses
 from tournament.classroom.grades import calculated
 from tournament.classroom.privacy import deletion, kept_grades
@@ -20,8 +18,7 @@ from tournament.classroom.series import services as series
 from tournament.classroom.submission_import import staging
 from tournament.core.failures import outages
 from tournament.domain.accounts import tokens
-from tournament.domain.tournaments.models import Tournament
-from tournament.pipeline import controls
+from tournament.pipeline import timed_releases
 from tournament.pipeline.dispatch import auto_pause
 from tournament.pipeline.planning import accommodations, extensions, start
 from tournament.results.notices import deadline_reminders
@@ -46,10 +43,8 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
     "erasing closed accounts": (kept_grades.due_deletions, deletion.finish_deletion),
     "withdrawing students' jobs": (students.with_barred_results, students.withdraw_barred_results),
     "revoking tokens": (tokens.obsolete_tokens, tokens.revoke_token),
-    "releasing results": (
-        lambda: Tournament.objects.filter(public_at__lte=timezone.now()),
-        lambda tournament: controls.set_visibility(tournament=tournament, actor=None),
-    ),
+    "releasing results": (timed_releases.due, timed_releases.release_if_due),
+    "reviewing delayed starts": (start.held_back, start.review_wait),
 }
 
 

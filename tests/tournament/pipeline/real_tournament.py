@@ -10,6 +10,7 @@ from tournament.core.files import store
 from tournament.domain.courses.models import FIRST
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.start import start_tournament
+from tournament.pipeline.planning.start_guard import OPEN_DEADLINE
 
 LAYOUTS = ["glowworm", "fireflies"]
 
@@ -28,7 +29,7 @@ def started_tournament(teams, *, actor=None, name="Tiny cup", length=24, **field
     """Create and start a tournament of `teams`. Its jobs stay queued until a master runs."""
     fields = {"course": FIRST, "layouts": LAYOUTS, "rounds": 1, **fields}
     draft = create_tournament(name=name, actor=actor, teams=teams, length=length, **fields)
-    return start_tournament(tournament=draft, actor=actor)
+    return start_tournament(tournament=draft, actor=actor, confirmed=[OPEN_DEADLINE])
 
 
 def run_master(workers=2):

@@ -26,6 +26,7 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from . import calculated
 from .gradebook import weights
+from .graded_visibility import hide_results_by_default
 from .grading_texts.announcements import announce_change
 from .models import RULES, Grading
 from .terms import ROUNDED, document_of, with_runs_kept
@@ -78,6 +79,7 @@ def save(
         attached = Tournament.objects.select_for_update().filter(pk=grading.tournament_id)
         if not attached.first():
             raise Refusal("The tournament has been deleted. Choose another one.")
+    hide_results_by_default(grading)
     grading.save(update_fields=fields if grading.pk else None)
     if grading.series_id:
         announce_change(stored, after)

@@ -43,6 +43,7 @@ class Series(models.Model):
     teams = models.JSONField(default=list)
     shown_until = models.DateTimeField(null=True)
     public_at = models.DateTimeField(null=True)
+    hides_if_graded = models.BooleanField(default=False, db_default=False)  # as for a tournament
     # The weekly rule for publishing hidden results, and the time at which it is next due.
     publish_weekday = models.PositiveSmallIntegerField(null=True)
     publish_time = models.TimeField(null=True)

@@ -14,6 +14,7 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
+from tournament.core.obstacles import Confirmed, Obstacle, Unconfirmed
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
@@ -22,22 +23,47 @@ from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.visibility import withholding
 from tournament.domain.tournaments.visibility_settings import current_fields
 from tournament.pipeline import controls
+from tournament.pipeline.release_guard import release_obstacles
+from tournament.pipeline.timed_releases import release_when_possible
 
 from .models import Series
 
 
-def apply_visibility(series: Series, actor: controls.Actor) -> None:
-    """Apply the series' visibility to its runs, except to the results that are already public."""
+def apply_visibility(
+    series: Series, actor: controls.Actor, confirmed: Confirmed = False
+) -> list[str]:
+    """Apply the series' visibility to its runs, except to the results that are already public.
+
+    Return a message for each run whose results must stay hidden for now.
+    """
+    delays = []
     for key in series.nights.order_by("pk").values_list("pk", flat=True):
         with _locked(series) as current:
             wanted = current_fields(current)
             for run in current.nights.select_for_update().filter(pk=key):
                 until = _cutoff(run, wanted["shown_until"])
                 public_at = until and wanted["public_at"]
-                if (until, public_at) != (run.shown_until, run.public_at):
+                if (until, public_at) == (run.shown_until, run.public_at):
+                    continue
+                if until is None:
+                    delays.append(release_when_possible(run, actor, confirmed=confirmed))
+                    continue
+                fields = {"shown_until": until, "public_at": public_at}
+                try:
                     controls.set_visibility(
-                        tournament=run, actor=actor, shown_until=until, public_at=public_at
+                        tournament=run, actor=actor, confirmed=confirmed, **fields
                     )
+                except Unconfirmed as refusal:
+                    delays.append(f"{run} stays hidden. {refusal}")
+    return list(filter(None, delays))
+
+
+def obstacles_to_change(series: Series, shown_until: datetime | None) -> list[Obstacle]:
+    """Return the obstacles to the releases that giving the series this `shown_until` would make."""
+    if shown_until == current_fields(series)["shown_until"]:
+        return []
+    runs = series.nights.filter(withholding()).order_by("pk")
+    return release_obstacles(one for one in runs if one.visibility.would_show_more(shown_until))
 
 
 def _cutoff(run: Tournament, wanted: datetime | None) -> datetime | None:
@@ -65,7 +91,8 @@ def due() -> QuerySet[Series]:
 def publish_due_runs(series: Series) -> None:
     """Release the runs that finished before the latest time of the weekly rule, if it is due.
 
-    After downtime, this releases exactly the runs that would have been released by now.
+    After downtime, this releases exactly the runs that would have been released by now. A run that
+    late code can still enter follows as soon as that is over, not a week later.
     """
     now = timezone.now()
     while True:
@@ -81,9 +108,9 @@ def publish_due_runs(series: Series) -> None:
                 return
             run = current.nights.select_for_update().get(pk=key)
             if _waiting_runs(current, until).filter(pk=key).exists():  # check again, now locked
-                sentence = "Released by the weekly rule."
+                sentence = "Due for release by the weekly rule."
                 record(tournament=run, action=Action.WEEKLY_PUBLICATION, sentence=sentence)
-                controls.set_visibility(tournament=run, actor=None)
+                release_when_possible(run, None, due_since=until)
 
 
 def _waiting_runs(series: Series, until: datetime) -> QuerySet[Tournament]:

@@ -26,13 +26,6 @@ def warnings_about(change: ScheduleChange, before: Series, after: Series) -> Ite
             f"The run on {_day(day)} stays as an extra date, because its new weekday has passed."
             " To drop the run, remove it from the extra dates."
         )
-    for grading in after.gradings.all():
-        for old, new in change.moved.items():
-            if (is_graded := grading.covers(new)) != grading.covers(old):
-                yield (
-                    f"The run that moved to {_day(new)} {'now' if is_graded else 'no longer'}"
-                    f" counts for “{grading}”. Check that column's first and last graded day."
-                )
     removed = set(before.days) - set(after.days)
     unused = after.planned_extensions.filter(day__in=removed).select_related("team")
     if names := [f"{one.team} ({_day(one.day)})" for one in unused]:

@@ -17,6 +17,7 @@ from django.utils import timezone
 
 from pacman_engine.teams.limits import TimeLimits
 from tournament.core.database.locks import lock_rows
+from tournament.core.obstacles import Confirmed
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
@@ -32,6 +33,7 @@ from . import publication, run_extensions
 from .calendar_feed import CALENDAR_ACTIONS
 from .deadline_snapshots import Key, moves_since, snapshot
 from .models import Series, open_drafts
+from .moved_columns import keep_columns
 from .planned_deadlines import FutureRun
 from .schedule_changes import ScheduleChange, match_runs
 from .schedule_warnings import warnings_about
@@ -51,13 +53,16 @@ def create_series(*, course: Course, **fields: Any) -> Series:
     return series
 
 
-def change(*, series: Series, actor: controls.Actor, **fields: Any) -> list[str]:
+def change(
+    *, series: Series, actor: controls.Actor, confirmed: Confirmed = False, **fields: Any
+) -> list[str]:
     """Update a series and its future tournaments, and return warnings for staff.
 
     Runs move to their new dates as `match_runs` decides, and their teams are notified.
 
     A change to the visibility of results applies to its past tournaments too, but never hides
-    results that are public. Raises Refusal if the course is archived.
+    results that are public. A release whose obstacles are not `confirmed` is left to the clock.
+    Raises Refusal if the course is archived.
     """
 
     def edit(row: Series) -> ScheduleChange:
@@ -68,11 +73,14 @@ def change(*, series: Series, actor: controls.Actor, **fields: Any) -> list[str]
             row.next_publication_at = row.publication_after(now)
         return _settle_dates(before, row, now)
 
-    return apply_edit(series, actor, edit)
+    return apply_edit(series, actor, edit, confirmed)
 
 
 def apply_edit(
-    series: Series, actor: controls.Actor, edit: Callable[[Series], ScheduleChange]
+    series: Series,
+    actor: controls.Actor,
+    edit: Callable[[Series], ScheduleChange],
+    confirmed: Confirmed = False,
 ) -> list[str]:
     """Call `edit` on the locked series, update its runs to match, and return warnings for staff."""
     create_due_tournaments(series)
@@ -86,10 +94,10 @@ def apply_edit(
         moved: dict[Key, Key] = {
             FutureRun(row, old): FutureRun(row, new) for old, new in dates.moved.items()
         }
-        warnings = list(warnings_about(dates, before, row))
+        warnings = [*warnings_about(dates, before, row), *keep_columns(dates, before, row)]
         warnings += announce(row.course, moves_since(old_deadlines, row.course, moved))
     if old_visibility != current_fields(row):
-        publication.apply_visibility(row, actor)
+        warnings += publication.apply_visibility(row, actor, confirmed)
     return warnings
 
 

@@ -98,6 +98,7 @@ def copy_tournament(tournament: Tournament, term: NextTerm) -> TournamentCopy:
     if results_setting(tournament.shown_until) == "frozen":
         copy.warnings.append("Its results were frozen. The copy hides all of them.")
     copy.own = {name: settings.pop(name) for name in ("name", *visibility._fields)}
+    copy.own["hides_if_graded"] = tournament.hides_if_graded
     _adopt(copy, settings, selected, term)
     return copy
 
@@ -109,7 +110,7 @@ def copy_series(series: Series, term: NextTerm) -> TournamentCopy:
     planned = sorted(map(shift.day, {*regular, *extra}))
     skipped = [day for day in planned if day in term.holidays]
     copy.runs = [day for day in planned if day not in skipped]
-    kept = ("name", "at", "weekdays", "publish_weekday", "publish_time")
+    kept = ("name", "at", "weekdays", "publish_weekday", "publish_time", "hides_if_graded")
     copy.own = {name: getattr(series, name) for name in kept} | {
         "also": [shift.day(day).isoformat() for day in extra],
         "without": [day.isoformat() for day in skipped],

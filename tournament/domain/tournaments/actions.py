@@ -9,6 +9,7 @@ class Action(StrEnum):
     CREATE = "create"
     EDIT = "edit"
     WAIT = "wait"
+    HELD_BACK = "held_back"
     REVERT_TO_DRAFT = "recall"
     START_FAILED = "no_start"
     SKIPPED_SUBMISSION = "field"

@@ -7,7 +7,7 @@ state, so it also works for runs that are yet to be created. `Grading` belongs t
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date, timedelta
 from typing import NamedTuple
 
@@ -54,6 +54,26 @@ def grades(scope: Scope, run: RunKey) -> bool:
     return scope.series == run.series and first <= run.day <= last
 
 
+def days_following(scope: Scope, moves: Mapping[date, date]) -> dict[str, date]:
+    """Return the graded days that must change, so that `scope` keeps its runs when they move.
+
+    `moves` has the old and the new day of every run. If a run passes another, no range may fit.
+    Then, as when nothing needs to change, the result is empty.
+    """
+
+    def covers(own: Scope, day: date) -> bool:
+        return grades(own, RunKey(None, scope.series, day))
+
+    kept = [new for old, new in moves.items() if covers(scope, old)]
+    ends = {"first_day": min(kept, default=None), "last_day": max(kept, default=None)}
+    for names in ((), ("first_day",), ("last_day",), tuple(ends)):
+        changes = {name: day for name in names if (day := ends[name]) and getattr(scope, name)}
+        moved = scope._replace(**changes)  # type: ignore[arg-type]
+        if all(covers(moved, new) == covers(scope, old) for old, new in moves.items()):
+            return changes
+    return {}
+
+
 def graded_by(scope: Scope) -> Q:
     """Return a filter for the tournaments that `scope` covers."""
     if scope.series is None:
@@ -75,10 +95,7 @@ class Season(NamedTuple):
 
     @classmethod
     def load(cls, series: int) -> Season:
-        gradings = (
-            apps.get_model("grades.Grading").objects.filter(cls.grading_filter(series)).order_by()
-        )
-        return cls(series, list(map(Scope._make, gradings.values_list(*Scope._fields))))
+        return cls(series, _scopes(cls.grading_filter(series)))
 
     def counts(self, run: RunKey) -> bool:
         """Return True if a run counts towards the season's ranking, which can seed a final.
@@ -87,3 +104,25 @@ class Season(NamedTuple):
         """
         is_graded = any(scope.series == self.series for scope in self.scopes)
         return not is_graded or any(grades(scope, run) for scope in self.scopes)
+
+
+class Columns(NamedTuple):
+    """The `Scope` of each of a course's gradings."""
+
+    scopes: Sequence[Scope]
+
+    @classmethod
+    def load(cls, course: int) -> Columns:
+        return cls(_scopes(Q(course=course)))
+
+    def grade(self, run: RunKey) -> bool:
+        return any(grades(scope, run) for scope in self.scopes)
+
+    def season(self, series: int | None) -> Season:
+        """Return the season of a series. Without one, every tournament counts."""
+        return Season(series or 0, self.scopes)
+
+
+def _scopes(found: Q) -> list[Scope]:
+    gradings = apps.get_model("grades.Grading").objects.filter(found).order_by()
+    return list(map(Scope._make, gradings.values_list(*Scope._fields)))

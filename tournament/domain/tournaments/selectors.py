@@ -131,6 +131,8 @@ class TodoItem:
 def tournament_todos(tournament: Tournament, found: Progress) -> list[TodoItem]:
     """Return the instructor's to-do items for one tournament. At most three queries."""
     needs = _undecided(tournament, found.undecided) + _start_todos(tournament)
+    if tournament.started_at:  # The start card shows the obstacles to a start.
+        needs += _waits(tournament)
     if tournament.state in (TournamentState.PAUSED, TournamentState.DRAFT):
         held = _auto_stopped(Tournament.objects.filter(pk=tournament.pk))
         needs += [TodoItem(sentence) for _, sentence in held]
@@ -150,6 +152,21 @@ def _start_todos(tournament: Tournament) -> list[TodoItem]:
         for agent in awaited_agents(tournament)
         if has_check_error(agent)
         for url in [agent.get_absolute_url()]
+    ]
+
+
+def _waits(tournament: Tournament) -> list[TodoItem]:
+    """Return a to-do item for each obstacle that an automatic start or release is waiting for."""
+    url, action = tournament.get_absolute_url(), "release" if tournament.started_at else "start"
+    return [
+        TodoItem(
+            f"The {action} is waiting. {one.cause}",
+            f"{url}release/" if tournament.started_at else url,
+            one.remedy,
+            "Release now" if tournament.started_at else "Open tournament",
+            can_wait=one.ends_by_itself,
+        )
+        for one in tournament.obstacles
     ]
 
 
@@ -190,16 +207,17 @@ def course_todos(course: AnyCourse, series: int | None = None) -> list[TodoItem]
     mine = undecided.filter(tournament=OuterRef("pk")).values("tournament")
     number = Subquery(mine.annotate(number=Count("pk")).values("number"))
     tournaments = Tournament.objects.filter(Q(series=series) if series else Q(), course=course)
+    is_waiting = Q(state=TournamentState.STARTING) | Q(waits_for__isnull=False)
     found = (
         tournaments.exclude(state=TournamentState.CANCELLED)
-        .filter(Q(pk__in=undecided.values("tournament")) | Q(state=TournamentState.STARTING))
+        .filter(Q(pk__in=undecided.values("tournament")) | is_waiting)
         .annotate(undecided=Coalesce(number, 0))
         .order_by("-started_at")
     )
     needs = [
         replace(need, sentence=f"{t.name}: {need.sentence}")
         for t in found
-        for need in _undecided(t, t.undecided) + _start_todos(t)
+        for need in _undecided(t, t.undecided) + _start_todos(t) + _waits(t)
     ]
     needs += [
         TodoItem(f"{t.name}: {sentence}", t.get_absolute_url(), link="Open tournament")

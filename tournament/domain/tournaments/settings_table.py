@@ -267,7 +267,9 @@ _TABLE = (
         api=ApiKey(
             "seeded_from",
             "The slug of the tournament whose ranks give a knockout's seeds, or `season:ID` for the"
-            " season of the series with that ID. By default, the leaderboard gives them.",
+            " season of the series with that ID, or an empty string for the leaderboard. The"
+            " default is the course's only graded series, else its only graded tournament, else"
+            " its only series. If there are several, it is the leaderboard.",
         ),
     ),
     Setting(
@@ -380,7 +382,10 @@ _TABLE = (
             "hidden": "Hidden: only staff see results",
         },
         api=ApiKey(
-            "results", "Only staff see hidden results, and frozen ones from after `frozen_at`."
+            "results",
+            "Only staff see hidden results, and frozen ones from after `frozen_at`. If you omit"
+            " this, a knockout's results are hidden, and so are those of any other tournament that"
+            " is graded before its start.",
         ),
     ),
     Setting(

@@ -13,7 +13,7 @@ from django.db import models
 
 class TournamentState(models.TextChoices):
     DRAFT = "draft", "Draft"
-    STARTING = "starting", "Waiting for checks"
+    STARTING = "starting", "Waiting to start"
     RUNNING = "running", "Running"
     PAUSED = "paused", "Paused"
     FINISHED = "finished", "Finished"
@@ -58,7 +58,8 @@ ENTERED = ~models.Q(state=EntryState.UNRANKED)
 """Filter for the entries that belong to their tournament, even if they were removed later."""
 
 # After its start is requested, a tournament stays in STARTING until earlier submissions have been
-# checked. A finished tournament runs again if one of its jobs is requeued.
+# checked and nothing else is in the way. A finished tournament runs again if one of its jobs is
+# requeued.
 TOURNAMENT_TRANSITIONS: Mapping[str, frozenset[str]] = {
     TournamentState.DRAFT: frozenset(
         {TournamentState.STARTING, TournamentState.RUNNING, TournamentState.CANCELLED}

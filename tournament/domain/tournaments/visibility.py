@@ -55,6 +55,12 @@ class Visibility(NamedTuple):
         """True if all of the results are hidden."""
         return self._hides(self.started_at)
 
+    def would_show_more(self, shown_until: datetime | None) -> bool:
+        """Return True if the new `shown_until` could make a hidden result public."""
+        if not (self.started_at and self.shown_until and self.withholds):
+            return False
+        return shown_until is None or self.shown_until < shown_until >= self.started_at
+
     @property
     def status(self) -> Status:
         return "hidden" if self.is_hidden else "frozen" if self.withholds else "public"

@@ -21,7 +21,7 @@ from tournament.domain.tournaments.models import Entry, Job, Tournament
 from tournament.domain.tournaments.states import ENTERED, OPEN_JOB_STATES
 from tournament.pipeline.knockout_work import knockout_work
 from tournament.pipeline.planning import swiss
-from tournament.pipeline.planning.seeding import leaderboard_ranks
+from tournament.pipeline.planning.seed_ranking import leaderboard_ranks
 from tournament.results.ratings.bradley_terry import UNKNOWN, Fit
 from tournament.results.ratings.pair_counts import count_job_outcomes
 from tournament.results.standings import aggregates, tournament_formats

@@ -24,11 +24,12 @@ from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.models import CourseLayout
 from tournament.domain.layouts.selectors import built_in_layouts
+from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.labels import computed_by_choices
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.seed_sources import season_key
 from tournament.domain.tournaments.settings_table import LIMITS, SETTINGS, Backend
-from tournament.domain.tournaments.states import STARTED_STATES
+from tournament.domain.tournaments.states import STARTED_STATES, UPCOMING_STATES
 from tournament.domain.tournaments.visibility_settings import visibility_settings
 
 
@@ -121,6 +122,7 @@ class SettingChoices:
     @cached_property
     def _seeding_sources(self) -> dict[str, str]:
         found = Q(state__in=STARTED_STATES) | Q(slug=self.earlier.get("seeded_from") or "")
+        found |= Q(state__in=UPCOMING_STATES, series=None) & ~Q(system=System.KNOCKOUT)
         rows = Tournament.objects.filter(found, course=self.course).values_list("slug", "name")
         series = Course.objects.filter(pk=key_of(self.course), series__isnull=False)
         leagues = series.order_by("series").values_list("series", "series__name")

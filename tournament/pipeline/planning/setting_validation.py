@@ -17,8 +17,10 @@ from pacman_engine.rules.options import Rules, UnknownRules
 from pacman_engine.teams.limits import TimeLimits
 from tournament.domain.accounts.names import clean_title, same_name_key
 from tournament.domain.agents.models import PLAYS, Team
+from tournament.domain.courses.models import key_of
 from tournament.domain.tournaments.formats import RankedBy, Schedule, System
 from tournament.domain.tournaments.models import GRANTED, Tournament
+from tournament.domain.tournaments.seed_sources import default_source
 from tournament.domain.tournaments.settings_table import (
     GAME,
     KNOCKOUT,
@@ -31,7 +33,11 @@ from tournament.domain.tournaments.settings_table import (
     Kind,
     Setting,
 )
-from tournament.domain.tournaments.visibility_settings import VISIBILITY, visibility_fields
+from tournament.domain.tournaments.visibility_settings import (
+    VISIBILITY,
+    default_results,
+    visibility_fields,
+)
 from tournament.pipeline.errors import AWAITING_TEAMS, NO_BASELINE, size_error
 from tournament.pipeline.planning.setting_choices import SettingChoices, with_mazes
 
@@ -43,7 +49,7 @@ _MAZES = ("layouts", "mazes", "maze_dialect")
 _NOT_OFFERED = {
     "teams": "Each team must have a submission that is accepted or being checked.",
     "baselines": "Each of these teams must be a baseline with a submission.",
-    "seeded_from": "This course has no started tournament or season called {!a}.",
+    "seeded_from": "This course has no tournament or season called {!a}.",
     "layouts": "This course has no layout with the name {!a}.",
 }
 
@@ -66,9 +72,23 @@ def validate(
     if given.get("layouts") is not None and given.get("mazes") is None:
         given = {**given, "mazes": []}  # chosen layouts replace the game's mazes too
     names = [name for name in SETTINGS if name not in skip and name not in choices.unavailable]
-    fields = _checked(given, names, _Proposal({}, choices, draft), _RULES).fields()
+    fields = _checked(
+        _protected(given, choices), names, _Proposal({}, choices, draft), _RULES
+    ).fields()
+    if "shown_until" in fields:
+        fields["hides_if_graded"] = given.get("results") is None and not fields["shown_until"]
     fields.pop("maze_dialect", None)  # A tournament has only the mazes' names.
     return fields
+
+
+def _protected(given: Mapping[str, Any], choices: SettingChoices) -> dict[str, Any]:
+    """Add the defaults that depend on the format."""
+    found, system = dict(given), given.get("system") or ""
+    if found.get("results") is None:
+        found["results"] = default_results(system)
+    if system == System.KNOCKOUT and found.get("seeded_from") is None:
+        found["seeded_from"] = default_source(key_of(choices.course))
+    return found
 
 
 def validate_game(

@@ -1,7 +1,7 @@
 """Starting a tournament, which fixes everything that determines its results.
 
-A start waits for the checks of submissions that arrived on time. The master process periodically
-calls `start_ready_tournaments` to see if those checks have finished, so the wait survives restarts.
+A start waits for the checks of submissions that arrived on time, and for what `start_guard` finds.
+The master process periodically looks whether the wait is over, so the wait survives restarts.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import asdict
 from datetime import datetime, timedelta
 from functools import partial
+from typing import NamedTuple
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -21,6 +22,7 @@ from pymw_bridge.interpreter.errors import InterpreterError
 from tournament.core.database.transactions import retried
 from tournament.core.failures.causes import cause_of
 from tournament.core.http.arrival_time import arrival_time
+from tournament.core.obstacles import Confirmed, Obstacle, Unconfirmed, require_confirmed
 from tournament.core.plurals import counted
 from tournament.core.sentences import (
     mention,
@@ -40,7 +42,7 @@ from tournament.domain.tournaments.entrants import (
 from tournament.domain.tournaments.models import Entry, Participant, Tournament
 from tournament.domain.tournaments.states import EntryState, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition, check_transition, move
-from tournament.pipeline import controls
+from tournament.pipeline import controls, waits
 from tournament.pipeline.errors import AWAITING_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
 from tournament.pipeline.planning import accommodations
@@ -48,6 +50,7 @@ from tournament.pipeline.planning.extra_hours import follow_deadline, recalculat
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
 from tournament.pipeline.planning.pinned_versions import Pins, pins_for
+from tournament.pipeline.planning.start_guard import OPEN_DEADLINE, clock_obstacles, start_obstacles
 from tournament.pipeline.planning.start_plan import Plan, plan_of
 from tournament.pipeline.submissions.uploads_during_start import stored_count
 
@@ -66,60 +69,70 @@ MAX_ATTEMPTS = 5
 A concurrently stored submission forces a new attempt.
 """
 SUPERSEDED = "This extra time had no effect, because the tournament's deadline was later."
+_NOT_WAITING = {"waits_for": None, "confirmed": None}
 AUTO_START_TIMEOUT = timedelta(hours=1)
-"""Maximum time that an automatic start waits for upload checks, or for a runtime image
-to be built.
-"""
+"""Maximum time that the automatic start of an ungraded tournament waits for upload checks."""
 
 
-def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True) -> Tournament:
+def start_tournament(
+    *, tournament: Tournament, actor: Actor, wait: bool = True, confirmed: Confirmed = False
+) -> Tournament:
     """Start a tournament by fixing one submission per team and creating the jobs.
 
-    If an on-time submission is still being checked, the tournament waits and starts automatically
-    afterwards. With `wait=False` it starts without that submission. If job creation is interrupted,
-    the master process completes it.
+    If an on-time submission is still being checked, or other work of the site is pending, the
+    tournament waits and starts automatically afterwards. With `wait=False` it starts without that.
+    If job creation is interrupted, the master process completes it.
 
-    Raise CannotStart if the tournament cannot start, or IllegalTransition if it has already started
-    or was cancelled.
+    Raise CannotStart if the tournament cannot start, Unconfirmed for obstacles that are not
+    `confirmed`, or IllegalTransition if it has already started or was cancelled.
     """
-    return _start(tournament, actor, lambda unchecked: wait and bool(unchecked))
+    return _start(tournament, _Request(actor, wait, confirmed))
+
+
+class _Request(NamedTuple):
+    """`wait` is None for the master process, which may give up on an upload's check."""
+
+    actor: Actor = None
+    wait: bool | None = None
+    confirmed: Confirmed = False
 
 
 class _OutdatedPlan(Exception):
     """An on-time submission arrived or a team left the series after the plan chose the entrants."""
 
 
-def _start(
-    tournament: Tournament, actor: Actor, must_wait: Callable[[list[Agent]], bool]
-) -> Tournament:
+def _start(tournament: Tournament, request: _Request) -> Tournament:
     check_transition(tournament, TournamentState.RUNNING)
     for _ in range(MAX_ATTEMPTS):
         with suppress(_OutdatedPlan):
-            return _try_to_start(tournament, actor, must_wait)
+            return _try_to_start(tournament, request)
     raise ConcurrentChange
 
 
-def _try_to_start(
-    tournament: Tournament, actor: Actor, must_wait: Callable[[list[Agent]], bool]
-) -> Tournament:
+def _try_to_start(tournament: Tournament, request: _Request) -> Tournament:
     until = deadlines.cutoff(tournament) or timezone.now()
     count = partial(stored_count, tournament.course_id, until)
     seen = count()
     plan = plan_of(tournament)
-    waits = must_wait([entrant.other for entrant in plan.awaited if entrant.other])
-    problem = plan.problem if waits else plan.problem_now
-    if problem:
+    unchecked = [entrant.other for entrant in plan.awaited if entrant.other]
+    is_clock = request.wait is None
+    must_wait = _must_wait(tournament, unchecked) if is_clock else request.wait and unchecked
+    if problem := plan.problem if must_wait else plan.problem_now:
         raise CannotStart(problem)
+    obstacles = start_obstacles(tournament, plan)
+    doubts = [one for one in obstacles if is_clock or not one.is_pending]
+    require_confirmed(doubts, request.confirmed)
     library = _library(tournament)
     pins = _pins(tournament, plan, library)
     layouts_of(tournament)
-    if waits:
-        return _wait_for_checks(tournament, plan, actor)
+    if must_wait or (request.wait and doubts != obstacles):
+        return _wait_for_checks(tournament, plan, request.actor, [one.key for one in doubts])
     started = _commit_start(
         tournament,
         plan,
         {"library": library, **asdict(pins)},
-        actor,
+        request.actor,
+        overruled=doubts,
         is_current=lambda: count() == seen,
     )
     retried(partial(add_jobs, started))
@@ -152,21 +165,38 @@ def revert_to_draft(*, tournament: Tournament, actor: Actor, why: str = "") -> N
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if row.state != TournamentState.STARTING:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.DRAFT)
-        move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False, library="")
+        fields = {"start_asked_at": None, "starts_itself": False, "library": ""}
+        move(row, TournamentState.DRAFT, **fields, **_NOT_WAITING)
         message = "The tournament could not start. " + why if why else "Reverted to draft."
         action = Action.START_FAILED if why else Action.REVERT_TO_DRAFT
-        record(tournament=row, actor=actor, action=action, sentence=message)
+        event = record(tournament=row, actor=actor, action=action, sentence=message)
         follow_deadline(row)
+        if why:
+            waits.tell_staff(row, f"failed-{event.pk}", event.sentence, needs_them=True)
 
 
 def ready_to_start() -> list[Tournament]:
-    """Return the starting tournaments whose wait for upload checks is over, oldest first."""
-    waiting = Tournament.objects.filter(state=TournamentState.STARTING)
+    """Return the starting tournaments that wait for no check and no obstacle, oldest first."""
+    waiting = _starting().filter(waits_for__isnull=True)
     return [
         tournament
         for tournament in waiting.order_by("pk")
         if not _must_wait(tournament, awaited_agents(tournament))
     ]
+
+
+def held_back() -> QuerySet[Tournament]:
+    """Return the starting tournaments that wait for obstacles."""
+    return _starting().filter(waits_for__isnull=False).order_by("pk")
+
+
+def review_wait(tournament: Tournament) -> None:
+    """Update what a starting tournament waits for. Without obstacles, it is ready to start."""
+    waits.wait_for(tournament, clock_obstacles(tournament, plan_of(tournament)))
+
+
+def _starting() -> QuerySet[Tournament]:
+    return Tournament.objects.filter(state=TournamentState.STARTING)
 
 
 def _must_wait(tournament: Tournament, agents: list[Agent]) -> bool:
@@ -187,21 +217,22 @@ def _is_within_timeout(tournament: Tournament) -> bool:
 def start_ready_tournaments() -> None:
     """Start every tournament that has finished waiting for upload checks.
 
-    Safe to call at any time, even from several processes at once. A tournament that cannot start
-    reverts to a draft, and the reason is logged. However, if a tournament belongs to a recurring
-    series and has too few teams, it is cancelled. An error of the site, such as a full disk, is
-    raised instead, and the tournament keeps waiting.
+    Safe to call at any time, even from several processes at once. A tournament keeps waiting while
+    `start_guard` has an obstacle. One that cannot start without an edit reverts to a draft, or is
+    cancelled if it is a run with too few teams. Either way, staff are told why. An error of the
+    site, such as a full disk, is raised instead, and the tournament keeps waiting.
     """
     for tournament in ready_to_start():
         try:
-            _start(tournament, None, partial(_must_wait, tournament))
+            _start(tournament, _Request(confirmed=tournament.confirmed or False))
         except ConcurrentChange, IllegalTransition:
             log.info("%s changed while it was starting; retrying", tournament)
+        except Unconfirmed as refusal:
+            waits.wait_for(tournament, refusal.obstacles)
         except CannotStart as problem:
-            if not (
-                _is_within_timeout(tournament)
-                and str(problem) == plan_of(tournament).backend_problem
-            ):
+            if obstacles := clock_obstacles(tournament, plan_of(tournament)):
+                waits.wait_for(tournament, obstacles)
+            else:
                 _abandon_start(tournament, str(problem))
         except Exception as error:
             if cause_of(error):
@@ -217,14 +248,17 @@ def start_ready_tournaments() -> None:
 def _abandon_start(tournament: Tournament, why: str) -> None:
     with suppress(IllegalTransition):  # somebody else has already changed its state
         if tournament.night and why in AWAITING_TEAMS:
-            controls.cancel(tournament=tournament, actor=None, why=why)
+            with transaction.atomic():
+                controls.cancel(tournament=tournament, actor=None, why=why)
+                text = f"The run was cancelled. {why}"
+                waits.tell_staff(tournament, "cancelled", text, needs_them=False)
         else:
             revert_to_draft(tournament=tournament, actor=None, why=why)
 
 
 def has_pending_start() -> bool:
     """Return True if a tournament is waiting for upload checks and will start by itself."""
-    waiting = Tournament.objects.filter(state=TournamentState.STARTING)
+    waiting = _starting().filter(waits_for__isnull=True)
     return any(
         tournament.starts_itself or not any(map(has_check_error, awaited_agents(tournament)))
         for tournament in waiting
@@ -244,20 +278,24 @@ def _pins(tournament: Tournament, plan: Plan, library: str) -> Pins:
         raise CannotStart(str(error)) from error
 
 
-def _wait_for_checks(tournament: Tournament, plan: Plan, actor: Actor) -> Tournament:
-    if tournament.state == TournamentState.STARTING:
-        return tournament
+def _wait_for_checks(
+    tournament: Tournament, plan: Plan, actor: Actor, confirmed: list[str]
+) -> Tournament:
     with transaction.atomic():
-        draft = _lock_if_unchanged(tournament)
-        move(
-            draft, TournamentState.STARTING, start_asked_at=arrival_time(), library=_library(draft)
-        )
-        message = "Asked to start the tournament. Waiting for the checks of "
+        row = _lock_if_unchanged(tournament)
+        if row.state == TournamentState.STARTING:
+            row.confirmed, row.waits_for = confirmed, None
+            row.save(update_fields=["confirmed", "waits_for"])
+            return row
+        fields = {"start_asked_at": arrival_time(), "library": _library(row)}
+        move(row, TournamentState.STARTING, confirmed=confirmed, **fields)
+        message = "Asked to start the tournament."
         for entrant in plan.awaited:
+            message += " Waiting for the checks of " if entrant is plan.awaited[0] else ", "
             message += mention(entrant.team) + f" v{entrant.other and entrant.other.version}"
-            message += "." if entrant is plan.awaited[-1] else ", "
-        record(tournament=draft, actor=actor, action=Action.WAIT, sentence=message)
-    return draft
+        message += "." * bool(plan.awaited)
+        record(tournament=row, actor=actor, action=Action.WAIT, sentence=message)
+    return row
 
 
 def _commit_start(
@@ -266,6 +304,7 @@ def _commit_start(
     pinned: dict[str, str],
     actor: Actor,
     *,
+    overruled: list[Obstacle],
     is_current: Callable[[], bool],
 ) -> Tournament:
     groups = assign_groups(tournament, [agent.team for agent in plan.agents])
@@ -276,7 +315,7 @@ def _commit_start(
             raise _OutdatedPlan
         if draft.submissions_close_at:
             accommodations.apply(draft)
-        fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **pinned}
+        fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **pinned, **_NOT_WAITING}
         move(draft, TournamentState.RUNNING, **fields)
         if draft.submissions_close_at is None:
             recalculate_extensions(draft)
@@ -289,7 +328,8 @@ def _commit_start(
                     action=Action.SKIPPED_SUBMISSION,
                     sentence=_skipped_submission_message(entrant),
                 )
-        for warning in plan.seeding_warnings:
+        doubts = (one.cause for one in overruled if one.key != OPEN_DEADLINE)
+        for warning in (*plan.seeding.warnings, *doubts):
             record(tournament=draft, action=Action.SEEDING, sentence=warning)
         message = f"Started with {len(plan.agents)} teams and {counted(plan.jobs, 'pairing')}."
         record(tournament=draft, actor=actor, action=Action.START, sentence=message)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -37,8 +36,7 @@ class Plan:
     estimate: Estimate
     worst_case: WorstCase
     backend_problem: str
-    seeding_problem: str = ""
-    seeding_warnings: Sequence[str] = ()
+    seeding: Seeding
 
     @cached_property
     def agents(self) -> list[Agent]:
@@ -84,7 +82,7 @@ class Plan:
 
     def _problem_with(self, entrants: list[Entrant]) -> str:
         size_problem = size_error(self.schedule, *_count_teams(entrants))
-        return size_problem or self.seeding_problem or self.backend_problem
+        return size_problem or self.seeding.problem or self.backend_problem
 
 
 def _count_teams(entrants: list[Entrant]) -> tuple[int, int]:
@@ -110,8 +108,7 @@ def plan_of(tournament: Tournament) -> Plan:
             limits={**TimeLimits().document(), **tournament.limits},
         ),
         backend_problem=_backend_problem(tournament) or _numpy_problem(tournament, entrants),
-        seeding_problem=seeding.problem,
-        seeding_warnings=seeding.warnings,
+        seeding=seeding,
     )
 
 

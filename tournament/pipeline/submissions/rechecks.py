@@ -10,7 +10,6 @@ One re-check runs at a time across the site, and it yields to the checks of new 
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
@@ -194,8 +193,3 @@ class RecheckStatus:
             if one.state == WorkState.DONE
             and (one.was_rejected, not one.fault) == (was_rejected, passes)
         ]
-
-    def broken_among(self, agents: Iterable[Agent]) -> list[Recheck]:
-        """Return the failed re-checks of those `agents` that had passed their original check."""
-        keys = {agent.pk for agent in agents}
-        return [one for one in self.done(was_rejected=False, passes=False) if one.agent_id in keys]

@@ -24,7 +24,6 @@ from tournament.core.sentences import (
     mention,
 )
 from tournament.domain.agents.models import Agent, Choice, Team
-from tournament.domain.courses.models import TEACHING, Enrolment
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
@@ -33,7 +32,7 @@ from tournament.domain.tournaments.entrants import may_take_part
 from tournament.domain.tournaments.models import Extension, Tournament
 from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
 from tournament.pipeline.submissions import window_use
-from tournament.results.notices.services import Notification, notify_teams, notify_users
+from tournament.results.notices.services import Notification, notify_staff, notify_teams
 
 REASON = "Submitted on time; the server was still receiving it at the start."
 
@@ -69,10 +68,7 @@ def notify_instructors(tournament: Tournament, key: str, message: str) -> None:
     """Send the instructors a notification that links to the tournament's deadline extensions."""
     path = f"tournaments/{tournament.slug}/extensions/"
     notification = Notification(f"{key}-staff", tournament.name, message, path, "Extensions")
-    staff = Enrolment.objects.filter(course=tournament.course_id, role__in=TEACHING, has_left=False)
-    notify_users(
-        tournament.course_id, dict.fromkeys(staff.values_list("user", flat=True), notification)
-    )
+    notify_staff(tournament.course_id, notification)
 
 
 def _lock_affected(team: Team, since: datetime) -> list[Tournament]:

@@ -15,6 +15,7 @@ from typing import Any
 
 from django.db import transaction
 
+from tournament.core.obstacles import Unconfirmed
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import FIRST
@@ -145,7 +146,7 @@ def _start(agents: Sequence[Agent], settings: dict[str, Any]) -> Tournament:
         Tournament.objects.filter(pk=draft.pk).update(name_key=f" {draft.pk}")
     try:
         return start_tournament(tournament=draft, actor=None, wait=False)
-    except CannotStart as problem:
+    except (CannotStart, Unconfirmed) as problem:
         raise RunError(str(problem)) from problem
 
 

@@ -22,6 +22,9 @@ DEADLINE_PREFIX = "deadline"
 """The prefix of `Notice.key` that marks a notification as a deadline reminder."""
 MERGE_PREFIX = "merge"
 """The prefix of a notification about merged accounts, which is emailed without a subscription."""
+STUCK_PREFIX = "stuck"
+"""The prefix of a notification about work that needs an instructor, which is always emailed too."""
+_ALWAYS_MAILED = (MERGE_PREFIX, STUCK_PREFIX)
 
 
 class _UrlHeader(UnstructuredHeader):
@@ -41,7 +44,7 @@ class _SubscribedEmail(EmailMessage):
 def is_subscribed(user: User, key: str) -> bool:
     """Return True if the user has an email address and subscribes to this type of notification."""
     subscribed = user.mails_deadlines if key.startswith(DEADLINE_PREFIX) else user.mails_notices
-    return (subscribed or key.startswith(MERGE_PREFIX)) and bool(user.address)
+    return (subscribed or key.startswith(_ALWAYS_MAILED)) and bool(user.address)
 
 
 def compose(mail: NoticeMail) -> EmailMessage | None:
@@ -59,7 +62,7 @@ def compose(mail: NoticeMail) -> EmailMessage | None:
     subscription = Subscription(notice.user_id, topic)
     first = " ".join(notice.sentence.partition(". ")[0].split())
     subject = f"{notice.title}: {first.removesuffix('.')[:100]}"
-    if notice.key.startswith(MERGE_PREFIX):
+    if notice.key.startswith(_ALWAYS_MAILED):
         body = render_to_string("notices/mail.txt", {"notice": notice})
         return EmailMessage(subject, body, to=[notice.user.address])
     return _SubscribedEmail(

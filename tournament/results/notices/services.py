@@ -14,6 +14,7 @@ from django.utils import timezone
 from tournament.core.background import work_queue
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Membership
+from tournament.domain.courses.models import TEACHING, Enrolment
 
 from . import mail
 from .models import Notice, NoticeMail
@@ -42,6 +43,12 @@ def notify_teams(course: int, notifications: Mapping[int, Notification]) -> None
     """Notify the current members of teams. `notifications` is keyed by team ID."""
     members = Membership.objects.filter(team__in=notifications).values_list("user", "team")
     notify_users(course, {user: notifications[team] for user, team in members})
+
+
+def notify_staff(course: int, notification: Notification) -> None:
+    """Notify the course's owners and instructors."""
+    staff = Enrolment.objects.filter(course=course, role__in=TEACHING, has_left=False)
+    notify_users(course, dict.fromkeys(staff.values_list("user", flat=True), notification))
 
 
 def notify_users(

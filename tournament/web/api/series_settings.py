@@ -33,9 +33,7 @@ _SHARED = {
 _SHORTCUTS = ("release", "freeze", "release_all_at")  # the page's names for `results` and its times
 
 
-class SeriesChanges(create_model("Settings", __base__=StrictBody, **_SHARED)):  # type: ignore[misc]
-    """Settings of a series. An omitted one stays as it is, and null restores the default."""
-
+class _Settings(create_model("Settings", __base__=StrictBody, **_SHARED)):  # type: ignore[misc]
     name: str | None = Field(None, description="Each run gets this name, followed by its date.")
     time: _Clock | None = Field(
         None, description="Each run's deadline, in the course's time zone. The default is 02:00."
@@ -51,7 +49,13 @@ class SeriesChanges(create_model("Settings", __base__=StrictBody, **_SHARED)):  
     publish_time: _Clock | None = Field(None, description="The default is 09:00.")
 
 
-class NewSeries(SeriesChanges):
+class SeriesChanges(_Settings):
+    """Settings of a series. An omitted one stays as it is, and null restores the default."""
+
+    confirm: bool = Field(False, description="Show hidden results even if a team can still submit.")
+
+
+class NewSeries(_Settings):
     """The settings of a series. An omitted or null setting gets the default of the page."""
 
     model_config = {
@@ -70,7 +74,7 @@ class NewSeries(SeriesChanges):
     name: str = Field(description="Each run gets this name, followed by its date.")
 
 
-def validated_form(body: SeriesChanges, course: Course, series: Series | None = None) -> SeriesForm:
+def validated_form(body: _Settings, course: Course, series: Series | None = None) -> SeriesForm:
     """Return a valid `SeriesForm` that creates a series or changes `series`, or raise a Problem."""
     defaults, given = initial_values(SeriesForm(course=course)), _given(body, course)
     data = initial_values(SeriesForm(course=course, series=series)) if series else dict(defaults)
@@ -80,6 +84,10 @@ def validated_form(body: SeriesChanges, course: Course, series: Series | None = 
         data.pop("teams", None)
     data |= {name: defaults.get(name) if value is None else value for name, value in given.items()}
     data = {name: value for name, value in data.items() if name not in _SHORTCUTS}
+    if given.get("results") is None and (
+        "results" in given or not series or series.hides_if_graded
+    ):
+        data["results"] = "hidden" if series and series.gradings.exists() else ""
     data["field"] = (
         CHOSEN
         if data.get("teams") is not None
@@ -88,15 +96,15 @@ def validated_form(body: SeriesChanges, course: Course, series: Series | None = 
     data["mazes"] = ", ".join(map(str, data["mazes"]))
     form = SeriesForm(data, course=course, series=series)
     reject_ignored_settings(body.model_copy(update={"results": data["results"]}), form.choices)
-    if body.publish_weekday and data["results"] == "public":
+    if body.publish_weekday and data["results"] in ("", "public"):
         raise invalid(("publish_weekday", "This setting needs hidden or frozen `results`."))
     cleaned_data(form, _NAMES)
     return form
 
 
-def _given(body: SeriesChanges, course: Course) -> dict[str, Any]:
+def _given(body: _Settings, course: Course) -> dict[str, Any]:
     """Return the settings sent in `body`, converted to the names and formats of `SeriesForm`."""
-    sent = body.model_dump(exclude_unset=True)
+    sent = body.model_dump(exclude_unset=True, exclude={"confirm"})
     if "limits" in sent:
         every = {one.api.name: None for one in SETTINGS.values() if one.is_limit}
         limits = sent.pop("limits")

@@ -17,6 +17,7 @@ from tournament.domain.tournaments.settings_table import (
     Kind,
     Setting,
 )
+from tournament.domain.tournaments.visibility_settings import default_results
 from tournament.pipeline.planning.setting_choices import SettingChoices
 from tournament.pipeline.planning.setting_validation import validate
 from tournament.web.tournaments.setting_fields import form_field
@@ -56,6 +57,8 @@ def _schema_field(setting: Setting, has_default: bool) -> tuple[Any, Any]:
 
 def _default_sentence(setting: Setting) -> str:
     is_of_game = setting.name in GAME
+    if setting.name == "results":
+        return " Otherwise the default is `public`."
     if setting.default in (None, ""):
         return " The default comes from the course's game." if is_of_game else ""
     unless = ", unless the course's game has another value" if is_of_game else ""
@@ -128,7 +131,7 @@ def reject_ignored_settings(body: Any, choices: SettingChoices) -> None:
         errors.append(("baselines", "Omit this setting, and list the baselines in `teams`."))
     if body.frozen_at and body.results != "frozen":
         errors.append(("frozen_at", "This setting needs frozen `results`."))
-    if body.public_at and body.results in (None, "public"):
+    if body.public_at and (body.results or default_results(body.format)) == "public":
         errors.append(("public_at", "This setting needs hidden or frozen `results`."))
     if "computed_by" in choices.unavailable and body.computed_by not in (None, "server"):
         errors.append(("computed_by", "This site plays all matches on its own server."))

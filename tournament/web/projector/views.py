@@ -16,11 +16,12 @@ from django.views.decorators.http import require_POST, require_safe
 from tournament.classroom import release
 from tournament.core.errors import Refusal
 from tournament.core.files import store
+from tournament.core.obstacles import keys_of, unconfirmed
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.pipeline import reveal
+from tournament.pipeline.release_guard import release_obstacles
 from tournament.results.standings.knockout import Knockout
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.tournament_lookups import get_tournament
@@ -41,13 +42,17 @@ def projector(request: SignedInRequest, slug: str) -> HttpResponse:
     if tournament.state != TournamentState.FINISHED:
         messages.error(request, "The projector view opens once all pairings have been played.")
         return redirect(tournament)
+    obstacles = release_obstacles([tournament]) if tournament.withholds else []
+    if unconfirmed(obstacles, ticked := request.GET.getlist("confirm")):
+        page = {"tournament": tournament, "obstacles": obstacles, "confirmed": ticked}
+        return render(request, "projector/too_early.html", page)
     knockout = Knockout.of(tournament) if tournament.is_knockout else None
     context: dict[str, Any] = {
         "tournament": tournament,
         "tournament_url": tournament.get_absolute_url(),
         "show": projector_document(tournament, _playback_url, knockout),
         "may_release": tournament.withholds,
-        "has_extra_time": late_code_in([tournament])[tournament].can_be_submitted,
+        "confirmed": keys_of(obstacles),
     }
     if knockout and tournament.withholds:
         context["reveal"] = {
@@ -74,7 +79,12 @@ def report_progress(request: SignedInRequest, slug: str) -> HttpResponse:
     if not form.is_valid():
         return JsonResponse({"message": "The request was not valid. Reload this page."}, status=422)
     try:
-        count = reveal.reveal(tournament=tournament, actor=request.user, **form.cleaned_data)
+        count = reveal.reveal(
+            tournament=tournament,
+            actor=request.user,
+            confirmed=_confirmed(request),
+            **form.cleaned_data,
+        )
     except Refusal as refusal:
         return JsonResponse({"message": str(refusal)}, status=409)
     return JsonResponse({"count": count})
@@ -84,10 +94,18 @@ def _release_results(request: SignedInRequest, tournament: Tournament) -> HttpRe
     try:
         if tournament.state != TournamentState.FINISHED:
             raise Refusal("Some pairings are being played again.")
-        release.release(runs=list(release.hidden_runs(tournament)), actor=request.user)
+        release.release(
+            runs=list(release.hidden_runs(tournament)),
+            actor=request.user,
+            confirmed=_confirmed(request),
+        )
     except Refusal as refusal:
         return JsonResponse({"message": str(refusal)}, status=409)
     return JsonResponse({})
+
+
+def _confirmed(request: SignedInRequest) -> list[str]:
+    return request.POST.get("confirmed", "").split()
 
 
 def _playback_url(match: Match) -> str:

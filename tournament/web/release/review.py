@@ -15,8 +15,9 @@ from tournament.classroom.grades.grading_texts import missing_baselines
 from tournament.classroom.grades.models import Grading
 from tournament.core.plurals import listed
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.late_code import LateCode, late_code_in
+from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.release_guard import release_obstacles
 
 from .selection import Selection, is_browsing
 from .table import GradeTable
@@ -62,8 +63,6 @@ def review_context(
     runs, later = ([], []) if what == Choice.GRADES else (offer.runs, offer.later)
     grading = None if what == Choice.RESULTS else grading and release.after_release(grading, runs)
     graded = graded_tournaments(grading) if grading else []
-    late = late_code_in({*runs, *graded})
-    extended = (one.team_name for run in runs for one in late[run].submitting if one.is_personal)
     kept = f"&{_ALL_RUNS}" * (_ALL_RUNS in query)
     context: dict[str, Any] = {
         "source": source or grading,
@@ -80,8 +79,9 @@ def review_context(
         "grading": None,
         "obstacle": "",
         "is_pending": False,
-        "still_submitting": listed(sorted(set(extended))),
-        "late_window": _late_window_note(late, runs, graded),
+        "early_release": release_obstacles(runs),
+        "confirmed": posted.getlist("confirm"),
+        "late_window": _late_window_note([run for run in graded if run not in runs]),
     }
     return context | _grades(grading, query, posted) if grading else context
 
@@ -100,17 +100,13 @@ def _choices(runs: list[Tournament], grading: Grading | None, *, is_column: bool
     return [*alone, Choice.RESULTS] if is_column else [Choice.RESULTS, *alone]
 
 
-def _late_window_note(
-    late: dict[Tournament, LateCode], runs: list[Tournament], graded: list[Tournament]
-) -> str:
-    """Return a warning that teams can still submit in an open late window, or ""."""
-    ends = {run: one.window_until for run, one in late.items() if one.window_until}
+def _late_window_note(graded: list[Tournament]) -> str:
+    """Return a note that an open late window can still change the grades, or ""."""
+    ends = [one.window_until for one in late_code_in(graded).values() if one.window_until]
     if not ends:
         return ""
-    end = deadlines.format_moment(max(ends.values()), next(iter(ends)).course.zone)
-    risks = ["study the replays before they submit"] if ends.keys() & runs else []
-    risks += ["change their grades"] if ends.keys() & graded else []
-    return f"The late window is open until {end}, so teams can still {', and '.join(risks)}."
+    end = deadlines.format_moment(max(ends), graded[0].course.zone)
+    return f"The late window is open until {end}, so teams can still change their grades."
 
 
 def _grading_links(source: release.Source, shown: Grading) -> list[dict[str, Any]]:

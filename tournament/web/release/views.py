@@ -74,6 +74,7 @@ def _page(
                 # The form sends one empty `only`, so that no team does not mean all teams.
                 only=posted_keys(data, "only") if "only" in data else None,
                 lower=posted_keys(data, "lower"),
+                confirmed=data.getlist("confirm"),
             )
             if outcome is None:
                 messages.success(request, "Results released.")

@@ -210,7 +210,7 @@ class SeriesForm(TournamentForm):
     def values(self) -> dict[str, Any]:
         pattern = super().values()
         del pattern["starts_itself"]
-        own = {name: pattern.pop(name) for name in ("shown_until", "public_at")}
+        own = {name: pattern.pop(name) for name in ("shown_until", "public_at", "hides_if_graded")}
         teams = [team.pk for team in pattern.pop("teams")]
         return {
             "name": self.cleaned_data["name"],

@@ -63,7 +63,9 @@ def _queued(course: Course) -> Iterator[MasterTask]:
 
 def _scheduled(course: Course) -> Iterator[MasterTask]:
     now = timezone.now()
-    hidden = course.tournaments.filter(public_at__lte=now)
+    hidden = course.tournaments.filter(
+        public_at__lte=now, waits_for__isnull=True, started_at__isnull=False
+    )
     series = course.series.filter(next_at__lte=now)
     ended = extensions.unsettled_extensions().filter(tournament__course=course)
     ended = ended.annotate(due=Greatest("until", Coalesce("tournament__started_at", "until")))

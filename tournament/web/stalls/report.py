@@ -45,6 +45,7 @@ def site_stalls() -> list[Stall]:
         held = [
             Stall(one.sentence, hint=INSTRUCTOR_CAN_FIX_HINT, is_error=False)
             for one in course_todos(course)
+            if not one.can_wait
         ]
         prefix = f"{course.name}: " if len(courses) > 1 else ""
         found += [

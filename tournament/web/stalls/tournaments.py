@@ -125,7 +125,7 @@ def ready_since(tournament: Tournament) -> datetime | None:
 
 def start_stall(tournament: Tournament, since: datetime) -> Stall | None:
     """Return a `Stall` if a tournament that was due to start at `since` is overdue."""
-    if age(since) <= START_TIMEOUT:
+    if age(since) <= START_TIMEOUT or tournament.waits_for:
         return None
     return Stall(
         f"The tournament should have started {elapsed(since)} ago.",

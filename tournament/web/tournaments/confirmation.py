@@ -22,6 +22,8 @@ class Confirmation:
     dismiss: str = ""
     look: str = ""
     harmless: bool = False
+    field: str = ""
+    value: str = ""
 
     @property
     def url(self) -> str:

@@ -86,6 +86,9 @@ class TournamentForm(ReleaseFields):
             shown["starts_itself"] = True
         super().__init__(data, initial=earlier | shown)
         self.tournament = tournament
+        if (edited := self._edited()) and edited.hides_if_graded:
+            self.initial["release"] = UNLESS_GRADED
+            self.offer_release_by_grading()
         self.choices = SettingChoices(course, earlier)
         self.fields["game"].initial = signing.Signer(salt=_GAME_SALT).sign_object(
             vars(self.choices.game_fields), compress=True
@@ -163,7 +166,7 @@ class TournamentForm(ReleaseFields):
             return []
         ready = Agent.objects.filter(state=AgentState.READY).values("team")
         seeding = seed_teams(self._proposal(), list(self.candidates().filter(pk__in=ready)))
-        return list(filter(None, (seeding.problem, *seeding.warnings)))
+        return seeding.notes
 
     def candidates(self) -> QuerySet[Team]:
         """Return the teams that the entered settings let take part."""
@@ -249,7 +252,7 @@ class TournamentForm(ReleaseFields):
         given |= dict.fromkeys(["rounds", "late_hours", *SCORING] if is_knockout else KNOCKOUT)
         if given["ranked_by"] == RankedBy.SCORE:
             given |= dict.fromkeys(SCORING[1:])
-        given["results"] = data.get("results") or None
+        given["results"] = self.chosen_results
         if self.has_choice and "starts_itself" not in self.own_settings:
             given["starts_itself"] = bool(
                 data.get("submissions_close_at") and data["starts_itself"]

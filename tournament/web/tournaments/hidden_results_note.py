@@ -32,7 +32,9 @@ def hidden_results_note(tournament: Tournament) -> HiddenResultsNote:
         frozen_at = _local(tournament.visibility.frozen_at)
         rule = f"Any results that come in after {frozen_at} stay hidden until"
     release_at = None
-    if tournament.series and tournament.follows_weekly_rule:
+    if tournament.waits_for and tournament.started_at:
+        rule += " late submissions can no longer enter."
+    elif tournament.series and tournament.follows_weekly_rule:
         due = _local(tournament.series.next_publication_at)
         rule += f" the first weekly release after this run has finished (next: {due})."
     elif tournament.public_at:

@@ -15,7 +15,8 @@ from tournament.classroom.marks.templates import POINTS_AND_RANK, proportional
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.formats import System
-from tournament.domain.tournaments.seed_sources import season_key
+from tournament.domain.tournaments.seed_sources import default_source
+from tournament.domain.tournaments.visibility_settings import default_results
 
 WEEKS, THURSDAY = 12, 3
 FINALISTS = 8
@@ -41,13 +42,17 @@ class Preset:
         values: dict[str, Any] = {
             "name": _unused_name(course, self.name),
             "system": self.system,
-            "results": "hidden" if self.is_graded or self.system == System.KNOCKOUT else "public",
+            "results": "hidden" if self.is_graded else default_results(self.system),
             "weekdays": [THURSDAY],
             "at": time(23, 59),
             "last_day": timezone.localdate() + timedelta(weeks=WEEKS),
         }
         if self.system == System.KNOCKOUT:
-            values |= {"top": FINALISTS, "third_place": True, "seeded_from": _only_season(course)}
+            values |= {
+                "top": FINALISTS,
+                "third_place": True,
+                "seeded_from": default_source(course.pk),
+            }
         return values
 
     def grading(self, course: Course) -> Grading:
@@ -70,15 +75,6 @@ OFFERED = (
     ("final", "Final", "A knockout of the best teams"),
 )
 """The key, label and description of each preset that has a button."""
-
-
-def _only_season(course: Course) -> str:
-    """Return the form value that seeds from the course's series, or "" unless it has exactly one.
-
-    Guessing which series seeds a knockout could change marks.
-    """
-    leagues = list(course.series.values_list("pk", flat=True))
-    return season_key(leagues[0]) if len(leagues) == 1 else ""
 
 
 def _unused_name(course: Course, name: str) -> str:

@@ -14,7 +14,7 @@ from tournament.web.tournaments.setting_fields import form_field
 
 AT_ONCE, MANUALLY, AT_A_TIME, WEEKLY = "now", "manual", "time", "weekly"
 UNLESS_GRADED = "now-unless-graded"
-"""The default of a new tournament, which follows its box *Graded* without a script."""
+"""The choice that leaves `results` to its default, so that grading hides the results."""
 _LABELS = {
     AT_ONCE: "At once, as they come in",
     MANUALLY: "Manually",
@@ -56,6 +56,12 @@ class ReleaseFields(forms.Form):
     def offer_release_by_grading(self) -> None:
         field = self.fields["release"]
         field.choices = [(UNLESS_GRADED, "At once, or manually if graded"), *field.choices]  # type: ignore[attr-defined]
+
+    @property
+    def chosen_results(self) -> str | None:
+        """The cleaned `results` setting, or None if it is left to its default."""
+        is_default = self.cleaned_data.get("release") == UNLESS_GRADED
+        return None if is_default else self.cleaned_data.get("results") or None
 
     @property
     def has_freeze(self) -> bool:

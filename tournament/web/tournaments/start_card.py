@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
 
-from django.template.defaultfilters import date
-from django.utils import timezone
-
+from tournament.core.obstacles import Obstacle, keys_of
 from tournament.core.plurals import counted
-from tournament.domain.games.labels import joined
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.entrants import NotPlayingReason
 from tournament.domain.tournaments.labels import effective_computed_by, format_duration
 from tournament.domain.tournaments.late_code import late_code_in
-from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.models import ComputedBy, Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline.planning.start_guard import (
+    OPEN_DEADLINE,
+    UNCHECKED,
+    clock_obstacles,
+    start_obstacles,
+)
 from tournament.pipeline.planning.start_plan import Plan
-from tournament.pipeline.submissions.rechecks import RecheckStatus
 from tournament.web.tournaments.confirmation import Confirmation
 
 
@@ -32,18 +34,19 @@ class Note:
 class StartCard:
     tournament: Tournament
     plan: Plan
-    rechecks: RecheckStatus | None = None
 
     @property
     def is_waiting(self) -> bool:
-        """True if the start has been requested, but checks are still running."""
+        """True if the start has been requested, but checks or obstacles hold it up."""
         return self.tournament.state == TournamentState.STARTING
 
     @property
     def headline(self) -> str:
-        if self.is_waiting:
+        if self.is_waiting and self.plan.awaited and not self._obstacles:
             return f"Waiting for {counted(len(self.plan.awaited), 'check')}"
-        if self.plan.problem:
+        if self.is_waiting:
+            return "Waiting to start"
+        if self.plan.problem or self._has_serious_doubts:
             return "Not ready to start"
         if self.plan.problem_now:
             return "Submissions are being checked"
@@ -82,16 +85,20 @@ class StartCard:
         notes = (
             Note(self.tournament.draw_rule),
             Note(self.tournament.unplayed_layouts_note, is_warning=True),
-            Note(self._open_submissions_warning(), is_warning=True),
             Note(self._pending_checks_note()),
-            *(Note(text, is_warning=True) for text in self._recheck_warnings()),
         )
         return [note for note in notes if note.text]
 
     @property
     def warnings(self) -> list[str]:
-        """Warnings about a knockout's seeding and extra time, shown even before it can start."""
-        return list(filter(None, (*self.plan.seeding_warnings, self._extra_time_warning())))
+        """The obstacles, and warnings about a knockout, shown even before it can start."""
+        found = (
+            *map(str, self._obstacles),
+            *self.plan.seeding.warnings,
+            self._extra_time_warning(),
+        )
+        is_shown = "" if self.is_waiting else self.plan.problem
+        return [text for text in found if text and not (is_shown and text.startswith(is_shown))]
 
     @property
     def starts_at_deadline(self) -> bool:
@@ -113,52 +120,41 @@ class StartCard:
     def dialogs(self) -> list[Confirmation]:
         """A confirmation dialog for each way in which the tournament can be started now."""
         dialogs = []
-        if not self.is_waiting and not self.plan.problem:
+        if (self._doubts or not self.is_waiting) and not self.plan.problem:
             dialogs.append(self._start())
-        if self.plan.awaited and not self.plan.problem_now:
+        is_pending = self.plan.awaited or self._doubts != self._obstacles
+        if is_pending and not self.plan.problem_now:
             dialogs.append(self._start_without_waiting())
         return dialogs
 
-    def _open_submissions_warning(self) -> str:
-        deadline = self.tournament.submissions_close_at
-        if deadline is None or not deadlines.is_open(deadline):
-            return ""
-        until = date(timezone.localtime(deadline), "j F Y, H:i T")
-        closes = "If you start the tournament now, submissions close immediately."
-        effect = EARLY_START if self.tournament.late_until else closes
-        return f"Submissions are open until {until}. {effect}"
+    @cached_property
+    def _obstacles(self) -> list[Obstacle]:
+        """The obstacles, except for the checks of uploads, which the card lists by itself."""
+        guard = clock_obstacles if self.plan.problem else start_obstacles
+        return [one for one in guard(self.tournament, self.plan) if one.key != UNCHECKED]
+
+    @property
+    def _doubts(self) -> list[Obstacle]:
+        """The obstacles that a start must confirm."""
+        return [one for one in self._obstacles if not one.is_pending]
+
+    @property
+    def _has_serious_doubts(self) -> bool:
+        return any(one.key != OPEN_DEADLINE for one in self._doubts)
 
     def _extra_time_warning(self) -> str:
-        """Return a warning that names a knockout's teams that still have extra time, or ""."""
+        """Return a warning that names a hidden knockout's teams that have extra time, or ""."""
         run, out = self.tournament, NotPlayingReason.NOT_QUALIFIED
-        extra = late_code_in([run])[run].submitting if run.is_knockout else ()
+        is_hidden = run.is_knockout and run.visibility.is_restricted
+        extra = late_code_in([run])[run].submitting if is_hidden else ()
         left_out = {one.team.pk for one in self.plan.left_out if one.reason == out}
         ends = {one.team_name: one.until for one in extra if one.team not in left_out}
         teams = [
             f"{name} has extra time until {deadlines.format_moment(until, run.course.zone)}."
             for name, until in ends.items()
         ]
-        rule = (
-            "New code changes the bracket when that time ends. If students can see any results by"
-            " then, it needs your approval."
-        )
+        rule = "New code changes the bracket when that time ends, and a timed release waits for it."
         return " ".join([*teams, rule]) if teams else ""
-
-    def _recheck_warnings(self) -> Iterator[str]:
-        status = self.rechecks
-        if status is None or not status.rows:
-            return
-        if broken := status.broken_among(self.plan.agents):
-            yield (
-                f"Since the course's game changed, {counted(len(broken), 'submission')} no longer"
-                f" {'passes' if len(broken) == 1 else 'pass'} the check and will probably forfeit:"
-                f" {joined([one.agent.team.name for one in broken])}. See the Game page."
-            )
-        if status.pending:
-            yield (
-                f"The site has yet to check {counted(len(status.pending), 'submission')} with the"
-                " course's new game. The start does not wait for this."
-            )
 
     def _pending_checks_note(self) -> str:
         if not (count := len(self.plan.awaited)):
@@ -171,24 +167,33 @@ class StartCard:
         )
 
     def _start(self) -> Confirmation:
-        return Confirmation(
-            tournament=self.tournament,
-            action="start",
-            label="Start tournament",
-            look="" if self._lacks_students else "button-main",
-            title="Start the tournament now?",
-            lost=f"{self.size} of three matches. Starting locks in the teams' submissions and all"
+        is_doubtful = self._has_serious_doubts
+        return self._dialog(
+            f"{self.size} of three matches. Starting locks in the teams' submissions and all"
             " match settings. After that, you can pause or cancel the tournament but not edit it.",
-            harmless=True,
+            action="start",
+            label="Start anyway" if is_doubtful else "Start tournament",
+            look="" if self._lacks_students or is_doubtful else "button-main",
+            title="Start the tournament now?",
+            harmless=not is_doubtful,
         )
 
     def _start_without_waiting(self) -> Confirmation:
-        return Confirmation(
-            tournament=self.tournament,
+        return self._dialog(
+            "A team whose submission is still being checked will play with an earlier submission,"
+            " or will be left out if it has none. You cannot undo this.",
             action="start-now",
             label="Start without waiting",
             title="Start without waiting for the checks?",
-            lost="A team whose submission is still being checked will play with an earlier"
-            " submission, or will be left out if it has none. You cannot undo this.",
             yes="Start now",
+        )
+
+    def _dialog(self, effect: str, **fields: Any) -> Confirmation:
+        """Return a dialog that names the obstacles, and confirms exactly those."""
+        return Confirmation(
+            tournament=self.tournament,
+            lost=" ".join([*(one.cause for one in self._doubts), effect]),
+            field="confirmed",
+            value=keys_of(self._doubts),
+            **fields,
         )

@@ -68,6 +68,8 @@ def release_text(source: Source) -> str:
         return "as they come in"
     if isinstance(source, Series) and source.publish_weekday is not None:
         return f"on {day_name[source.publish_weekday]}s at {source.publish_time:%H:%M}"
+    if isinstance(source, Tournament) and source.started_at and source.waits_for:
+        return "once late code can no longer enter"
     if public_at := source.public_at:
         return f"on {format_moment(public_at, source.course.zone)}"
     return "when you release them"

@@ -21,7 +21,7 @@ from tournament.classroom.courses.lifecycle import archive, reopen
 from tournament.classroom.series.models import Series
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.courses.models import Course
-from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.domain.tournaments.models import HIDDEN, AuditEvent, Tournament
 from tournament.pipeline import controls
 from tournament.pipeline.planning import start_plan
 
@@ -164,11 +164,15 @@ def test_a_run_waits_for_its_sandbox_and_then_alerts_the_instructor(
     series, clock, staff, monkeypatch
 ):
     monkeypatch.setattr(start_plan, "_backend_problem", lambda _: "No image.")
-    for wait, state in ((DAY, "starting"), (HOUR, "draft"), (HOUR, "draft")):
+    for wait, told in ((DAY, 0), (HOUR, 1), (HOUR, 1)):
         clock.shift(wait)
         tick()
-        assert states_by_day()[24] == state
-    assert "could not start. No image." in staff.get("/instructor/").text
+        assert states_by_day()[24] == "starting"
+        assert AuditEvent.objects.filter(sentence__contains="No image.").count() == told
+    assert "No image." in staff.get("/instructor/").text
+    monkeypatch.setattr(start_plan, "_backend_problem", lambda _: "")
+    tick()
+    assert states_by_day()[24] == "running"
 
 
 def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, rivals):

@@ -117,7 +117,12 @@ def test_a_first_upload_enters_a_manually_started_tournament(cup, owls, clock, s
     cup.teams.set([owls, *make_teams(2)])
     update_draft(tournament=cup, actor=None, name="Cup", teams=cup.teams.all())
     cup.refresh_from_db()
-    slow_upload(lambda: (clock.shift(SECOND), start.start_tournament(tournament=cup, actor=None)))
+    slow_upload(
+        lambda: (
+            clock.shift(SECOND),
+            start.start_tournament(tournament=cup, actor=None, confirmed=True),
+        )
+    )
     clock.shift(2 * MINUTE)
     play_to_completion()
     assert version_in(cup, owls) == 2
@@ -177,7 +182,7 @@ def test_a_late_upload_changes_nothing(cup, owls, clock, ada, bob):
 
 def test_starting_during_the_deadline_minute_does_not_shorten_the_deadline(cup, owls, clock, bob):
     clock.move_to(CLOSES + SECOND)
-    start.start_tournament(tournament=cup, actor=None)
+    start.start_tournament(tournament=cup, actor=None, confirmed=True)
     clock.shift(30 * SECOND)
     complete_check(upload_agent(owls, bob), READY)
     clock.shift(2 * MINUTE)

@@ -192,10 +192,10 @@ def final(make_cup):
 
 def show(cup, how):
     if how == "released":
-        controls.set_visibility(tournament=cup.run, actor=None)
+        controls.set_visibility(tournament=cup.run, actor=None, confirmed=True)
     elif how == "revealed":
         version = reveal.results_version(Knockout.of(cup.run.in_full()))
-        reveal.reveal(tournament=cup.run, count=1, version=version, actor=None)
+        reveal.reveal(tournament=cup.run, count=1, version=version, actor=None, confirmed=True)
 
 
 def test_a_final_names_the_teams_with_extra_time_before_it_starts(final, ada, client_of):
@@ -213,6 +213,9 @@ def test_late_code_enters_a_hidden_bracket(final):
 def test_late_code_changes_a_public_bracket_only_with_approval(final, how, ada, bob, client_of):
     if how == "public at once":
         show(final, "released")
+        final.at(1)
+        final.run.refresh_from_db()
+        start_tournament(tournament=final.run, actor=ada, confirmed=True)
     final.at(1)
     show(final, how)
     text, boxes = part_of(client_of(bob).get("/my-team/"), "//form[@data-upload]")

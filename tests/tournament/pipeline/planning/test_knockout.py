@@ -110,6 +110,7 @@ class TestSeeding:
         remove(qualifier(teams), teams[0], EntryState.DISQUALIFIED)
         remove(qualifier(teams, "Week 2"), teams[2], EntryState.WITHDRAWN)
         assert teams[0] in [line.team for line in leaderboard(course=FIRST)]
+        update_ratings()
         assert set(seeded(knockout(teams, top=8))) == set(teams[1:])
 
     def test_without_a_limit_a_disqualified_team_plays_only_if_it_is_selected(self):
@@ -147,8 +148,8 @@ class TestSeeding:
         hidden = qualifier(teams, shown_until=HIDDEN)
         running = started_tournament(teams, name="Running")
         for slug, reason in (
-            (hidden.slug, "hidden results"),
-            (running.slug, "not finished"),
+            (hidden.slug, "hidden"),
+            (running.slug, "not complete"),
             ("gone", "deleted"),
         ):
             with pytest.raises(CannotStart, match=reason):

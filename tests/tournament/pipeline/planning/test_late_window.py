@@ -328,7 +328,7 @@ def test_joining_a_punctual_team_does_not_avoid_the_penalty(cup, rivals, at, vic
 
 
 def test_an_early_start_does_not_bring_the_penalty_forward(cup, rivals, at):
-    start_tournament(tournament=cup, actor=None)
+    start_tournament(tournament=cup, actor=None, confirmed=True)
     at(-1)
     agent = submit(rivals[0])
     at(1)

@@ -61,7 +61,7 @@ def draft(*teams, **fields):
 
 
 def start(tournament, **options):
-    return start_tournament(tournament=tournament, actor=None, **options)
+    return start_tournament(tournament=tournament, actor=None, confirmed=True, **options)
 
 
 def state_of(tournament):
@@ -266,7 +266,8 @@ def test_a_team_sees_the_waiting_tournament_and_which_version_plays(cup, owls, b
 
 def test_a_team_whose_first_version_is_being_checked_can_be_chosen(client_of, ada, bob, bobs_team):
     upload_agent(bobs_team, bob)
-    assert f'value="{bobs_team.pk}"' in client_of(ada).get("/tournaments/new/").text
+    form = client_of(ada).get("/tournaments/new/").context["form"]
+    assert bobs_team.pk in dict(form.fields["teams"].choices)
 
 
 def test_the_live_fragment_reloads_the_page_when_the_tournament_starts(cup, owls, client_of, ada):

@@ -82,7 +82,7 @@ def test_a_submission_that_breaks_stays_active_and_is_repaired_by_going_back(
     page = staff.get("/instructor/game/").text
     assert "Now fails" in page
     assert "No module named &lt;plans&gt;" in page
-    assert "2 submissions no longer pass" in staff.get(draft.get_absolute_url()).text
+    assert "No module named &lt;plans&gt;" in staff.get(draft.get_absolute_url()).text
     assert "v1 fails its check since" in student.get("/my-team/").text
     assert "v1 fails its check since" in staff.get(agent.get_absolute_url()).text
 

@@ -179,5 +179,5 @@ def test_the_late_window_is_named_once_and_holds_back_only_its_users(league, sta
     Extension.objects.create(tournament=run, team=rivals[1], until=end, window_until=end)
     page = open_page(staff, league)
     assert (page.text.count("late window"), "extra time" in page.text) == (1, False)
-    press(page)
+    press(page, confirm=f"late-code-{run.pk}")
     assert set(values(league)) == {"bob", "vic"}

@@ -44,8 +44,10 @@ class League:
         return self.series.nights.get(night=day)
 
     def release(self, what="both"):
-        url = f"{self.base}release/?what={what}"
-        assert self.staff.post(url, form_with(self.staff.get(url), "what")).status_code == 302
+        """Release even while late code can still enter."""
+        page = self.staff.get(url := f"{self.base}release/?what={what}")
+        early = {"confirm": [one.key for one in page.context["early_release"]]}
+        assert self.staff.post(url, form_with(page, "what") | early).status_code == 302
         calculated.refresh(self.grading)
 
     def run_url(self, day):

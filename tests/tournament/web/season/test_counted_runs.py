@@ -138,6 +138,6 @@ def test_a_first_release_has_the_marks_and_no_warning_or_box(league, eves_team):
     assert (page.context["warnings"], 'type="checkbox"' in page.text) == ([], False)
     league.give(DAYS[0], eves_team, hours=100)
     league.play(DAYS[0], 2 * HOUR)
-    assert league.staff.get(f"{league.base}release/").text.count('type="checkbox"') == 1
+    assert league.staff.get(f"{league.base}release/").text.count('type="checkbox"') == 2
     league.release()
     assert [str(one.person) for one in league.grading.grades.all()] == ["bob"]

@@ -170,7 +170,7 @@ def test_a_pilot_week_changes_neither_the_order_nor_the_seeds(
     assert [table[team.name][-1] for team in rivals] == ["1.0", "2.0"]
     assert ["Not graded" in one for one in table["Team"][:4]] == [True, False, True, True]
     update_ratings()
-    warnings = " ".join(seeding(league, rivals, "").warnings)
+    warnings = " ".join(seeding(league, rivals, "").notes)
     assert ("not graded" in warnings) == is_pilot_public
 
 

@@ -204,9 +204,8 @@ def test_choosing_a_preset_keeps_what_was_typed(staff):
     [
         ({"release": "now"}, True),
         ({"release": "manual"}, False),
-        ({"release": "weekly", "publish_weekday": 4}, True),
-        ({"release": "weekly", "publish_weekday": 0}, False),
-        ({"release": "time", "public_at": LATER}, True),
+        ({"release": "weekly", "publish_weekday": 4}, False),
+        ({"release": "time", "public_at": LATER}, False),
     ],
 )
 def test_the_summary_warns_of_a_release_during_the_late_window(staff, release, warns):

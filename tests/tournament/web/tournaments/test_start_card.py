@@ -5,7 +5,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from tournament.domain.tournaments.models import Tournament
+from tests.tournament.factories import playing_teams
+from tests.tournament.knockouts import qualifier
+from tests.tournament.page_forms import visit
+from tests.tournament.pipeline.planning.test_start_guard import final, graded
+from tests.tournament.simulated_term import update_ratings
+from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.web.tournaments.start_card import StartCard
 
 PAST, FUTURE = (datetime(year, 1, 5, 12, tzinfo=UTC) for year in (2020, 2999))
@@ -26,9 +31,26 @@ def test_a_draft_mentions_the_checks_that_it_would_wait_for(awaited, subject, ch
     assert f"it will wait for {checks} and then" in note.text
 
 
-def test_unplayed_layouts_and_open_submissions_are_warnings():
-    notes = card(system="baselines", layouts=[*"abc"], submissions_close_at=FUTURE).notes
-    assert [note.is_warning for note in notes] == [True, True]
+def test_unplayed_layouts_are_a_warning():
+    notes = card(system="baselines", layouts=[*"abc"]).notes
+    assert [note.is_warning for note in notes] == [True]
+
+
+@pytest.mark.django_db
+@pytest.mark.usefixtures("runtime_image", "clock")
+def test_a_start_confirms_only_what_its_page_showed(ada, client_of):
+    teams = playing_teams(3)
+    qualifier(teams, "Warm-up")
+    update_ratings()
+    cup = final(1)
+    page = visit(client_of(ada), cup.get_absolute_url())
+    assert "Submissions are open" in page.text
+    graded(qualifier(teams, shown_until=HIDDEN))
+    update_ratings()
+    page = page.press("Start tournament")
+    assert (cup.entries.count(), "Qualifier" in page.text) == (0, True)
+    page.press("Start anyway")
+    assert cup.entries.count() == 2
 
 
 @pytest.mark.parametrize(

@@ -16,6 +16,7 @@ from django.utils import timezone
 from pacman_engine.rules import MODERN
 from pacman_engine.rules.options import MAX_RULES_NAME_LENGTH
 from tournament.core.database.fields import ExactField
+from tournament.core.obstacles import Obstacle
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.bracket import DRAW_RULE
@@ -126,6 +127,8 @@ class Tournament(models.Model):
     # all results are public.
     shown_until = models.DateTimeField(null=True, blank=True)
     public_at = models.DateTimeField(null=True, blank=True)
+    # Set while the results are public only by default, so that grading the tournament hides them.
+    hides_if_graded = models.BooleanField(default=False, db_default=False, editable=False)
     # Every match's seed is derived from this secret. It is hidden until the end, so that nobody can
     # play a match in advance.
     secret = models.CharField(max_length=64, editable=False)
@@ -144,6 +147,10 @@ class Tournament(models.Model):
     # The time when the start was requested, if it had to wait for checks. Later uploads do not
     # count.
     start_asked_at = models.DateTimeField(null=True, editable=False)
+    # The keys of the obstacles that the person who requested that start has confirmed.
+    confirmed = models.JSONField(null=True, editable=False)
+    # What the automatic start waits for or, after the start, the timed release. See `obstacles`.
+    waits_for = models.JSONField(null=True, editable=False)
     started_at = models.DateTimeField(null=True, editable=False)
     finished_at = models.DateTimeField(null=True, editable=False)
 
@@ -186,6 +193,11 @@ class Tournament(models.Model):
         if self.series_id:
             return reverse("series:season", args=[self.series_id])
         return self.get_absolute_url()
+
+    @property
+    def obstacles(self) -> list[Obstacle]:
+        """What the master process found in the way of the start or the release a moment ago."""
+        return [Obstacle(*map(one.get, Obstacle._fields)) for one in self.waits_for or ()]
 
     @property
     def is_live(self) -> bool:

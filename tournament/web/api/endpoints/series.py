@@ -10,8 +10,9 @@ from django.shortcuts import get_object_or_404
 from ninja import Field, Query, Router, Schema, Status
 
 from tournament.classroom import release
-from tournament.classroom.series import models, services
+from tournament.classroom.series import models, publication, services
 from tournament.classroom.series.schedule_text import describe_schedule
+from tournament.core.obstacles import require_confirmed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
@@ -30,7 +31,7 @@ from tournament.web.api.series_settings import (
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
 
-from .tournament_management import DEFAULT_PUBLISH, PublishOptions, check_open_extensions
+from .tournament_management import DEFAULT_PUBLISH, PublishOptions
 
 router = Router(tags=["Series"])
 _INSTRUCTORS = BearerToken(Resource.MANAGE)
@@ -103,11 +104,14 @@ def change_series(request: SignedInRequest, id: int, body: SeriesChanges) -> dic
     """Change a series and the runs that have not started. This resumes a series that has ended.
 
     A run whose date changes keeps its extensions and gradings, and its teams are notified.
-    A change to `results` applies to past runs too, but never hides results that are public.
+    A change to `results` applies to past runs too, but never hides results that are public. If
+    it shows a run that late code can still enter, the response is 409 unless you send `confirm`.
     """
     series = series_of(id)
     form = validated_form(body, course_of(request), series)
-    warnings = services.change(series=series, actor=request.user, **form.values())
+    values = form.values()
+    require_confirmed(publication.obstacles_to_change(series, values["shown_until"]), body.confirm)
+    warnings = services.change(series=series, actor=request.user, confirmed=body.confirm, **values)
     return _saved(id, form.warnings_about_dates() + warnings)
 
 
@@ -124,14 +128,12 @@ def publish_series_results(
 ) -> dict[str, Any]:
     """Make the results of all finished runs public. Later runs follow the series' settings.
 
-    While a team's extension in one of these runs is open, the response is 409 unless you send
+    While late code can still enter one of these runs, the response is 409 unless you send
     `confirm`. Publish the grades afterwards, because they count only public runs.
     """
     series = series_of(id)
     runs = list(release.hidden_runs(series))
-    if not body.confirm:
-        check_open_extensions(runs)
-    release.release(runs=runs, actor=request.user)
+    release.release(runs=runs, actor=request.user, confirmed=body.confirm)
     return _with_runs(series)
 
 

@@ -11,11 +11,7 @@ from ninja import Field, Router, Status
 
 from tournament.classroom.deletion.tournaments import delete_tournament
 from tournament.core.errors import Refusal
-from tournament.core.plurals import listed
 from tournament.domain.permissions import Resource
-from tournament.domain.tournaments import deadlines, models
-from tournament.domain.tournaments.late_code import late_code_in
-from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition
 from tournament.pipeline import controls
@@ -24,7 +20,6 @@ from tournament.pipeline.planning import drafts, start
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.web.api.access import BearerToken
 from tournament.web.api.form_input import StrictBody
-from tournament.web.api.problems import confirmation_required
 from tournament.web.api.tournament_settings import NewTournament, validated_settings
 from tournament.web.common.access import SignedInRequest
 from tournament.web.common.current_course import course_of
@@ -37,7 +32,7 @@ _INSTRUCTORS = BearerToken(Resource.MANAGE)
 
 
 class StartOptions(StrictBody):
-    confirm: bool = Field(False, description="Start even if submissions are still open.")
+    confirm: bool = Field(False, description="Start despite what a 409 response names.")
     wait_for_checks: bool = Field(
         True,
         description="If false, a team whose submission is still being checked plays with an earlier"
@@ -71,8 +66,7 @@ def create_tournament(
         created = drafts.create_tournament(actor=request.user, **settings)
     except (IntegrityError, ValidationError) as error:
         raise Refusal("Another tournament with a similar name has just been created.") from error
-    plan = plan_of(created) if created.is_knockout else None
-    warnings = list(filter(None, (plan.seeding_problem, *plan.seeding_warnings))) if plan else []
+    warnings = plan_of(created).seeding.notes if created.is_knockout else []
     return Status(201, {**dict(_current(request, created.slug)), "warnings": warnings})
 
 
@@ -83,18 +77,18 @@ def start_tournament(
     """Start a tournament. This fixes its settings and the teams' submissions.
 
     If submissions are still being checked, the state is `starting` until the checks have finished.
-    Before the deadline, the response is 409 unless you send `confirm`. A tournament that has
-    already started is returned unchanged.
+    The response is 409 unless you send `confirm` if the deadline has not passed, a knockout's seeds
+    are doubtful, or a change of the game would make a team forfeit. A tournament that has already
+    started is returned unchanged.
     """
     tournament = get_tournament(request, slug)
-    closes = tournament.submissions_close_at
-    is_draft = tournament.state == TournamentState.DRAFT
-    if is_draft and closes and deadlines.is_open(closes) and not body.confirm:
-        until = deadlines.format_moment(closes, course_of(request).zone)
-        effect = EARLY_START if tournament.late_until else "Starting the tournament closes them."
-        raise confirmation_required(f"Submissions are open until {until}. {effect}")
     try:
-        start.start_tournament(tournament=tournament, actor=request.user, wait=body.wait_for_checks)
+        start.start_tournament(
+            tournament=tournament,
+            actor=request.user,
+            wait=body.wait_for_checks,
+            confirmed=body.confirm,
+        )
     except (IllegalTransition, ConcurrentChange) as error:
         if get_tournament(request, slug).state not in STARTED_STATES:
             raise Refusal(str(error)) from error
@@ -107,15 +101,13 @@ def publish_results(
 ) -> Tournament:
     """Make a tournament's hidden or frozen results public. Source code stays private.
 
-    The teams are notified of their ranks once the tournament has finished. While a team's extension
-    is open, the response is 409 unless you send `confirm`. A tournament whose results are already
-    public is returned unchanged.
+    The teams are notified of their ranks once the tournament has finished. While late code can
+    still enter, the response is 409 unless you send `confirm`. A tournament whose results are
+    already public is returned unchanged.
     """
     tournament = get_tournament(request, slug)
     if tournament.visibility.is_restricted:
-        if not body.confirm:
-            check_open_extensions([tournament])
-        controls.set_visibility(tournament=tournament, actor=request.user)
+        controls.set_visibility(tournament=tournament, actor=request.user, confirmed=body.confirm)
     return _current(request, slug)
 
 
@@ -144,22 +136,6 @@ def delete_draft(request: SignedInRequest, slug: str) -> Status[None]:
         raise Refusal(f"{tournament} has started. To delete it and its results, use its page.")
     delete_tournament(tournament=tournament, actor=request.user)
     return Status(204, None)
-
-
-def check_open_extensions(tournaments: list[models.Tournament]) -> None:
-    """Raise a Problem if a team could still submit to one of the tournaments."""
-    found = late_code_in(tournaments)
-    if late := next((run for run, one in found.items() if one.window_until), None):
-        raise confirmation_required(
-            f"The late window of {late} is open, so teams could study the results and replays"
-            " before they submit."
-        )
-    extended = (team.team_name for one in found.values() for team in one.submitting)
-    if teams := list(dict.fromkeys(extended)):
-        raise confirmation_required(
-            "These teams have an open extension, and could study the results and replays before"
-            f" they submit: {listed(teams)}."
-        )
 
 
 def _current(request: HttpRequest, slug: str) -> Tournament:

@@ -85,6 +85,10 @@ class Tournament(Schema):
         description="The time at which hidden results are published, unless an instructor or a"
         " series' weekly rule publishes them earlier."
     )
+    waiting_for: list[str] = Field(
+        description="What an automatic start or release is waiting for, and how to end the wait."
+        " Only instructors get this."
+    )
     progress: TournamentProgress | None = Field(description="Null unless running or paused.")
     match_settings: TournamentMatchSettings | None = Field(
         description="Null while the results are hidden from you."
@@ -154,6 +158,7 @@ def _describe(
         results=one.visibility.status,
         frozen_at=one.visibility.frozen_at if shows_times else None,
         public_at=one.public_at if shows_times else None,
+        waiting_for=list(map(str, one.obstacles)) if may_manage else [],
         progress=TournamentProgress.from_orm(progress) if progress else None,
         match_settings=_match_settings(one) if shows_settings else None,
     )

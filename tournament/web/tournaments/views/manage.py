@@ -19,6 +19,7 @@ from django.views.decorators.http import require_POST
 from tournament.classroom.grades.disqualifications import surviving_overrides
 from tournament.classroom.grades.grading_texts.missing_baselines import removal_warning
 from tournament.classroom.series import removals
+from tournament.core.obstacles import Unconfirmed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournament
 from tournament.domain.tournaments.selectors import entry_of
@@ -28,6 +29,7 @@ from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.errors import CannotStart, NotADraft
 from tournament.pipeline.planning import late_entry
 from tournament.pipeline.planning.start import revert_to_draft, start_tournament
+from tournament.pipeline.planning.start_guard import OPEN_DEADLINE
 from tournament.pipeline.reassignment import CannotReassign, reassign
 from tournament.web.common.access import requires
 from tournament.web.common.flash_messages import flash_result
@@ -35,7 +37,7 @@ from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.tournaments.action_preview import Question, confirmation_page
 from tournament.web.tournaments.forms import RemoveEntryForm
 
-ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
+ACTION_ERRORS = (IllegalTransition, CannotStart, CannotReassign, NotADraft, Unconfirmed)
 _VERBS = {
     EntryState.ACTIVE: "Reinstate",
     EntryState.WITHDRAWN: "Withdraw",
@@ -49,6 +51,9 @@ def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
     """Apply one of the `ACTIONS`, such as start, pause or cancel, to the tournament."""
     tournament = get_tournament(request, slug)
     act, done = ACTIONS[action]
+    if action in ("start", "start-now"):
+        # Asking to start now is enough to close submissions, unless the page showed otherwise.
+        act = partial(act, confirmed=request.POST.get("confirmed", OPEN_DEADLINE).split())
     return _run_action(
         request, tournament, lambda: act(tournament=tournament, actor=_actor(request)), done
     )
@@ -56,7 +61,7 @@ def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
 
 def _start_message(tournament: Tournament) -> str:
     if tournament.state == TournamentState.STARTING:
-        return "The tournament will start automatically when the checks below have finished."
+        return "The tournament will start automatically when the checks have finished."
     return "Tournament started. The first pairings have been queued."
 
 

@@ -23,7 +23,6 @@ from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
-from tournament.pipeline.submissions.rechecks import RecheckStatus
 from tournament.results.exports import tables
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import course_of, current_access
@@ -216,11 +215,11 @@ def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, An
     seeds = range(entering.start_index(), entering.start_index() + len(entering))
     return {
         "plan": plan,
-        "start": StartCard(tournament, plan, RecheckStatus.of(tournament.course_id)),
+        "start": StartCard(tournament, plan),
         "no_host": host_shortage.host_shortage_stall(tournament),
         "entering": entering,
         "versions": list(zip(seeds, entering, agents_of(entering), strict=True)),
-        "has_seeds": tournament.is_knockout and not plan.seeding_problem,
+        "has_seeds": tournament.is_knockout and not plan.seeding.problem,
         "left_out": Paginator(plan.left_out, PREVIEW_TEAMS_PER_PAGE).get_page(
             request.GET.get("out")
         ),
