@@ -7,19 +7,24 @@ that has started, or is waiting to start, keeps its game.
 from __future__ import annotations
 
 import secrets
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from copy import copy
 from dataclasses import dataclass, field
 from typing import Any
 
+from django.conf import settings
 from django.db import transaction
 
 from pacman_engine.layout import LayoutError
 from pacman_engine.rules import Rules
 from pacman_engine.teams.earlier_teams import earlier_teams
+from pacman_engine.teams.library import Library
 from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.teams.upload.library_process import read_and_try
 from tournament.core.database.locks import lock_rows
 from tournament.core.errors import Refusal
+from tournament.core.files import store
+from tournament.core.sandbox_backends import backend_status, packages_elsewhere
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Agent, CourseEvent, Team
 from tournament.domain.agents.public_sources import baselines
@@ -110,6 +115,27 @@ def announce_game(change: GameChange) -> None:
     notification = Notification(key, "The game has changed", text, "rules/", "Course rules")
     students = Enrolment.objects.filter(course=course, role=CourseRole.STUDENT, has_left=False)
     notify_users(course, dict.fromkeys(students.values_list("user", flat=True), notification))
+
+
+def read_library(
+    data: bytes, filename: str, game: CourseGame, teams: Iterable[tuple[str, str]]
+) -> tuple[Library, list[str]]:
+    """Read and try a library that is to replace that of `game`. Return it with notes for staff.
+
+    `teams` has the name and the SHA-256 of each submission that will play with it. Raises
+    `ArchiveError` if the library is invalid, or breaks something that worked or that they need.
+    """
+    paths = ((name, store.path(sha256)) for name, sha256 in teams if store.has(sha256))
+    can_run = settings.SANDBOX == "wasm" or backend_status(settings.SANDBOX).complete
+    return read_and_try(
+        data,
+        filename,
+        startup=TimeLimits.parse(game.limits).startup if can_run else None,
+        elsewhere=packages_elsewhere(native=settings.NATIVE_TRUSTED),
+        previous=store.get(game.library) if store.has(game.library) else b"",
+        teams=[(name, str(path)) for name, path in paths],
+        backend=settings.SANDBOX,
+    )
 
 
 def copy_game(*, former: Course, course: Course) -> None:

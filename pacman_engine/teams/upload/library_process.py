@@ -1,7 +1,7 @@
 """Reading and trying an uploaded library in a child process, which costs a web server no memory.
 
-The child gets a line of JSON and the upload on its input. It answers with a line of JSON and the
-library's canonical zip.
+The child gets a line of JSON, the previous library and the upload on its input. It answers with a
+line of JSON and the library's canonical zip.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from pacman_engine.teams.library import Library
@@ -20,17 +20,27 @@ _PACKAGE_ROOT = Path(__file__).parents[3]
 
 
 def read_and_try(
-    data: bytes, filename: str, *, startup: float | None, elsewhere: Collection[str]
+    data: bytes,
+    filename: str,
+    *,
+    startup: float | None,
+    elsewhere: Collection[str],
+    previous: bytes = b"",
+    teams: Sequence[tuple[str, str]] = (),
+    backend: str = "wasm",
 ) -> tuple[Library, list[str]]:
     """Read a library and test its imports. Return it with notes for staff, or raise `ArchiveError`.
 
-    `startup` is the time limit, or None to skip the test because teams do not use the sandbox.
+    `startup` is the time limit, or None to skip the test. `previous` is the zip of the library
+    that this one replaces. `teams` has the name and the archive's path of each active submission.
     """
-    request = json.dumps([filename, startup, list(elsewhere)]).encode()
+    request = json.dumps(
+        [filename, startup, list(elsewhere), len(previous), teams, backend]
+    ).encode()
     try:
         done = subprocess.run(  # noqa: S603 - our own module
             [sys.executable, "-m", __name__],
-            input=b"\n".join((request, data)),
+            input=b"\n".join((request, previous + data)),
             cwd=_PACKAGE_ROOT,
             stdout=subprocess.PIPE,
             timeout=_TIMEOUT,
@@ -52,16 +62,28 @@ def read_and_try(
 def _serve() -> None:
     from pacman_engine.numpy_image import newest_image
     from pacman_engine.runtime import ImageError
+    from pacman_engine.teams.upload.archive import read_archive
     from pacman_engine.teams.upload.library_trial import try_imports
     from pacman_engine.teams.upload.library_upload import read_library_upload
+    from pacman_engine.teams.upload.library_uses import uses_of
 
-    filename, startup, elsewhere = json.loads(sys.stdin.buffer.readline())
+    filename, startup, elsewhere, size, teams, backend = json.loads(sys.stdin.buffer.readline())
+    previous = Library.parse(sys.stdin.buffer.read(size)) if size else None
     notes: list[str] = []
     try:
         library = read_library_upload(sys.stdin.buffer.read(), filename, notes)
         if startup is not None:
-            image = newest_image(build=False, numpy=library.mentions("numpy"))
-            notes += try_imports(library, image, startup=startup, elsewhere=elsewhere)
+            numpy = any(one and one.mentions("numpy") for one in (library, previous))
+            archives = ((name, read_archive(Path(path))) for name, path in teams)
+            notes += try_imports(
+                library,
+                newest_image(build=False, numpy=numpy) if backend == "wasm" else None,
+                startup=startup,
+                elsewhere=elsewhere,
+                previous=previous,
+                uses=uses_of(archives, {*library.modules, *(previous.modules if previous else ())}),
+                backend=backend,
+            )
     except ArchiveError as error:
         print(json.dumps({"error": [error.code, error.sentence]}))
         return

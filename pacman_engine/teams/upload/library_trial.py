@@ -1,11 +1,11 @@
-"""Test imports of a course's library in the sandbox, to find errors before the teams do."""
+"""Test imports of a course's library where teams run, to find errors before the teams do."""
 
 from __future__ import annotations
 
 import keyword
 import re
-from collections.abc import Collection
-from dataclasses import dataclass, field
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from pacman_engine.layout import DEFAULT_LAYOUT, load_layout
@@ -22,6 +22,7 @@ from pacman_engine.teams.interface import (
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.library_uses import module_sources, with_indirect
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
 if TYPE_CHECKING:
@@ -34,18 +35,45 @@ _MAIN = "library-trial.py"  # No module can have this name.
 _MARK = "library-trial imports"
 _COMPILE_SECONDS = 30.0
 _COMPILER = b"with open('source', 'rb') as file:\n    compile(file.read(), 'source', 'exec')\n"
+_PROBE = """\
+import importlib, io, sys
+marks, sys.stdout = sys.stdout, io.StringIO()
+for name in {names!r}:
+    try:
+        first, *rest = name.split(".")
+        found = importlib.import_module(first)
+        for part in rest:
+            if not isinstance(found, type(sys)):
+                break
+            if not hasattr(found, part):
+                importlib.import_module(found.__name__ + "." + part)
+            found = getattr(found, part)
+        works = True
+    except BaseException as error:
+        works = isinstance(error, ModuleNotFoundError) and error.name in {elsewhere!r}
+    print(int(works), end="", file=marks, flush=True)
+"""
+_MAX_PROBED, _MAX_PROBES = 2000, 3
 
 
 def try_imports(
-    library: Library, image: Image, *, startup: float = 0.0, elsewhere: Collection[str] = ()
+    library: Library,
+    image: Image | None,
+    *,
+    startup: float = 0.0,
+    elsewhere: Collection[str] = (),
+    previous: Library | None = None,
+    uses: Mapping[str, str] | None = None,
+    backend: str = DEFAULT,
 ) -> list[str]:
     """Import each top-level module once, and return notes for staff.
 
-    A module that fails may be a script or a test that no team imports, so this raises
-    `ArchiveError` only if nothing can be imported. `startup` is the game's start-up time limit.
+    A module that fails may be a script or a test that no team imports. This raises `ArchiveError`
+    only if nothing can be imported, if the module worked in the `previous` library, or if a team
+    needs it. `uses` is the result of `uses_of`. `startup` is the game's start-up time limit.
     `elsewhere` names packages that teams will have, although `image` may lack them.
     """
-    trial = _Trial(library, image, max(MIN_IMPORT_SECONDS, startup), elsewhere)
+    trial = _Trial(library, image, max(MIN_IMPORT_SECONDS, startup), elsewhere, backend)
     names = [name for name in library.modules if not keyword.iskeyword(name)]
     failures = trial.run(names)
     others = [name for name in names if name not in failures]
@@ -55,16 +83,37 @@ def try_imports(
         if len(trial.run(inner)) == len(inner):
             first = next(iter(failures.values()))
             raise ArchiveError("import", f"{first} {_NEEDS_A_MODULE}")
-    forfeits = "A team that imports it forfeits."
-    return [*(f"{failure} {forfeits}" for failure in failures.values()), *trial.notes]
+    _refuse_harm(trial, failures, previous, with_indirect(dict(uses or {}), library))
+    unused = "No active submission imports it."
+    return [*(f"{failure} {unused}" for failure in failures.values()), *trial.notes]
+
+
+def _refuse_harm(
+    trial: _Trial, failures: dict[str, str], previous: Library | None, uses: dict[str, str]
+) -> None:
+    """Raise `ArchiveError` if a team's module fails, or if something that worked no longer does."""
+    sources = module_sources(trial.library)
+    old = module_sources(previous) if previous else {}
+    edited = [name for name in sources if old.get(name, sources[name]) != sources[name]]
+    names = [one for one in sorted({*uses, *edited}) if one.partition(".")[0] not in failures]
+    broken = [*failures, *(name for name, works in trial.probe(names).items() if not works)]
+    before = replace(trial, library=previous).probe(broken) if previous else {}
+    for name in sorted(broken, key=lambda one: one not in uses):
+        exists = name in sources or name in failures
+        if before.get(name) or (exists and name in uses):
+            error = failures.get(name) or (exists and trial.run([name]).get(name))
+            what = error or f"`{name}` is missing from the new library, or cannot be imported."
+            who = f"{uses[name]} needs it." if name in uses else "It worked in the last library."
+            raise ArchiveError("import", f"{what} {who} Fix the library, and try again.")
 
 
 @dataclass
 class _Trial:
     library: Library
-    image: Image
+    image: Image | None
     seconds: float
     elsewhere: Collection[str]
+    backend: str
     notes: list[str] = field(default_factory=list)
     _restarts: int = 0
 
@@ -86,12 +135,27 @@ class _Trial:
             self.notes.append(f"The modules from {waiting[0]} on were not tried.")
         return failures
 
+    def probe(self, names: list[str]) -> dict[str, bool]:
+        """Return whether each dotted name can be imported. Those without an answer are left out."""
+        answers: dict[str, bool] = {}
+        waiting = names[:_MAX_PROBED]
+        for _ in range(_MAX_PROBES):
+            if waiting:
+                source = _PROBE.format(names=waiting, elsewhere=list(self.elsewhere))
+                marks = re.sub("[^01]", "", self._load(source).printed)
+                answers |= zip(waiting, (mark == "1" for mark in marks), strict=False)
+                waiting = waiting[len(marks) + 1 :]  # The next one has stopped the process.
+        return answers
+
+    def _load(self, source: str) -> _Loaded:
+        archive = TeamArchive({_MAIN: source.encode()}, _MAIN)
+        return _load(archive, self.image, self.seconds, self.library, self.backend)
+
     def _first_fault(self, modules: list[str]) -> tuple[int, TeamFault | None]:
         lines = (
             f"print({_MARK!r}, {at}, flush=True)\nimport {one}\n" for at, one in enumerate(modules)
         )
-        archive = TeamArchive({_MAIN: "".join(lines).encode()}, _MAIN)
-        loaded = _load(archive, self.image, self.seconds, self.library)
+        loaded = self._load("".join(lines))
         unused = {one["module"].partition(".")[0] for one in loaded.tolerated}
         if lacking := sorted(unused - {*self.elsewhere}):
             self.notes.append(
@@ -148,10 +212,14 @@ class _Loaded(NamedTuple):
 
 
 def _load(
-    archive: TeamArchive, image: Image, seconds: float, library: Library | None = None
+    archive: TeamArchive,
+    image: Image | None,
+    seconds: float,
+    library: Library | None = None,
+    backend: str = DEFAULT,
 ) -> _Loaded:
     setup = TeamSetup(True, load_layout(DEFAULT_LAYOUT), MODERN, 1, "library", library=library)
-    open_team = opener(DEFAULT, archive, image)
+    open_team = opener(backend, archive, image)
 
     def load() -> _Loaded:
         team = open_team(setup)
@@ -159,9 +227,10 @@ def _load(
             taken = team.load(seconds)
         except TeamFault as fault:
             return _Loaded(fault, team.output().stdout)
+        else:
+            return _Loaded(None, team.output().stdout, team.tolerated, taken)
         finally:
             team.close()
-        return _Loaded(tolerated=team.tolerated, seconds=taken)
 
     return in_guest_thread(load)
 

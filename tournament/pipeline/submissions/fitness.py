@@ -23,7 +23,7 @@ from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.conditions import Conditions
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.graded_runs import RunKey, Scope, grades
-from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.models import Backend, Entry, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
 
 from . import checks, rechecks
@@ -57,6 +57,8 @@ def entrant_obstacles(tournament: Tournament, agents: Sequence[Agent]) -> list[O
             "Undo the change on the Game page or in the tournament's settings, or let the teams"
             " submit again. After the deadline, they need extra time for that."
         )
+        if conditions.backend == Backend.NATIVE:
+            remedy += " The site's operator can add a missing package to NATIVE_PACKAGES."
         found.append(Obstacle(f"failing-{digest}", cause, remedy))
     if unchecked:
         who = listed([names[one.agent_id] for one in unchecked], _MAX_NAMES)

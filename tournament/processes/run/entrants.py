@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from typing import Any
 
 from django.conf import settings
 from django.core.management.base import CommandError
@@ -21,17 +22,19 @@ from pacman_engine.teams.diagnosis.native_only import imports
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.archive import read_archive
 from pacman_engine.teams.upload.errors import ArchiveError
-from pacman_engine.teams.upload.library_process import read_and_try
+from pacman_engine.teams.upload.library_uses import uses_of
 from tournament.classroom.submission_downloads.contents import FoundTeam, Skipped
 from tournament.core import native_packages
 from tournament.core.files import store
-from tournament.core.sandbox_backends import packages_elsewhere
+from tournament.core.plurals import listed
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AgentState
 from tournament.domain.courses.models import FIRST
 from tournament.domain.games.libraries import load_library
 from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import check_layouts, game_layout_names, game_of
+from tournament.domain.tournaments.conditions import Conditions
+from tournament.pipeline.games import read_library
 from tournament.pipeline.submissions import checks, uploads
 from tournament.processes.run import output
 from tournament.processes.run.background import run_tasks
@@ -123,6 +126,33 @@ def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) ->
     return bool(lacked_numpy or not is_same)
 
 
+def refuse_broken_by_change(rejected: Sequence[Agent]) -> None:
+    """Raise RunError if a team's code passed in an earlier run, but fails with today's settings.
+
+    Such a team would get no marks. A change of settings reuses no results, so a new folder is a
+    cheap way to confirm it.
+    """
+    passed = Agent.objects.filter(state=AgentState.READY, sha256__in={a.sha256 for a in rejected})
+    rows = passed.values_list("team", "sha256", "check_row__report")
+    before = {(team, code): report for team, code, report in rows if not checks.fault_in(report)}
+    broken = [
+        agent.team.known_as
+        for agent in rejected
+        if (report := before.get((agent.team_id, agent.sha256)))
+        and _conditions(report) != _conditions(agent.check_row.report)
+    ]
+    if broken:
+        raise RunError(
+            f"{listed(broken)} passed the check in an earlier run, but not with the new rules, time"
+            " limits, library or sandbox. Undo the change. To play without these teams, choose"
+            " another --out folder."
+        )
+
+
+def _conditions(report: Mapping[str, Any]) -> Conditions:
+    return Conditions.of(report["backend"], report.get(checks.GAME) or report.get("match") or {})
+
+
 def tried_layouts() -> list[str]:
     """Return the names of the tournament's layouts that a submission check tries, in order."""
     game = game_of(FIRST)
@@ -130,18 +160,22 @@ def tried_layouts() -> list[str]:
     return [one.name for one in layouts_to_try(check_layouts(game)) if one.name in played]
 
 
-def try_library(library: Library, startup: float) -> list[str]:
-    """Import the library's modules in the sandbox and return notes. Raises RunError if all fail."""
-    if settings.SANDBOX != "wasm":
+def try_library(library: Library | None, found: Sequence[FoundTeam], startup: float) -> list[str]:
+    """Import the library's modules and return notes. Raises RunError if a team would suffer."""
+    game = game_of(FIRST)
+    if library is None:
+        if previous := load_library(game.library):
+            archives = ((one.name, read_archive(store.path(one.sha256))) for one in found)
+            for name, team in uses_of(archives, set(previous.modules)).items():
+                raise RunError(
+                    f"{team} needs `{name}` from the library of the last run. Give that library "
+                    "with --library. To play without it, choose another --out folder."
+                )
         return []
+    game.limits = {"startup": startup}
+    teams = [(one.name, one.sha256) for one in found]
     try:
-        # This process forks later, so it must not load an image itself.
-        return read_and_try(
-            library.to_zip(),
-            "library.zip",
-            startup=startup,
-            elsewhere=packages_elsewhere(native=False),
-        )[1]
+        return read_library(library.to_zip(), "library.zip", game, teams)[1]
     except ArchiveError as error:
         raise RunError(f"--library: {error}") from error
 

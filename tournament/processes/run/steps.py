@@ -28,7 +28,12 @@ from tournament.pipeline.timeout_searches import run_whole_search
 from tournament.processes.migrate import prepare_quickly
 from tournament.processes.run import advice, game, history, matches, output
 from tournament.processes.run.background import run_tasks
-from tournament.processes.run.entrants import check_teams, tried_layouts, try_library
+from tournament.processes.run.entrants import (
+    check_teams,
+    refuse_broken_by_change,
+    tried_layouts,
+    try_library,
+)
 from tournament.processes.run.errors import RunError
 from tournament.processes.run.marks import write_marks
 from tournament.processes.run.marks_check import check_marks, marks_lines
@@ -72,7 +77,7 @@ def run_tournament(
     check_marks(options, {team.name: team.baseline for team in download.teams})
     prepare_image(output.write)
 
-    untried = try_library(library, settings["limits"]["startup"]) if library else []
+    untried = try_library(library, download.teams, settings["limits"]["startup"])
     set_game(settings, library)
     if library:
         folder.keep_library(library)
@@ -102,6 +107,7 @@ def run_tournament(
         length = settings["length"]
         output.write(problem or estimate_line(entrants.ready, schedule, length, options.workers))
         return INCOMPLETE if entrants.unchecked else 0
+    refuse_broken_by_change(entrants.rejected)
     if problem:
         raise RunError(problem)
 

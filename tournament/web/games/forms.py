@@ -16,17 +16,16 @@ from pacman_engine.layouts.maze_names import BUILT_IN
 from pacman_engine.rules.options import OPTIONS, PRESETS, Rules
 from pacman_engine.rules.text import title
 from pacman_engine.teams.library import Library
-from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.upload.errors import ArchiveError
-from pacman_engine.teams.upload.library_process import read_and_try
 from pacman_engine.teams.upload.library_upload import LIMITS
 from pacman_engine.teams.upload.unzip import megabytes
-from tournament.core.sandbox_backends import packages_elsewhere
+from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.courses.models import Course
 from tournament.domain.games.labels import rules_label
 from tournament.domain.games.models import CourseGame
 from tournament.domain.games.selectors import game_layout_names
 from tournament.domain.tournaments.settings_table import GAME, SETTINGS
+from tournament.pipeline import games
 from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
 from tournament.pipeline.planning.setting_validation import validate_game
 from tournament.web.common import earlier_posts, number_fields
@@ -62,10 +61,9 @@ def too_large_message() -> str:
 
 def read_library(file: UploadedFile[Any], game: CourseGame) -> tuple[Library, list[str]]:
     """Read an uploaded library, and return it with notes for the user. Raises ValidationError."""
-    startup = TimeLimits.parse(game.limits).startup if settings.SANDBOX == "wasm" else None
-    elsewhere = packages_elsewhere(native=settings.NATIVE_TRUSTED)
+    teams = [(agent.team.name, agent.sha256) for agent in ready_agents(game.course_id)]
     try:
-        return read_and_try(file.read(), file.name or "", startup=startup, elsewhere=elsewhere)
+        return games.read_library(file.read(), file.name or "", game, teams)
     except ArchiveError as error:
         raise ValidationError(error.sentence) from error
 

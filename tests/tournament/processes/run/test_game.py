@@ -96,7 +96,12 @@ def test_a_changed_game_checks_and_plays_again(workspace, capsys):
                   and "moves" in json.loads(path.read_text()))  # fmt: skip
     assert run("verify", str(replay), "--replay-agents", "--archives", str(workspace.private)) == 0
     assert "legacy rules" in capsys.readouterr().out
+    for text, refusal in (("PLAN = O", "Foxes needs"), ("PLAN = 0", "Foxes, Owls passed")):
+        workspace.write("lib/plans.py", text)
+        workspace.write("lib/colours.py", "")
+        assert refusal in workspace.run("--layouts", "glowworm", "--library", "lib", code=2).stderr
+    assert "--library" in workspace.run(code=2).stderr
     workspace.write("lib/plans.py", "PLAN = 2")
     assert "Changed options: --rules, --library" in play("--library", "lib")
     assert "Nothing has changed" in play("--library", "lib")
-    assert (workspace.played(), len(workspace.query("SELECT id FROM agents_agent"))) == (2, 6)
+    assert (workspace.played(), len(workspace.query("SELECT id FROM agents_agent"))) == (2, 8)

@@ -10,7 +10,13 @@ from django.utils import timezone
 from pacman_engine.layout import layout_names
 from pacman_engine.teams.library import Library
 from tests.tournament.factories import make_tournament
-from tests.tournament.pipeline.submissions.upload_factories import ready_agent
+from tests.tournament.pipeline.submissions.upload_factories import (
+    READY,
+    SOURCE,
+    complete_check,
+    ready_agent,
+    upload_agent,
+)
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.domain.courses.models import Course
@@ -170,6 +176,19 @@ def test_a_library_that_cannot_be_imported_changes_nothing(course, staff, runtim
     page = staff.post(PAGE, shown(staff) | {"library": upload, "length": "600"})
     assert (page.status_code, "ZeroDivisionError" in page.text) == (422, True)
     assert (game_of(course).pk, course.libraries.count()) == (None, 0)
+
+
+def test_a_library_that_drops_what_a_team_imports_changes_nothing(
+    course, ada, bob, bobs_team, staff, runtime_image
+):
+    change_game(course, None, library=LIBRARY)
+    complete_check(upload_agent(bobs_team, bob, b"import plans\n" + SOURCE), READY)
+    page = staff.post(PAGE, shown(staff) | {"library": SimpleUploadedFile("other.py", b"A = 1")})
+    upload = {"file": SimpleUploadedFile("other.py", b"A = 1")}
+    answer = api_client(ada).post(f"{API}/courses/first/game/library", upload)
+    for refusal in (page, answer):
+        assert (refusal.status_code, f"{bobs_team.name} needs" in refusal.text) == (422, True)
+    assert game_of(course).library == LIBRARY.sha256
 
 
 def test_a_library_s_missing_dependency_is_named_at_the_upload(course, ada, runtime_image):
