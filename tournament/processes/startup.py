@@ -72,7 +72,7 @@ def register_work() -> None:
         rechecks.KIND,
         Recheck,
         rechecks.run_recheck,
-        label="checks after a change of game",
+        label="checks with other game settings",
         due=rechecks.startable_rechecks,
         is_long_running=True,
     )

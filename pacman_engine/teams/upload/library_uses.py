@@ -47,7 +47,7 @@ def _names_in(source: bytes, modules: set[str]) -> Iterator[str]:
 
 def with_indirect(uses: dict[str, str], library: Library) -> dict[str, str]:
     """Add the modules that the library imports for the teams, even inside a function."""
-    files, found = _own_sources(library), {}
+    files, found = _own_sources(library), dict[str, str]()
     for name in sorted(uses.keys() & module_sources(library).keys()):
         reached = imported_files({**files, _MAIN: f"import {name}".encode()}, _MAIN)
         found |= dict.fromkeys(map(_module_of, reached[1:]), uses[name])

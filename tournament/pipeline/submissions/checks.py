@@ -138,7 +138,11 @@ def _check_for_tournaments(inputs: CheckInputs, result: Report) -> list[Recheck]
         other = CheckInputs.of(agent, own)
         if backend_status(own.backend).missing or other.numpy_step():
             continue
-        fault = fault_in(other.run(lambda report: None))
+        try:
+            fault = fault_in(other.run(lambda report: None))
+        except Exception:  # One backend's trouble must not hold up uploads. The start tries again.
+            log.exception("could not check %s with the %s backend", agent, own.backend)
+            continue
         # The guide promises numpy, so staff must install it.
         lacks_numpy = fault and own.backend == "native" and "'numpy'" in fault["message"]
         fields = {"state": work.WorkState.DONE, "finished_at": timezone.now(), "fault": fault}

@@ -155,8 +155,8 @@ def test_students_do_not_learn_the_name_of_an_unannounced_draft(submit, bob, cli
 
 @pytest.mark.parametrize(("is_graded", "expected"), [(True, ["unchecked"]), (False, [])])
 def test_only_a_graded_start_waits_after_a_server_error(is_graded, expected, submit):
-    submit("is_usual or 1 / 0")
     draft = make_tournament(backend="native")
+    assert submit("is_usual or 1 / 0").state == "ready"
     if is_graded:
         grade(draft)
     obstacles(draft)
