@@ -15,6 +15,7 @@ from tournament.classroom.grades.selectors import own_grades
 from tournament.classroom.lti.models import SectionMember, SentGrade
 from tournament.core.files import store
 from tournament.domain.accounts.models import User
+from tournament.domain.agents.file_names import file_name
 from tournament.domain.agents.models import Choice, CourseEvent, Invitation, MergedAccount
 from tournament.domain.agents.selectors import authored_by
 from tournament.domain.courses.models import Course, DeletedCourse
@@ -130,9 +131,10 @@ def write_personal_data(file: BinaryIO, user: User) -> None:
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
         text = json.dumps(data, cls=DjangoJSONEncoder, ensure_ascii=False, indent=1)
         archive.writestr("data.json", text)
-        for slug, version, sha256 in uploads.values_list("team__slug", "version", "sha256"):
-            if store.has(sha256):
-                archive.writestr(f"uploads/{slug}-v{version}.zip", store.get(sha256))
+        for agent in uploads.select_related("team"):
+            if store.has(agent.sha256):
+                name = f"uploads/{file_name(agent.team)}-v{agent.version}.zip"
+                archive.writestr(name, store.get(agent.sha256))
 
 
 def _rows(rows: QuerySet[Any], fields: list[str]) -> list[dict[str, Any]]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from array import array
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import astuple, dataclass, replace
 from functools import lru_cache
@@ -24,6 +25,7 @@ from .sources import (
     code_and_samples,
     code_of,
     given_fingerprints,
+    published_fingerprints,
     published_in,
     starter_code_of,
 )
@@ -49,7 +51,7 @@ class Comparison:
 
     - `pairs` has the similar teams, and `matches` the teams that resemble a reference solution.
     - `groups` has the widespread code.
-    - `ignored` has the teams' fingerprints that are given to everyone or widespread.
+    - `ignored` has the teams' fingerprints that are given to everyone, published or widespread.
     - `cut` lists each team's files that were too long to be compared in full.
     - `samples` lets staff see who has the code of a baseline that they did not hand out.
     - `same_files` maps two uploads to a file that they share, which may be a sample team.
@@ -119,10 +121,13 @@ def compare_entries(
     """
     libraries, agents = library_digests(course), {one.number: one.agent for one in entries}
     teams, cut, names, sample_files = {}, {}, set[str](), SampleFiles()
+    was_published, reused = published_fingerprints(course), set[int]()
     for number, agent in agents.items():
         code, samples = code_and_samples(agent, libraries)
         names.update(code.files)
-        teams[number] = list(fingerprints_of(code.files))
+        own = fingerprints_of(code.files)
+        teams[number] = [one for one in own if not was_published(agent, one)]
+        reused |= own.keys() - teams[number]
         sample_files.add_team(number, samples, code.files)
         if code.cut:
             cut[number] = code.cut
@@ -152,7 +157,11 @@ def compare_entries(
     ]
     groups = groups_of(overlap.widespread, overlap.references)
     used = [one for one in found if one.group.teams]
-    return Comparison(overlap.pairs, matches, groups, overlap.ignored, cut, used, verdict.undecided)
+    # Published code is still highlighted if it was shared before its publication.
+    earlier = Counter(filter(reused.__contains__, chain(*teams.values())))
+    earlier.update({one for files in outside.values() for one in chain(*files.values())} & reused)
+    ignored = overlap.ignored | {one for one in reused if earlier[one] < 2}
+    return Comparison(overlap.pairs, matches, groups, ignored, cut, used, verdict.undecided)
 
 
 def _read_references(
@@ -183,8 +192,8 @@ def _with_file(match: Match, files: Mapping[str, array[int]], code: set[int]) ->
 def inputs_digest(course: int, entries: Sequence[Entry], references: References) -> str:
     """Return a digest of everything that `compare_entries` reads."""
     inputs = (
-        sorted((entry.number, entry.agent.sha256) for entry in entries),
-        [agent.sha256 for agent in published_in(course)],
+        sorted((one.number, one.agent.sha256, one.agent.uploaded_at) for one in entries),
+        [(agent.sha256, agent.published_at) for agent in published_in(course)],
         [(agent.team.name, agent.sha256) for agent in baselines_in(course)],
         list(starter_code_of(course).values_list("key", flat=True)),
         library_digests(course),

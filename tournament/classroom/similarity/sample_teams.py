@@ -37,10 +37,12 @@ Upload = int | str
 def usual_fingerprints() -> frozenset[int]:
     """Return the fingerprints of the Berkeley contest's sample teams, in their usual versions.
 
-    The project has only these hashes, because the code is not ours to distribute.
+    They include the files that Berkeley's learning project hands out. This project has only the
+    hashes, because the code is not ours to distribute.
     """
-    listing = resources.files(__package__) / "sample_team_fingerprints.json"
-    return frozenset(json.loads(listing.read_bytes()))
+    folder, names = resources.files(__package__), ("sample_team", "learning_project")
+    listings = (json.loads((folder / f"{name}_fingerprints.json").read_bytes()) for name in names)
+    return frozenset(chain.from_iterable(listings))
 
 
 def sample_files(archive: TeamArchive) -> dict[str, str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import zipfile
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from importlib.resources import files
 from typing import BinaryIO
 
@@ -15,10 +15,12 @@ from django.db.models import Q, QuerySet
 from pacman_engine.cli.local.new import STYLES, starter
 from pacman_engine.teams.upload.archive import TeamArchive, read_archive
 from tournament.core.files import store
+from tournament.domain.agents.file_names import file_name
 from tournament.domain.agents.models import Agent
 from tournament.domain.agents.public_sources import baselines
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import ENTERED
+from tournament.results.exports.tables import as_csv
 
 from .code_selection import Selection, select
 from .fingerprints import Files, fingerprints_of
@@ -39,15 +41,21 @@ def entries_of(tournament: Tournament) -> QuerySet[Entry]:
 
 
 def write_sources(file: BinaryIO, tournament: Tournament) -> None:
-    """Write a zip with each team's code under `submissions/`, and the shared code under `base/`."""
+    """Write a zip with each team's code under `submissions/`, and the shared code under `base/`.
+
+    Other tools ignore `base/` in every submission, so it has only the code that was published
+    before all of them. `teams.csv` says whose each folder is.
+    """
+    entries = list(entries_of(tournament))
+    folders = [{"folder": file_name(one.team), "team": one.team.name_for_staff} for one in entries]
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
-        for entry in entries_of(tournament):
+        archive.writestr("teams.csv", "".join(as_csv(folders)))
+        for entry in entries:
             for name, data in _archive(entry.agent).files.items():
-                archive.writestr(f"submissions/{entry.team.slug}/{name}", data)
-        others = published_in(tournament.course_id).exclude(
-            team__in=entries_of(tournament).values("team")
-        )
-        opponents = (one for one in baselines_in(tournament.course_id) if not one.published)
+                archive.writestr(f"submissions/{file_name(entry.team)}/{name}", data)
+        published = published_in(tournament.course_id).filter(team__is_baseline=False)
+        others = (one for one in published if all(_may_copy(own.agent, one) for own in entries))
+        opponents = baselines_in(tournament.course_id)
         for folder, given in _provided_code([*others, *opponents]):
             for name, data in given.files.items():
                 archive.writestr(f"base/{folder}/{name}", data)
@@ -65,8 +73,22 @@ def given_fingerprints(course: int) -> Iterator[int]:
     yield from usual_fingerprints()
     for marked in starter_code_of(course).values_list("fingerprints", flat=True):
         yield from marked
-    for _, archive in _provided_code(published_in(course)):
+    for _, archive in _provided_code(()):
         yield from _all_fingerprints(archive)
+
+
+def published_fingerprints(course: int) -> Callable[[Agent, int], bool]:
+    """Return a test of whether another team had published a fingerprint before an upload."""
+    owners: defaultdict[int, list[Agent]] = defaultdict(list)
+    for one in published_in(course):
+        for fingerprint in _all_fingerprints(_archive(one)):
+            owners[fingerprint].append(one)
+    return lambda agent, code: any(_may_copy(agent, one) for one in owners.get(code, ()))
+
+
+def _may_copy(agent: Agent, published: Agent) -> bool:
+    since = published.published_at
+    return agent.team_id != published.team_id and since is not None and since < agent.uploaded_at
 
 
 def baseline_fingerprints(baselines: Iterable[Agent]) -> dict[str, set[int]]:
@@ -119,7 +141,7 @@ def _provided_code(agents: Iterable[Agent]) -> Iterator[tuple[str, TeamArchive]]
     yield "guide", _guide_examples()
     yield from baselines().items()
     for agent in agents:
-        yield f"{agent.team.slug}-v{agent.version}", _archive(agent)
+        yield f"{file_name(agent.team)}-v{agent.version}", _archive(agent)
 
 
 def _guide_examples() -> TeamArchive:

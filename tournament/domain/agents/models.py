@@ -222,6 +222,8 @@ class Agent(models.Model):
     native_only = models.BooleanField(default=False)
     # An instructor has made the source code public.
     published = models.BooleanField(default=False, db_default=False, db_index=True)
+    # The time of its first publication, after which other teams may use its code.
+    published_at = models.DateTimeField(null=True, default=None, editable=False)
     consent_at = models.DateTimeField()
     # The instructor who provided the code on behalf of the team, at `consent_at`. `uploaded_by` is
     # then empty, because it names an author. `uploaded_at` may be backdated to a deadline.

@@ -4,8 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from django.utils import timezone
+
 from tournament.domain.agents.models import Agent
 
 
 def publish(*, agents: Collection[int], published: bool = True) -> None:
-    Agent.objects.filter(pk__in=agents).update(published=published)
+    rows = Agent.objects.filter(pk__in=agents)
+    if published:
+        rows.filter(published_at=None).update(published_at=timezone.now())
+    rows.update(published=published)

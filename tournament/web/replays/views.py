@@ -10,10 +10,11 @@ from django.db.models import Q
 from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_list_or_404, get_object_or_404, redirect
-from django.utils.text import slugify
+from django.utils.http import content_disposition_header
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.core.files import store
+from tournament.domain.agents.file_names import spelt
 from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.visibility import public_jobs
@@ -46,8 +47,8 @@ def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
     match = get_match_with_replay(request, pk)
     data = labelled_file(match.replay_sha256, labels_of(match))
     response = HttpResponse(data, content_type="application/json")
-    name = slugify(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
-    response["Content-Disposition"] = f'attachment; filename="{name}.json"'
+    name = spelt(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
+    response["Content-Disposition"] = content_disposition_header(True, f"{name}.json") or ""
     return response
 
 

@@ -137,7 +137,6 @@ class Findings:
             "groups": self.groups,
             "samples": self.samples,
             "solutions": len(self.names),
-            "published": sum(entry.agent.published for entry in self.all_entries),
             "cut": self._cut(*sorted(self.result.cut)),
         }
 

@@ -7,6 +7,7 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 
 from tournament.core.files import store
+from tournament.domain.agents.file_names import file_name
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.visibility import visible_jobs_of
@@ -113,17 +114,13 @@ def file_stem(team: Team) -> str:
 
     This is the team's slug if possible. Other names end in an underscore, to differ from all slugs.
     """
-    return _stem(team, team.slug)
+    return _portable(team.slug) if _SLUG.fullmatch(team.slug) else f"team-{team.pk}_"
 
 
 def private_stem(team: Team) -> str:
     """Return the name of a team's private folder, which staff know by the name in the download."""
-    return _stem(
-        team, team.former_slugs[-1] if team.private_name and team.former_slugs else team.slug
-    )
+    return _portable(file_name(team, as_known=True))
 
 
-def _stem(team: Team, slug: str) -> str:
-    if not _SLUG.fullmatch(slug):
-        return f"team-{team.pk}_"
+def _portable(slug: str) -> str:
     return f"{slug}_" if _RESERVED_ON_WINDOWS.fullmatch(slug) else slug

@@ -19,7 +19,9 @@ from typing import NamedTuple
 from tournament import __version__
 from tournament.core.digests import repr_digest
 
-_PATH = re.compile(r"[a-z0-9][\w.-]*(/[a-z0-9][\w.-]*)*", re.ASCII)
+_OTHER_ALPHABETS = r"\xaa-\ud7ff\ue000-\U0010ffff"
+_NAME = rf"[a-z0-9{_OTHER_ALPHABETS}][\w.{_OTHER_ALPHABETS}-]*"
+_PATH = re.compile(rf"{_NAME}(/{_NAME})*", re.ASCII)
 _TEMP_PREFIX = ".pacman-partial-"
 _SYSTEM_FILES = frozenset({"Thumbs.db", "desktop.ini", "lost+found"})
 
@@ -65,9 +67,9 @@ def key_of(*values: object) -> str:
     return repr_digest(values)[:20]
 
 
-def is_report(path: Path) -> bool:
-    """Return True if the folder contains a report, even an incomplete one."""
-    return _read_manifest(path, REPORT) is not None
+def is_report(path: Path, kind: FolderKind = REPORT) -> bool:
+    """Return True if the folder contains an output of this kind, even an incomplete one."""
+    return _read_manifest(path, kind) is not None
 
 
 def check_folder(path: Path, kind: FolderKind = REPORT) -> None:

@@ -15,6 +15,7 @@ from tournament.core.database.transactions import snapshot
 from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
+from tournament.domain.agents.file_names import file_name
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.labels import end_label
@@ -28,7 +29,6 @@ from tournament.web.common.failure_card import fault_title
 from tournament.web.static_report.contents import (
     Contents,
     Pairing,
-    file_stem,
     load_contents,
     private_stem,
 )
@@ -154,7 +154,7 @@ def _add_log(files: Files, own: Entry, row: PairingRow, pairing: Pairing, oppone
         for result in [result_for(match, own)]
     ]
     title = f"{own.team.name} vs {opponent.team.name}, round {job.round}\n{verdict_of(job)}"
-    row["log"] = path = f"logs/round-{job.round}-vs-{file_stem(opponent.team)}.txt"
+    row["log"] = path = f"logs/round-{job.round}-vs-{file_name(opponent.team)}.txt"
     timeouts = [timeout_location(pairing.faults[match.pk], own) for match in pairing.matches]
     inputs = title, headings, sha256, timeouts
     files[path] = OutputFile(key_of(*inputs), partial(_log_file, *inputs))

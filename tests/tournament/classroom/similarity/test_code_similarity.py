@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 import ast
+import csv
 import io
 import random
 import zipfile
+from importlib import import_module
 from pathlib import Path
 
 import pytest
+from django.apps import apps
+from django.urls import reverse
+from django.utils import timezone
 
 from pacman_engine import distances
 from pacman_engine.cli.local.new import starter
@@ -22,7 +27,8 @@ from tournament.classroom.similarity.code_selection import MAX_CHARACTERS, selec
 from tournament.classroom.similarity.fingerprints import compare, fingerprints_of
 from tournament.classroom.similarity.groups import groups_of
 from tournament.classroom.similarity.library_code import library_digests, without_library_files
-from tournament.domain.agents.models import Agent
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.publishing import publish
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.games import change_game
 from tournament.pipeline.submissions.uploads import upload
@@ -55,20 +61,59 @@ def staff(make_team, ada, client_of):
     return client_of(ada)
 
 
-def test_a_disguised_copy_is_listed_until_its_source_is_published(staff):
+def test_a_disguised_copy_stays_listed_when_its_source_is_published(staff):
     ((pair, first, second, _),) = staff.get(PAGE).context["page"]
     assert (first.team.name, second.team.name, pair.share > 0.5) == ("Authors", "Copiers", True)
     page = text_of(staff.get(f"{PAGE}1-2/"))
     assert "my_" in page
     assert "chooseAction" not in page
+    publish(agents=[first.agent_id])
+    assert [one[0] for one in staff.get(PAGE).context["page"]] == [pair]
+    assert "my_" in text_of(staff.get(f"{PAGE}1-2/"))
+
+
+@pytest.mark.parametrize("is_earlier", [True, False])
+def test_published_code_is_ignored_only_in_later_uploads(staff, make_team, ada, is_earlier):
+    source = upload_agent(make_team("Seniors"), ada, f"{OWN}\n{starter('classic')}".encode())
+    publish(agents=[source.pk])
+    if is_earlier:
+        Agent.objects.exclude(pk=source.pk).update(uploaded_at=timezone.now())
+        publish(agents=[source.pk], published=False)
+        publish(agents=[source.pk])
+    assert ("No similar code" in text_of(staff.get(PAGE))) == is_earlier
+    assert ("base/seniors-v1/myTeam.py" in sources_zip(staff).namelist()) == is_earlier
+
+
+def test_the_upgrade_dates_a_publication_after_the_submissions_of_its_tournament(staff):
     Agent.objects.filter(team__name="Authors").update(published=True)
-    assert "No similar code" in text_of(staff.get(PAGE))
+    Tournament.objects.update(started_at=timezone.now())
+    migration = import_module("tournament.domain.agents.migrations.0022_agent_published_at")
+    migration.date_publications(apps, None)
+    assert Agent.objects.exclude(published_at=None).count() == 1
+    assert len(staff.get(PAGE).context["page"]) == 1
+
+
+def sources_zip(staff):
+    return zipfile.ZipFile(io.BytesIO(staff.get("/tournaments/spring-cup/sources.zip").getvalue()))
+
+
+def test_folders_and_downloads_spell_the_current_name_of_their_team(staff):
+    names = {"Authors": "Honest", "Honest": "猫头鹰", "Idle": "a/b", "Lazy": "A B", "Copiers": "🦉"}
+    for slug, name in names.items():
+        Team.objects.filter(slug=slug.lower()).update(name=name)
+    archive = sources_zip(staff)
+    listed = csv.DictReader(io.StringIO(archive.read("teams.csv").decode("utf-8-sig")))
+    folders = {row["team"]: row["folder"] for row in listed}
+    assert len(set(folders.values())) == 5
+    for name, source in (("Honest", OWN), ("猫头鹰", OTHER)):
+        assert folders[name].startswith(name.lower())
+        assert archive.read(f"submissions/{folders[name]}/myTeam.py").decode().startswith(source)
+    download = staff.get(reverse("agents:source", args=[Agent.objects.get(team__name="Honest").pk]))
+    assert "honest" in download["Content-Disposition"]
 
 
 def test_the_archive_has_a_folder_for_each_team_and_the_starter_code(staff):
-    archive = zipfile.ZipFile(
-        io.BytesIO(staff.get("/tournaments/spring-cup/sources.zip").getvalue())
-    )
+    archive = sources_zip(staff)
     assert archive.read("submissions/honest/myTeam.py").decode().startswith(OTHER)
     assert sum(name.startswith("submissions/") for name in archive.namelist()) == 5
     assert archive.read("base/starters/classic.py").decode() == starter("classic")

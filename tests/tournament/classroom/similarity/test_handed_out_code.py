@@ -78,7 +78,7 @@ def add_starter(staff, **files):
 
 def test_the_usual_sample_teams_are_known_by_their_hashes(course):
     usual = sample_teams.usual_fingerprints()
-    assert (len(usual), {one % 3 for one in usual}) == (355, {0})
+    assert (len(usual), {one % 3 for one in usual}) == (355 + 367, {0})
     teams = {team: [*usual, *range(team * 100, team * 100 + 50)] for team in (1, 2)}
     assert len(compare(teams, set()).pairs) == 1
     assert compare(teams, set(sources.given_fingerprints(course.pk))).pairs == []

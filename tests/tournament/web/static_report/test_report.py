@@ -221,6 +221,16 @@ def test_each_private_folder_has_only_its_teams_files(cup, out):
         assert broken_links(out / folder) == []
 
 
+def test_a_private_folder_spells_the_current_name_of_its_team(cup, out):
+    names = {"team-000": "Team 001", "team-001": "猫头鹰", "team-002": "../Лисы"}
+    for slug, name in names.items():
+        Team.objects.filter(slug=slug).update(name=name)
+    write_private_files(cup, out)
+    folders = [one for one in out.iterdir() if "--" in one.name]
+    assert {one.name.partition("--")[0] for one in folders} == {"team-001", "猫头鹰", "лисы"}
+    assert not any(map(broken_links, folders))
+
+
 def test_the_report_names_the_rules_and_teams_get_the_library_with_their_code(cup, out, tmp_path):
     change(cup, rules="full-sight", library=store.put(LIBRARY.to_zip()))
     write_report(cup, out)

@@ -14,6 +14,7 @@ from tournament.classroom.grades.results.late_penalties import penalties_of
 from tournament.core.errors import Refusal
 from tournament.core.files import store
 from tournament.domain.agents import publishing, selectors
+from tournament.domain.agents.file_names import file_name
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments.models import Tournament
@@ -150,7 +151,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
 @sign_in_reason(TEAM_ONLY_REASON)
 def source(request: HttpRequest, pk: int) -> HttpResponse:
     agent = get_submission_for(request, pk, Resource.SOURCE)
-    name = f"{agent.team.slug}-v{agent.version}.zip"
+    name = f"{file_name(agent.team)}-v{agent.version}.zip"
     return _file_response(agent.sha256, "application/zip", name)
 
 
