@@ -10,6 +10,8 @@ from typing import Any
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.match.replay import MAX_BYTES, Replay, ReplayError, parse_replay
 
+_SOURCES = (".py", ".zip", ".ipynb", ".lay", ".toml")
+
 
 def check_writable(*names: str | None) -> None:
     """Raise `UsageError` for an unusable output path. Call it early, before a long match."""
@@ -19,6 +21,8 @@ def check_writable(*names: str | None) -> None:
         path = Path(name)
         if path.is_dir():
             raise UsageError(f"{name} is a folder. Enter a file name instead.")
+        if path.suffix.lower() in _SOURCES and path.exists():
+            raise UsageError(f"The output would overwrite {name}. Enter another file name.")
         if not path.absolute().parent.is_dir():
             raise UsageError(
                 f"Cannot write {name} because its folder does not exist. Create the folder first."

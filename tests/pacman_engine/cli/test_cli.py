@@ -90,6 +90,13 @@ def test_files_written_by_a_team_can_be_kept_locally(capsys, tmp_path, team):
     assert sorted(path.name for path in (tmp_path / "mine").iterdir()) == ["learnt", "myTeam.py"]
 
 
+@pytest.mark.parametrize("option", ["--json", "--replay", "--gif"])
+def test_an_output_never_overwrites_code(capsys, tmp_path, option):
+    (tmp_path / "myTeam.py").write_text(LEARNER)
+    assert "overwrite" in run_rejected(capsys, "play", *BOTH, *SHORT, option, "myTeam.py")
+    assert (tmp_path / "myTeam.py").read_text() == LEARNER
+
+
 def test_keep_files_requires_a_team_folder(capsys):
     assert "unpack it" in run_rejected(capsys, "play", *BOTH, *SHORT, "--keep-files")
 

@@ -87,6 +87,12 @@ def test_signing_needs_neither_database_nor_site(key, django_assert_num_queries)
     assert verify_file(keyring().public_key, Path("worker"), Path("worker.sig").read_text())
 
 
+def test_a_signature_replaces_only_a_signature(key):
+    for _ in range(2):
+        release("sign", "worker", "--key", "key", "--to", "worker.sig")
+    assert "not a signature" in release_error("sign", "worker", "--key", "key", "--to", "key")
+
+
 def test_a_program_that_was_signed_elsewhere_is_published(key, bob):
     release("sign", "worker", "--key", "key", "--to", "worker.sig")
     Path("key").unlink()

@@ -27,6 +27,7 @@ from pacman_engine.teams.upload.file_selection import normalise_paths
 from pacman_engine.teams.upload.unzip import Limits, Member, members
 from tournament.classroom.submission_downloads.contents import Download
 from tournament.core.plurals import counted, listed
+from tournament.processes.run.errors import RunError
 from tournament.processes.run.options import Options
 
 Report = Mapping[str, Any]
@@ -89,6 +90,15 @@ def rules_notes(download: Download, options: Options, reports: Sequence[Report] 
     else:
         parts = (finding, rest, _crash_advice(reports, options.rules))
     return [" ".join(filter(None, parts))] if any(parts) else []
+
+
+def require_chosen_rules(notes: Sequence[str], options: Options) -> None:
+    """Raise RunError instead of giving marks under default rules that `rules_notes` doubts."""
+    if options.marks and "rules" not in options.settings and "`--rules " in "".join(notes):
+        raise RunError(
+            f"{' '.join(notes)} The marks depend on this, so choose the rules. To keep the default,"
+            f" use `--rules {options.rules.name}`."
+        )
 
 
 def _crash_advice(reports: Sequence[Report], rules: Rules) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict
 from decimal import Decimal
+from pathlib import Path
 
 from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.course_files.reading import FileMarks
@@ -19,8 +20,6 @@ from tournament.classroom.marks.text import plain
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import JobState
-from tournament.processes.run.private_folder import PrivateFolder
 from tournament.results.exports.tables import Row, as_csv
 
 _NOT_QUALIFIED = "The team did not qualify for this tournament."
@@ -31,9 +30,9 @@ def write_marks(
     tournament: Tournament,
     download: Download,
     rejected: Sequence[Skipped],
-    folder: PrivateFolder,
+    path: Path,
 ) -> list[str]:
-    """Write `marks.csv` with a row per submitter, best team first. Return notes for staff."""
+    """Write a CSV file with a row per submitter, best team first. Return notes for staff."""
     baselines = tournament.entries.filter(team__is_baseline=True).values_list("team__name", "team")
     scheme = marks.for_baselines(dict(baselines))
     grading = Grading(
@@ -45,11 +44,8 @@ def write_marks(
     played = [one for one in team_marks(grading, [tournament], {}) if one.rank]
     unusable = {one.path: one.reason for one in rejected}
     rows = _rows(grading, played, download, unusable)
-    write_atomically(folder.marks, "".join(as_csv(rows)).encode())
-    notes = list(filter(None, [missing_matches_note(played)]))
-    if tournament.jobs.filter(state=JobState.UNDECIDED).exists():
-        notes.append("The marks are not final, because some pairings could not be played.")
-    return notes
+    write_atomically(path, "".join(as_csv(rows)).encode())
+    return list(filter(None, [missing_matches_note(played)]))
 
 
 def _rows(

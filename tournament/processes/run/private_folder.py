@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import fcntl
+import hashlib
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
 
 from pacman_engine.teams.library import Library
 from pymw_bridge.atomic_file import write_atomically
+from tournament.processes.run import output
 from tournament.processes.run.errors import RunError
 from tournament.web.static_report.folder import check_folder, is_report
 
@@ -49,6 +52,15 @@ class PrivateFolder:
         return self.path / "marks.csv"
 
     @property
+    def incomplete_marks(self) -> Path:
+        """The file that replaces `marks` while this computer has failed at a check or pairing."""
+        return self.path / "marks-incomplete.csv"
+
+    @property
+    def earlier(self) -> Path:
+        return self.path / "earlier"
+
+    @property
     def lock(self) -> Path:
         """The lock file. It is created first, so it also marks the folder as a private folder."""
         return self.path / "run.lock"
@@ -57,6 +69,28 @@ class PrivateFolder:
         """Save the course's library for `verify --archives`, keeping its earlier versions."""
         (self.path / "libraries").mkdir(exist_ok=True)
         write_atomically(self.path / "libraries" / f"{library.sha256}.zip", library.to_zip())
+
+    @contextmanager
+    def keeping_earlier(self, path: Path) -> Iterator[None]:
+        """Copy a file to `earlier/`, named after its time, unless the block leaves it as it was.
+
+        The copy is made first, so that an interruption loses nothing.
+        """
+        old = path.read_bytes() if path.is_file() else b""
+        copies = self.earlier.glob(f"{path.stem}-*")
+        if not old or any(one.read_bytes() == old for one in copies):
+            yield
+            return
+        written = datetime.fromtimestamp(path.stat().st_mtime).astimezone()
+        digest = hashlib.sha256(old).hexdigest()[:6]
+        copy = self.earlier / f"{path.stem}-{written:%Y-%m-%d-%H%M%S}-{digest}{path.suffix}"
+        self.earlier.mkdir(exist_ok=True)
+        write_atomically(copy, old)
+        yield
+        if path.is_file() and path.read_bytes() == old:
+            copy.unlink()
+        else:
+            output.write(f"Kept the earlier {path.name} as {copy}")
 
     def tournament_for(self, inputs: str) -> int | None:
         """Return the primary key of the most recent tournament, or None if its inputs differ.

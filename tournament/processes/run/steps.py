@@ -29,6 +29,7 @@ from tournament.processes.migrate import prepare_quickly
 from tournament.processes.run import advice, game, history, matches, output
 from tournament.processes.run.background import run_tasks
 from tournament.processes.run.entrants import (
+    Entrants,
     check_teams,
     refuse_broken_by_change,
     tried_layouts,
@@ -84,8 +85,9 @@ def run_tournament(
     entrants = check_teams(download.teams, options)
     reports = [one.check_row.report for one in (*entrants.ready, *entrants.rejected)]
     accepted = {one.team.known_as: one.check_row.report for one in entrants.ready}
+    about_rules = advice.rules_notes(download, options, reports)
     notes = [
-        *advice.rules_notes(download, options, reports),
+        *about_rules,
         *advice.layout_notes(accepted, tried_layouts()),
         *advice.library_notes(reports),
         *(note for note in untried if note not in options.notes),
@@ -110,6 +112,7 @@ def run_tournament(
     refuse_broken_by_change(entrants.rejected)
     if problem:
         raise RunError(problem)
+    advice.require_chosen_rules(about_rules, options)
 
     tournament = history.tournament_for(entrants.ready, settings, options.seed, folder)
     if note := tournament.unplayed_layouts_note:
@@ -121,7 +124,8 @@ def run_tournament(
     output.write("", *format_standings(tournament, ranks).splitlines(), "")
 
     out = options.out.resolve()
-    write_report(tournament, out, previous_ranks=ranks)
+    with folder.keeping_earlier(out / "standings.csv"):
+        write_report(tournament, out, previous_ranks=ranks)
     searches = TimeoutSearch.objects.filter(entry__tournament=tournament)
     run_tasks(searches, run_whole_search, label="Timeouts", workers=options.workers)
     write_private_files(tournament, folder.teams, agents=[*entrants.ready, *entrants.rejected])
@@ -129,7 +133,7 @@ def run_tournament(
         *report_lines(_short(out / "index.html"), download.teams, tournament),
         f"Code, logs and check reports:  {_short(folder.teams)}",
     )
-    _finish_marks(options, tournament, download, entrants.skipped, folder)
+    _finish_marks(options, tournament, download, entrants, folder)
     if tournament.is_knockout:
         output.write(f"Projector view:                {_short(out / PROJECTOR_PAGE)}")
     if options.gifs and _render_gifs(tournament, options.workers, folder):
@@ -149,12 +153,16 @@ def _finish_marks(
     options: Options,
     tournament: Tournament,
     download: Download,
-    rejected: Sequence[Skipped],
+    entrants: Entrants,
     folder: PrivateFolder,
 ) -> None:
     if options.marks:
-        notes = write_marks(options.marks, tournament, download, rejected, folder)
-        output.write(f"Marks with explanations:       {_short(folder.marks)}")
+        is_complete = not (entrants.unchecked or tournament.jobs.filter(state=JobState.UNDECIDED))
+        path = folder.marks if is_complete else folder.incomplete_marks
+        with folder.keeping_earlier(folder.marks):
+            notes = write_marks(options.marks, tournament, download, entrants.skipped, path)
+            (folder.incomplete_marks if is_complete else folder.marks).unlink(missing_ok=True)
+        output.write(f"Marks with explanations:       {_short(path)}")
         output.write(*(f"Note: {note}" for note in notes))
     elif folder.marks.exists():
         output.write(f"Note: This run has no marks. {_short(folder.marks)} is from an earlier run.")

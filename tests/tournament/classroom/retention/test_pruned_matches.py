@@ -6,7 +6,7 @@ from io import StringIO
 from types import SimpleNamespace
 
 import pytest
-from django.core.management import call_command
+from django.core.management import CommandError, call_command
 from django.utils import timezone
 
 from tests.tournament.simulated_term import play_jobs, tick
@@ -125,6 +125,8 @@ def test_a_report_has_the_results_and_warns_about_the_replays(match, run, tmp_pa
     assert (out / "matches.csv").exists()
     assert not (out / "replays").exists()
     assert not Gif.objects.filter(match__job__tournament=run).exists()
+    with pytest.raises(CommandError, match="only copies"):
+        call_command("export_report", run.slug, **options)
 
 
 @pytest.mark.parametrize("is_same", [True, False])

@@ -1,6 +1,7 @@
 """Tests for the marks that `run` gives."""
 
 import csv
+from dataclasses import replace
 
 import pytest
 
@@ -9,6 +10,7 @@ from tests.tournament.classroom.submission_downloads.downloads import agent, wri
 from tests.tournament.processes.run.without_playing import run_without_playing
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Job
+from tournament.processes.run import advice, steps
 from tournament.processes.run.errors import RunError
 
 PRIZE = '[[marks.parts]]\nmeasure = "rank"\nsteps = [[1, 2]]\n'
@@ -68,6 +70,26 @@ def test_marks_that_cannot_be_given_stop_the_run_before_any_match(run, config, f
     assert not Job.objects.exists()
 
 
+def test_marks_need_chosen_rules_if_the_teams_seem_written_for_others(run, monkeypatch):
+    monkeypatch.setattr(advice, "_crash_advice", lambda *_: "Use `--rules full-sight`.")
+    with pytest.raises(RunError, match="--rules modern"):
+        run(PRIZE, ["Owls", "Bats"])
+    assert not Job.objects.exists()
+    assert run(PRIZE, ["Owls", "Bats"], "--rules", "modern").marks.exists()
+
+
+def test_marks_that_lack_a_team_through_no_fault_of_its_own_get_another_name(run, monkeypatch):
+    check_teams = steps.check_teams
+    with monkeypatch.context() as patch:
+        patch.setattr(
+            steps, "check_teams", lambda *given: replace(check_teams(*given), unchecked=1)
+        )
+        folder = run(PRIZE, ["Owls", "Bats"], code=steps.INCOMPLETE)
+    assert (folder.marks.exists(), folder.incomplete_marks.exists()) == (False, True)
+    run(PRIZE, ["Owls", "Bats"])
+    assert (folder.marks.exists(), folder.incomplete_marks.exists()) == (True, False)
+
+
 def test_other_marks_and_ranks_need_no_further_match(workspace):
     workspace.add("Owls", "greedy")
     workspace.add("=Bats", "wanderer")
@@ -78,7 +100,14 @@ def test_other_marks_and_ranks_need_no_further_match(workspace):
         assert row["team"].lstrip("'") == line["team"]
         assert f"{line['points']} of 27 points" in row["explanation"]
     assert not list(workspace.out.rglob("marks*"))
+    first = [
+        (workspace.private / "marks.csv").read_bytes(),
+        (workspace.out / "standings.csv").read_bytes(),
+    ]
     workspace.write("prize.toml", f"{(EXAMPLES / 'curve.toml').read_text()}\n{PRIZE}")
     workspace.run("--config", "prize.toml", "--rounds", "1", "--ranked-by", "score")
     assert {row["out_of"] for row in rows_of(workspace.private / "marks.csv")} == {"17"}
     assert (len(rows), workspace.played()) == (2, 6)
+    workspace.run("--config", "prize.toml", "--rounds", "1", "--ranked-by", "score")
+    kept = sorted((workspace.private / "earlier").iterdir())
+    assert [one.read_bytes() for one in kept] == first

@@ -13,7 +13,7 @@ from tournament.processes.run.private_folder import claim_folders
 FAULT = {"kind": "crash", "message": "KeyError", "traceback": []}
 
 
-def run_without_playing(path, monkeypatch, config, teams, script, *arguments, failing=()):
+def run_without_playing(path, monkeypatch, config, teams, script, *arguments, failing=(), code=0):
     """Return the private folder. `teams` are names, or the path of a download."""
 
     def check(*_, **__):
@@ -52,5 +52,5 @@ def run_without_playing(path, monkeypatch, config, teams, script, *arguments, fa
     options = parse_options(list(map(str, given)), "pacman-tournament")
     with claim_folders(options.out, options.private_folder) as folder:
         folder.data.mkdir(exist_ok=True)
-        assert steps.run_tournament(options, None, folder) == 0
+        assert steps.run_tournament(options, None, folder) == code
     return folder

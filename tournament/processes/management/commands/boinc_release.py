@@ -134,11 +134,11 @@ class Command(BaseCommand):
             raise CannotRelease(
                 "To sign a single file, use --to FILE to say where to save the signature."
             )
-        to.write_text(key.sign_file(worker), "ascii")
+        _save_signature(to, key.sign_file(worker))
         self.stdout.write(f"{NEXT_STEP} boinc_release publish {worker.name} --signature {to.name}")
 
     def _introduce(self, *, public: str, key: SigningKey, to: Path, **options: Any) -> None:
-        to.write_text(key.sign_successor(public), "ascii")
+        _save_signature(to, key.sign_successor(public))
         self.stdout.write(f"{NEXT_STEP} boinc_release use NEW.pub --introduction {to.name}")
 
     def _use(self, *, public: str, introduction: list[str], forget: bool, **options: Any) -> None:
@@ -234,6 +234,13 @@ def _add_offline_commands(commands: Any) -> None:
     introduce.add_argument(
         "--to", type=Path, required=True, metavar="FILE", help="where to save the introduction"
     )
+
+
+def _save_signature(path: Path, signature: str) -> None:
+    """Write a signature. It may replace only another one, which has the same length."""
+    if path.is_file() and path.stat().st_size not in (0, len(signature)):
+        raise CannotRelease(f"{path} exists and is not a signature. Choose another name.")
+    path.write_text(signature, "ascii")
 
 
 def _reject_option(value: object, option: str, why: str) -> None:

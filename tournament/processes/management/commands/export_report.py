@@ -16,7 +16,7 @@ from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.replays import gif_rendering
 from tournament.results.replays.models import Gif
-from tournament.web.static_report.folder import PRIVATE, FolderError, check_folder
+from tournament.web.static_report.folder import PRIVATE, FolderError, check_folder, is_report
 from tournament.web.static_report.private_files import write_private_files
 from tournament.web.static_report.report import write_report
 
@@ -39,8 +39,14 @@ class Command(BaseCommand):
 
     def handle(self, *args: Any, **options: Any) -> None:
         tournament, out, private = _find(options["slug"]), options["out"], options["private"]
+        pruned = tournament.jobs.exclude(pruned_after_days=None).count()
         try:
             _check_folders(out, private)
+            if pruned and (is_report(out) or (private and is_report(private, PRIVATE))):
+                raise FolderError(
+                    "Replays and logs of this tournament have expired, so the earlier export may"
+                    " have their only copies. Choose new folders."
+                )
             if not options["no_gifs"]:
                 self._render_gifs(tournament)
             write_report(tournament, out)
@@ -52,7 +58,7 @@ class Command(BaseCommand):
             raise CommandError(str(error), returncode=2) from error
         except OSError as error:
             raise CommandError(f"The files could not be written: {error}") from error
-        if pruned := tournament.jobs.exclude(pruned_after_days=None).count():
+        if pruned:
             self.stderr.write(
                 f"Warning: the replays, logs and GIFs of {counted(pruned, 'pairing')} have expired,"
                 " so the report has only their results."
