@@ -55,7 +55,7 @@ def entrant_obstacles(tournament: Tournament, agents: Sequence[Agent]) -> list[O
         )
         remedy = (
             "Undo the change on the Game page or in the tournament's settings, or let the teams"
-            " submit again. After the deadline, they need extra time for that."
+            " submit again. After the deadline or a request to start, they need extra time."
         )
         if conditions.backend == Backend.NATIVE:
             remedy += " The site's operator can add a missing package to NATIVE_PACKAGES."

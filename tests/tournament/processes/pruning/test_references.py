@@ -48,7 +48,7 @@ NOT_REFERENCES = {
     "contests.Contest": "evidence_digest",
     "files.ReleasedFile": "sha256",
     "games.CourseGame": "layouts library limits",  # `CourseLibrary` refers to every library
-    "games.Recheck": "fault",
+    "games.Recheck": "conditions fault library setup",
     "grades.CalculatedGrade": "sanctions",
     "grades.Grade": "changes run_marks runs sanctions",
     "grades.Grading": "baselines calculated_from earlier_terms parts thresholds",
