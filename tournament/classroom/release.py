@@ -100,7 +100,9 @@ def release(
     if grading is None:
         return None
     try:
-        return services.publish(grading=grading, seen=seen, actor=actor, only=only, lower=lower)
+        return services.publish(
+            grading=grading, seen=seen, actor=actor, only=only, lower=lower, confirmed=confirmed
+        )
     except services.NoGrades:
         if runs:
             return None

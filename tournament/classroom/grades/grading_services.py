@@ -29,7 +29,8 @@ from .gradebook import weights
 from .graded_visibility import hide_results_by_default
 from .grading_texts.announcements import announce_change
 from .models import RULES, Grading
-from .terms import ROUNDED, document_of, with_runs_kept
+from .shown_prices import raised_prices
+from .terms import ROUNDED, document_of, with_rate, with_runs_kept
 
 
 def version_of(grading: Grading) -> str:
@@ -53,25 +54,25 @@ def save(
     seen: str = "",
     regrade: bool = False,
     regrade_from: date | None = None,
+    reprices: bool = False,
     **fields: object,
 ) -> None:
     """Create or update a grading, and notify teams of a change. Released grades do not change.
 
     Started runs of a series keep their old terms, unless they are on or after `regrade_from`.
     Without that date, `regrade` gives all runs the new terms. A new maximum also applies to the
-    runs whose marking scheme has the same parts.
+    runs whose marking scheme has the same parts. Only `reprices` raises the price of late code.
 
     `seen` is the grading's `version_of` when its form was opened. Raises EditConflict if it is
     given and the grading has changed since.
     """
     lock(grading.course_id)
     stored = _unchanged(grading, seen, fields) if grading.pk else None
-    after = (
-        edited(stored, fields, regrade=regrade, regrade_from=regrade_from) if stored else grading
+    after = edited(
+        stored or grading, fields, regrade=regrade, regrade_from=regrade_from, reprices=reprices
     )
-    if stored:
-        fields["earlier_terms"] = after.earlier_terms
-    elif grading.weight is None:
+    fields["earlier_terms"] = after.earlier_terms
+    if not stored and grading.weight is None:
         grading.weight = weights.default_weight(grading.course_id)
     for name, value in fields.items():
         setattr(grading, name, value)
@@ -95,24 +96,28 @@ def edited(
     *,
     regrade: bool = False,
     regrade_from: date | None = None,
+    reprices: bool = False,
 ) -> Grading:
     """Return a copy of the grading `stored` with `fields` applied, as `save` would store it.
 
-    A tournament that runs once has no next run, so new terms apply to it at once.
+    A tournament that runs once has no next run, so new terms apply to it at once. `stored` is
+    unsaved if the grading is being created.
     """
     new = copy(stored)
     for name, value in fields.items():
         setattr(new, name, value)
     before, after = document_of(vars(stored)), document_of(vars(new))
     has_moved = (new.series_id, new.tournament_id) != (stored.series_id, stored.tournament_id)
-    if has_moved or (regrade and not regrade_from):
+    if has_moved or not stored.pk or (regrade and not regrade_from):
         new.earlier_terms = None
     elif new.series_id:
         earlier = started_runs(new).filter(night__lt=regrade_from or date.max)
         kept = earlier.values_list("pk", flat=True)
         new.earlier_terms = with_runs_kept(stored.earlier_terms, before, after, kept)
-    elif regrade_from or before != after:
+    elif regrade_from or reprices or before != after:
         new.earlier_terms = None
+    for run, rate in () if reprices else raised_prices(stored, new).items():
+        new.earlier_terms = with_rate(new.earlier_terms, after, run.pk, rate)
     return new
 
 

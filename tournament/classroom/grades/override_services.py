@@ -25,11 +25,12 @@ from .comparison.decision_text import describe
 from .gradebook.cell_values import CellValue, parse_cell
 from .models import Grading, Override, OverrideEvent, OverrideMember
 from .overrides import EXCUSED
-from .rules import ZERO
+from .rules import ZERO, scaled_value
 from .services import lock_grading
 
 Target = Enrolment | Team
 _MAX_NAME_LENGTH = 60  # leaves space for a comment of full length in the activity log
+_MAX_LOG_LENGTH = 500
 
 
 def override_of(grading: Grading, target: Target) -> Override | None:
@@ -93,6 +94,7 @@ def save(
         raise Refusal("Enter a comment.")
     if problem := value_problem(kind, value, grading.most, is_extra_credit=is_extra_credit):
         raise Refusal(problem)
+    note = _comment_note(override.comment, comment)
     override.kind, override.value, override.maximum = kind, value, grading.most
     override.comment, override.is_extra_credit = comment, is_extra_credit
     override.actor, override.changed_at = actor, timezone.now()
@@ -100,9 +102,13 @@ def save(
     override.save()
     if is_new and isinstance(target, Team):
         _record_members(grading, target, override)
-    note = f" Comment: “{comment}”" if comment else ""
     _record(grading, target, actor, f"{describe(override, grading.most)}.{note}")
     unreleased.update_status(grading)
+
+
+def _comment_note(old: str, new: str) -> str:
+    """Return the log's note on a comment. It quotes a removed one, so staff can restore it."""
+    return f" Comment: “{new}”" if new else f" Removed: “{old}”" if old else ""
 
 
 def _record_members(grading: Grading, team: Team, override: Override) -> None:
@@ -122,7 +128,7 @@ def _record_members(grading: Grading, team: Team, override: Override) -> None:
 def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: User) -> None:
     """Save what was typed into a cell: marks, `EX` for an excuse, or nothing to remove either.
 
-    A correction keeps the comment of the grade that it corrects. Raises EditConflict like `save`.
+    A cell does not show its comment, so a new value removes it. Raises EditConflict like `save`.
     """
     grading = lock_grading(grading)
     old = _check_unchanged(grading, person, seen)
@@ -141,7 +147,7 @@ def enter(*, grading: Grading, person: Enrolment, text: str, seen: str, actor: U
         target=person,
         kind=cell.kind,
         value=cell.value,
-        comment=old.comment if old and old.kind == cell.kind else "",
+        comment=old.comment if old and (old.kind, scaled_value(old, grading.most)) == cell else "",
         actor=actor,
         seen=seen,
         is_extra_credit=cell.value > grading.most,
@@ -163,7 +169,7 @@ def replace_many(
             override = Override(pk=old.pk, grading=grading, person=person, **fields)
             override.save()
             now, before = (describe(one, grading.most) for one in (override, old))
-            note = " The comment changed." if comment != old.comment else ""
+            note = _comment_note(old.comment, comment) if comment != old.comment else ""
             _record(grading, person, actor, f"{now} by an import (was: {before}).{note}")
         else:
             new.append(Override(grading=grading, person=person, **fields))
@@ -244,7 +250,7 @@ def _record(grading: Grading, target: Target, actor: User, change: str) -> None:
     event = CourseEvent.objects.create(
         course_id=grading.course_id,
         actor=actor,
-        sentence=f"“{grading}” grade of {name[:_MAX_NAME_LENGTH]}: {change}",
+        sentence=f"“{grading}” grade of {name[:_MAX_NAME_LENGTH]}: {change}"[:_MAX_LOG_LENGTH],
     )
     OverrideEvent.objects.create(event=event, grading=grading, **_lookup(target))
 

@@ -8,13 +8,16 @@ from fractions import Fraction
 
 from tournament.core.digests import repr_digest
 from tournament.core.obstacles import Obstacle
-from tournament.core.plurals import listed
+from tournament.core.plurals import counted, listed
 
 from . import selectors
 from .gradebook.table import Gradebook
 from .models import Grading
 
-OVERLAP, OTHER_SHARES = "overlap", "shares-"
+OVERLAP = "overlap"
+SET_UP = "set-up-"
+"""The prefix of the keys of obstacles that staff remove in the platform's own settings."""
+_EXCLUDE = "Delete that in the platform, or exclude it from the total there."
 
 
 def sending_obstacles(
@@ -24,23 +27,33 @@ def sending_obstacles(
     is_for_staff: bool = False,
     maxima: Sequence[Mapping[int, Decimal]] = (),
     overlaps: Sequence[str] = (),
+    foreign: Sequence[str] = (),
+    overwritten: Sequence[str] = (),
 ) -> list[Obstacle]:
     """Return what stands in the way of sending `book`'s totals, or its grades in one `grading`.
 
     `book` has the very grades to send, as `Gradebook.current` or `released` returns them. Students
     will see them, unless `is_for_staff`.
 
-    The last two arguments describe a connected platform. `maxima` has, for each section, the
-    maximum of each grading's column there. `overlaps` names its columns with the same marks.
+    The other arguments describe the platform. `maxima` has, for each section, the maximum of each
+    grading's column there. `overlaps` names its columns with the same marks, and `foreign` those in
+    which students have other grades from this site. `overwritten` lists what a file replaces.
     """
     found = [] if grading else list(map(_unweighted, book.unweighted))
     if not is_for_staff:
         found += _unreleased(book, [grading] if grading else book.counted)
     if overlaps:
         cause = f"The course total would be wrong, because it also counts {listed(overlaps)}."
-        found.append(Obstacle(OVERLAP, cause, "Delete or exclude that in the platform."))
+        found.append(Obstacle(OVERLAP, cause, _EXCLUDE))
     elif grading and book.weight_sum:
         found += _other_shares(book.gradings, maxima)
+    if foreign:
+        cause = f"The platform's total also counts the students' grades in {listed(foreign)}."
+        found.append(Obstacle(SET_UP + repr_digest(foreign)[:8], cause, _EXCLUDE))
+    if overwritten:
+        cause = f"{counted(len(overwritten), 'existing grade')} will be overwritten:"
+        key = f"overwrites-{repr_digest(overwritten)[:8]}"
+        found.append(Obstacle(key, f"{cause} {listed(overwritten, 5)}.", "Check the table below."))
     return found
 
 
@@ -89,7 +102,7 @@ def _other_shares(
             differing.add(worth)
     if differing:
         yield Obstacle(
-            OTHER_SHARES + repr_digest(sorted(differing))[:8],
+            SET_UP + repr_digest(sorted(differing))[:8],
             "By default, the platform adds up the columns' points and ignores your weights, so its"
             " total would differ from the total here.",
             "Send only the total, or set the same weights in the platform.",

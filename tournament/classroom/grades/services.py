@@ -12,6 +12,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from tournament.core.errors import Refusal
+from tournament.core.obstacles import Confirmed, require_confirmed
 from tournament.core.plurals import counted
 from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import CourseEvent
@@ -26,6 +27,7 @@ from .calculation import graded_tournaments, runs_revealed_by
 from .comparison.preview import Change, Preview
 from .comparison.steps import steps_between
 from .models import Grade, Grading
+from .release_guard import grade_obstacles
 from .rules import Mark
 from .selectors import groups_of, preview_of, publication_blocker, team_issues
 
@@ -59,6 +61,8 @@ def publish(
     actor: User,
     only: Collection[str] | None = None,
     lower: Collection[str] = (),
+    confirmed: Confirmed = False,
+    is_reviewed: bool = True,
 ) -> Publication:
     """Store the current grades, and notify the students whose grade is new or has changed.
 
@@ -68,7 +72,7 @@ def publish(
 
     `seen` is the hash of the grades that the instructor previewed: all of them, or those that
     `only` selects. Raises Refusal if the grades have changed since then, or if a selected grade
-    cannot be released yet.
+    cannot be released yet. Raises Unconfirmed unless `confirmed` covers the `grade_obstacles`.
     """
     current = calculated.refresh(lock_grading(grading))
     grading = Grading.objects.get(pk=grading.pk)  # with the tournament as it is under its lock
@@ -84,6 +88,7 @@ def publish(
         raise NoGrades
     rows = _selected_rows(grading, preview, only, lower)
     rows = [row for row in rows if row.differs or not row.person.has_left]
+    require_confirmed(grade_obstacles(grading, Preview(rows), is_reviewed=is_reviewed), confirmed)
     selected = {row.person.pk for row in rows}
     others = [row for row in preview.rows if row.person.pk not in selected]
     changes = [row for row in rows if row.changes_value]

@@ -22,10 +22,8 @@ from tournament.domain.tournaments.late_rate import LateRate
 
 from . import stored_parts
 
-FIELDS = (
-    *stored_parts.NO_MARKS,
-    *("parts", "maximum", "confidence", "late_penalty", "late_penalty_cap"),
-)
+_RATE = ("late_penalty", "late_penalty_cap")
+FIELDS = (*stored_parts.NO_MARKS, "parts", "maximum", "confidence", *_RATE)
 ROUNDED = "rounded"
 Document = dict[str, Any]
 """The `FIELDS` that are set, with decimals as text. A migration adds `is_exact` (see `Scheme`)."""
@@ -89,6 +87,18 @@ def with_runs_kept(
         if runs and terms != new:
             found.append({"terms": terms, "runs": runs})
     return found or None
+
+
+def with_rate(
+    earlier: list[Document] | None, new: Document, run: int, rate: LateRate
+) -> list[Document]:
+    """Return `Grading.earlier_terms` in which one `run` has another late penalty."""
+    groups = earlier or []
+    terms = next((group["terms"] for group in groups if run in group["runs"]), new)
+    terms = {name: one for name, one in terms.items() if name not in _RATE}
+    terms |= {name: plain(one) for name, one in zip(_RATE, rate, strict=True) if one}
+    rest = (group | {"runs": [one for one in group["runs"] if one != run]} for group in groups)
+    return [*(group for group in rest if group["runs"]), {"terms": terms, "runs": [run]}]
 
 
 def differs_in_maximum(one: Scheme, other: Scheme) -> bool:

@@ -206,8 +206,16 @@ class Plan:
             for part in self.sections
         ]
         overlaps = [f"“{label}”" for label in self.overlaps]
+        foreign = {
+            f"“{column.label}”"
+            for part in self.sections
+            for column, found in part.unused.items()
+            if found and any(found.points_of(row.person) is not None for row in part.rows)
+        }
         book, grading = self.grades.book, self.selection.grading
-        return sending_obstacles(book, grading, maxima=maxima, overlaps=overlaps)
+        return sending_obstacles(
+            book, grading, maxima=maxima, overlaps=overlaps, foreign=sorted(foreign)
+        )
 
     @property
     def was_overlap_allowed(self) -> bool:
@@ -221,8 +229,8 @@ class Plan:
 def preview(selection: Selection, choices: Collection[str] = (), *, reads_others: bool) -> Plan:
     """Read the grades in every section, and plan a transfer. Raises Refusal if none can be read.
 
-    `choices` has the chosen columns, as `choice_of` values. `reads_others` reads the other columns
-    too, which is needed only to predict the platform's course total.
+    `choices` has the chosen columns, as `choice_of` values. `reads_others` reads the course's
+    other columns too, which is needed only to predict the platform's course total.
     """
     course, plan = selection.course, Plan(selection, selection.load())
     reader = ColumnReader(course)
@@ -241,7 +249,7 @@ def preview(selection: Selection, choices: Collection[str] = (), *, reads_others
                 if found := reader.try_read(client, other.column, other.transfer):
                     part.readings[other] = found
         # These come last, because reading them corrects no record of this course.
-        for client, part in parts.items() if reads_others else ():
+        for client, part in parts.items():
             part.unused.update({one: reader.try_read(client, one, None) for one in part.unused})
     if not plan.sections:
         raise Refusal(" ".join(dict.fromkeys(plan.failures.values())))

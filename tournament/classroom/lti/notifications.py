@@ -9,9 +9,10 @@ from tournament.classroom.grades.models import Grading
 from tournament.core.obstacles import Obstacle
 from tournament.core.plurals import listed
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.courses.models import TEACHING, Course, GradesSent
+from tournament.domain.courses.models import Course, GradesSent
 from tournament.domain.tournaments.selectors import TodoItem
-from tournament.results.notices.services import Notification, notify_users
+from tournament.results.notices.mail import STUCK_PREFIX
+from tournament.results.notices.services import Notification, notify_staff
 
 from . import connections
 from .models import Transfer
@@ -30,7 +31,7 @@ def notify_if_incomplete(ending: Transfer) -> None:
     if outcome.gaps and all(one.is_over or one == ending for one in outcome.transfers):
         title, path = ending.column_label[:60], outcome.url.removeprefix("/")
         notice = Notification(f"transfer-{ending.pk}", title, f"{outcome}.", path, "View reasons")
-        _notify_staff(course, notice)
+        notify_staff(course.pk, notice)
 
 
 @transaction.atomic
@@ -40,13 +41,8 @@ def notify_of_wait(transfer: Transfer, obstacles: list[Obstacle]) -> None:
     path = reverse("grades:gradebook").removeprefix("/")
     for one in obstacles:
         text = f"Sending to {transfer.connection.platform} is waiting. {one}"
-        title = transfer.column_label[:60]
-        _notify_staff(course, Notification(f"send-{one.key}", title, text, path, "View gradebook"))
-
-
-def _notify_staff(course: Course, notice: Notification) -> None:
-    users = course.enrolments.filter(role__in=TEACHING).values_list("user", flat=True)
-    notify_users(course.pk, dict.fromkeys(users, notice))
+        key, title = f"{STUCK_PREFIX}-send-{one.key}", transfer.column_label[:60]
+        notify_staff(course.pk, Notification(key, title, text, path, "View gradebook"))
 
 
 def todo_items(

@@ -7,6 +7,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
+from tournament.classroom.grades.grading_services import unsaved_after
 from tournament.classroom.grades.grading_texts import plans
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import baseline_names
@@ -88,7 +89,11 @@ class GradingMarks(StrictBody):
 
 
 class NewGrading(StrictBody):
-    """The rules of a grading. An omitted or null setting gets the default of the page."""
+    """The rules of a grading. An omitted or null setting gets the default of the page.
+
+    If the tournament already has a grading, the latest one gives the defaults for the late penalty,
+    absent students and the runs that count. `first_day` then defaults to the day after its last.
+    """
 
     model_config = {
         "json_schema_extra": {"examples": [{"marks": {"participation": 40, "rank": 60}}]}
@@ -125,6 +130,14 @@ class NewGrading(StrictBody):
         description="Show the rules to students before any grade is published. The default"
         " is false. The late penalty is always shown.",
     )
+    reprices: bool = Field(
+        False, description="Charge `late_penalty` for late code that was already submitted."
+    )
+    confirm: bool = Field(
+        False,
+        description="Add the grading even if a percentage looks like a fraction, or late code"
+        " keeps a lower penalty.",
+    )
 
 
 class NewSeriesGrading(NewGrading):
@@ -137,12 +150,13 @@ class NewSeriesGrading(NewGrading):
     last_day: DayText | None = Field(None, description="Later runs do not count.")
 
 
-def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
-    """Return the keyword arguments for `grading_services.save`, or raise a Problem."""
+def validated_rules(body: NewGrading, grading: Grading) -> tuple[dict[str, Any], list[str]]:
+    """Return the arguments for `grading_services.save`, and the page's doubts about them."""
     if body.marks and body.marks.parts is not None:
         grading.parts = write_parts(_read_parts(body.marks.parts, grading), int)
     blank, names = GradingForm(None, grading=grading, needs_weight=False), dict(_NAMES)
-    given = {"baselines": blank.playing} | body.model_dump(exclude_none=True, exclude={"marks"})
+    given = {"baselines": blank.playing, **_inherited(grading)}
+    given |= body.model_dump(exclude_none=True, exclude={"marks", "reprices", "confirm"})
     if body.baselines is not None:
         given["baselines"] = team_keys(grading.course, "baselines", body.baselines)
     marks = body.marks or _default_marks(blank)
@@ -161,10 +175,17 @@ def validated_rules(body: NewGrading, grading: Grading) -> dict[str, Any]:
         raise invalid(*((names.get(name, name), message) for name in missing))
     unchanged = {name: blank.initial[name] for name in ("name", "source")}
     form = GradingForm(unchanged | values, grading=grading, needs_weight=False)
-    form.asks_about_doubts = False  # The response has them as warnings.
+    form.asks_about_doubts = False  # A script answers them with `confirm`.
     form.fields["baselines"].error_messages["invalid_choice"] = _NOT_A_BASELINE
     cleaned_data(form, names)
-    return form.settings
+    return form.settings, form.doubts
+
+
+def _inherited(grading: Grading) -> dict[str, Any]:
+    """Return the defaults that a second column takes from the first, as on the page."""
+    offered = unsaved_after(grading.tournament or grading.series)  # type: ignore[arg-type]
+    names = ("late_penalty", "late_penalty_cap", "absent_get_zero", "best_runs", "first_day")
+    return {name: value for name in names if (value := getattr(offered, name))}
 
 
 def _read_parts(parts: list[GradingPart], grading: Grading) -> tuple[Part, ...]:

@@ -15,6 +15,7 @@ from tournament.classroom.grades.manual.import_plan import Plan
 from tournament.classroom.grades.models import Grading
 from tournament.core.database.transactions import atomically
 from tournament.core.errors import EditConflict, Refusal
+from tournament.core.obstacles import Unconfirmed
 from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
@@ -45,14 +46,20 @@ def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpRespo
     if grading is None:
         ask_for_weight(form, course_of(request).pk)
     context: dict[str, Any] = {"form": form, "column": grading}
+    context["confirmed"] = confirmed = request.POST.getlist("confirm")
+    context["obstacles"] = []
     status = 422 if form.is_bound else 200
     if form.is_valid():
+        if grading:
+            context["obstacles"] = services.revaluation(grading, form.cleaned_data["maximum"])
         try:
-            saved, imported = atomically(lambda: _save(request, form, grading))
+            saved, imported = atomically(lambda: _save(request, form, grading, confirmed))
         except services.Unresolved as unresolved:
             plan, data = unresolved.plan, form.cleaned_data
             context |= {"plan": plan, "preview": preview_of(plan, data["confirmed"])}
             status = 200 if data["preview"] and not plan.problems else 422
+        except Unconfirmed:
+            pass  # The page shows the obstacles.
         except Refusal as refusal:
             context["problem"] = str(refusal)
             if grading and isinstance(refusal, EditConflict):
@@ -64,7 +71,7 @@ def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpRespo
 
 
 def _save(
-    request: SignedInRequest, form: ColumnForm, grading: Grading | None
+    request: SignedInRequest, form: ColumnForm, grading: Grading | None, confirmed: list[str]
 ) -> tuple[Grading, Plan | None]:
     """Save a manual grading, and import any grades. An unconfirmed import raises an exception.
 
@@ -73,7 +80,7 @@ def _save(
     data = form.cleaned_data
     fields = {"name": data["name"], "maximum": data["maximum"], "actor": request.user}
     if grading:
-        grading = services.update(grading=grading, seen=data["seen"], **fields)
+        grading = services.update(grading=grading, seen=data["seen"], confirmed=confirmed, **fields)
     else:
         grading = services.create(course=course_of(request), weight=data.get("weight"), **fields)
     if form.sheet is None:

@@ -3,16 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 
 from django.template.defaultfilters import floatformat
 
 from tournament.classroom.grades.platform_export.export import Export
-from tournament.classroom.grades.platform_export.fill import Row
 from tournament.core.plurals import counted
-from tournament.web.common.excerpt import Excerpt
-
-MAX_OVERWRITTEN = 5
 
 
 @dataclass(frozen=True)
@@ -30,18 +25,8 @@ class ExportPreview:
     @property
     def notes(self) -> str:
         notes = [self.export.example]
-        if self.export.filled and not self.overwritten:
+        if self.export.filled and not self.export.overwritten:
             notes.append("No existing grades in your file will be overwritten.")
         if kept := self.export.kept_comments:
             notes.append(f"Existing comments are kept ({counted(kept, 'row')}).")
         return " ".join(filter(None, notes))
-
-    @cached_property
-    def overwritten(self) -> Excerpt[Row]:
-        return Excerpt(self.export.overwritten, MAX_OVERWRITTEN)
-
-    @property
-    def overwritten_ending(self) -> str:
-        """The end of the list of overwritten grades: a full stop, or "and 3 more in ..."."""
-        omitted = self.overwritten.omitted
-        return f" and {omitted} more in the table below." if omitted else "."

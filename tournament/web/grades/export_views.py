@@ -134,10 +134,10 @@ def _review(
     if form.is_valid() and not form.needs_confirmation:
         source = load()
         export = prepare_export(source, sheet, form.cleaned_data)
-        confirmed = request.POST.getlist("confirm")
+        obstacles, confirmed = source.obstacles(export), request.POST.getlist("confirm")
         if request.POST.get("download") == export.digest:
             with flash_result(request):
-                require_confirmed(source.obstacles, confirmed)
+                require_confirmed(obstacles, confirmed)
                 name = _file_name(source.title, "txt" if sheet.separator == "\t" else "csv")
                 content = partial(io.BytesIO, export.content)
                 return download(request, content, name=name, kind="text/csv")
@@ -151,7 +151,7 @@ def _review(
             "preview": ExportPreview(export),
             "seal": export.digest,
             "source_warnings": source.warnings,
-            "obstacles": source.obstacles,
+            "obstacles": obstacles,
             "confirmed": confirmed,
         }
     return render(request, "grades/platform_export.html", context)

@@ -38,6 +38,11 @@ class GradingForm(MarksForm):
         " short of 66.67%. Any change of the marks rounds them too.",
         required=False,
     )
+    reprices = forms.BooleanField(
+        label="Charge the higher penalty for late code that was already submitted",
+        help_text="Otherwise, the penalty that teams were shown applies.",
+        required=False,
+    )
 
     def __init__(self, data: Any, *, grading: Grading, needs_weight: bool = True) -> None:
         super().__init__(data, grading=grading, needs_weight=needs_weight)
@@ -47,7 +52,12 @@ class GradingForm(MarksForm):
 
     @property
     def has_exact_shares(self) -> bool:
-        return bool(self.grading.tournament_id and self.grading.earlier_terms)
+        return self.grading.terms_of(self.grading.tournament_id).scheme.is_exact
+
+    @property
+    def keeps_lower_penalty(self) -> bool:
+        grading = self.grading
+        return grading.terms_of(grading.tournament_id).late != grading.terms.late
 
     @property
     def first_regraded_day(self) -> date | None:

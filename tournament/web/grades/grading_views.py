@@ -2,19 +2,13 @@
 
 from __future__ import annotations
 
-from datetime import date
-
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.grades import grading_services
-from tournament.classroom.grades.comparison.regrade import (
-    Effect,
-    changes_maximum_of_runs,
-    effect_of,
-)
+from tournament.classroom.grades.comparison.regrade import effect_to_confirm
 from tournament.classroom.grades.grading_texts.description import describe
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
@@ -105,17 +99,6 @@ def _add(request: SignedInRequest, blank: Grading) -> HttpResponse:
     return _edit(request, grading, original=original, missing=missing)
 
 
-def _effect_to_confirm(form: GradingForm, since: date | None) -> Effect | None:
-    """Return the effect of saving `form` on the grades, for the user to confirm.
-
-    Return None if no run is regraded and no grade changes. `since` is the first day to regrade.
-    """
-    if not (since or changes_maximum_of_runs(form.grading, form.settings)):
-        return None
-    effect = effect_of(form.grading, form.settings, since)
-    return effect if since or effect.rows else None
-
-
 def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResponse:
     form = GradingForm(request.POST or None, grading=grading)
     is_preview = "preview" in request.POST
@@ -124,14 +107,19 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
     status = 422 if form.errors else 200
     is_saved = form.is_valid() and not is_preview
     since = form.first_regraded_day if is_saved else None
-    effect = _effect_to_confirm(form, since) if is_saved and grading.pk else None
+    reprices = is_saved and form.cleaned_data["reprices"]
+    effect = (
+        effect_to_confirm(grading, form.settings, since, reprices=reprices) if is_saved else None
+    )
     context["regrade"] = None
     if effect and effect.digest != request.POST.get("effect"):
         context["regrade"] = RegradeCard(effect)
     elif is_saved:
         seen, before = form.cleaned_data["seen"], grading.terms
         try:
-            grading_services.save(grading=grading, seen=seen, regrade_from=since, **form.settings)
+            grading_services.save(
+                grading=grading, seen=seen, regrade_from=since, reprices=reprices, **form.settings
+            )
         except EditConflict as conflict:
             # The form keeps the user's input, and the next save replaces the version shown.
             grading, data = get_grading(grading.pk), request.POST.copy()
@@ -142,9 +130,9 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
             messages.error(request, str(refusal))
         else:
             text = f"Marks saved. The maximum is {format_number(grading.most)}."
-            if effect:
+            if effect and effect.rows:
                 text += " The grades were recalculated as previewed."
-            elif grading.earlier_terms and grading.terms != before:
+            elif grading.series_id and grading.earlier_terms and grading.terms != before:
                 text += " Earlier runs keep their terms."
             messages.success(request, text)
             return redirect(grading)

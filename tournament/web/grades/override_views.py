@@ -16,6 +16,7 @@ from tournament.classroom.grades import (
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.override_services import Target
+from tournament.classroom.grades.release_guard import grade_obstacles
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.plurals import listed
 from tournament.domain.agents.enrolled_people import team_of
@@ -103,6 +104,7 @@ def _grade_page(request: SignedInRequest, grading: Grading, target: Target) -> H
         "change_cards": [ChangeCard(row, is_team) for row in rows],
         "expects_result": not (is_team or grading.is_manual),
         "release": ReleaseOffer(rows, blocker, issues, may(request, Resource.MANAGE)),
+        "obstacles": grade_obstacles(grading, preview, is_reviewed=True),
         "sanction": disqualifications.warning(grading.course_id, preview.marks),
         "recipients": _recipients(grading, target, override) if isinstance(target, Team) else "",
         "preview": preview,

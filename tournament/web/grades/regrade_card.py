@@ -1,4 +1,4 @@
-"""The editor's list of what regrading earlier runs would do."""
+"""The editor's list of what an edit would do to the grades."""
 
 from __future__ import annotations
 

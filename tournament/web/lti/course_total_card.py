@@ -7,7 +7,7 @@ from functools import cached_property
 
 from django.urls import reverse
 
-from tournament.classroom.grades.sending_guard import OTHER_SHARES, OVERLAP
+from tournament.classroom.grades.sending_guard import OVERLAP, SET_UP
 from tournament.classroom.lti.course_total import CourseTotal, Prediction, is_known, predict
 from tournament.classroom.lti.grade_plan import Plan
 from tournament.classroom.lti.messages import Column
@@ -105,7 +105,7 @@ class CourseTotalCard:
     def confirmed(self) -> list[str]:
         """The keys that start ticked. Weights that were set in the platform stay set there."""
         earlier = transfers_of(self.plan.selection.course).values_list("confirmed", flat=True)
-        return [key for keys in earlier for key in keys or () if key.startswith(OTHER_SHARES)]
+        return [key for keys in earlier for key in keys or () if key.startswith(SET_UP)]
 
     @property
     def overlaps(self) -> str:

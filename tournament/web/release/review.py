@@ -11,8 +11,8 @@ from django.urls import reverse
 from tournament.classroom import release
 from tournament.classroom.grades import calculated, disqualifications, selectors
 from tournament.classroom.grades.calculation import graded_tournaments
-from tournament.classroom.grades.grading_texts import missing_baselines
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.release_guard import grade_obstacles
 from tournament.core.plurals import listed
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.late_code import late_code_in
@@ -130,13 +130,13 @@ def _grades(grading: Grading, query: QueryDict, posted: QueryDict) -> dict[str, 
     selection = Selection.of(preview, groups, query, posted)
     warnings = [
         selection.warning,
-        *missing_baselines.warnings(grading),
         selectors.hidden_runs_note(grading),
         disqualifications.new_warning(grading.course_id, preview.marks, grading),
     ]
     return {
         "grading": grading,
         "preview": preview,
+        "obstacles": grade_obstacles(grading, preview, is_reviewed=True),
         "warnings": list(filter(None, warnings)),
         "table": GradeTable(grading, preview, groups, selection, has_all_boxes="choose" in query),
         "sends": not posted or "send" in posted,

@@ -21,7 +21,7 @@ _OUTDATED = (
 
 def is_browsing(posted: QueryDict) -> bool:
     """Return True if the user only turned the page or changed which boxes are ticked."""
-    return "page" in posted or "select" in posted
+    return any(name in posted for name in ("page", "select", "preview"))
 
 
 def posted_keys(posted: QueryDict, name: str) -> list[str]:

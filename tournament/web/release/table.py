@@ -98,7 +98,7 @@ class GradeTable:
             f"Included on other pages: {len(only):,} of {counted(len(groups) - len(shown), 'team')}"
             + (f", and {counted(len(lower), 'grade')} to lower." if lower else ".")
         )
-        self.most, self.summary = format_number(self._most), _summary(preview)
+        self.most, self.summary = format_number(self._most), _summary(preview, selection)
         self.lower_all = None
         has_kept_elsewhere = preview.kept and self.page.has_other_pages()
         if len(boxes) > 1 or has_kept_elsewhere or selection.lowers_all:
@@ -171,12 +171,21 @@ def _trend(row: Change) -> str:
     return "up" if new.value > rescaled(old.value, old.most, new.most) else ""
 
 
-def _summary(preview: Preview) -> str:
-    counts = {"going down": len(preview.lowered), "kept": len(preview.kept)}
+def _summary(preview: Preview, selection: Selection) -> str:
+    """Count what a release would do with the boxes as they are ticked."""
+    chosen = Preview(
+        [
+            row.without_keeping() if selection.lowers_all or row.key in selection.lower else row
+            for row in preview.rows
+            if row.group in selection.only
+        ]
+    )
+    counts = {"going down": len(chosen.lowered), "kept": len(chosen.kept)}
+    counts["left for later"] = sum(row.group not in selection.only for row in preview.changes)
     others = (f"{number} {label}" for label, number in counts.items() if number)
     rows = [row for row in preview.rows if row.changes_value or not row.person.has_left]
-    changes = f"{len(preview.changes)} of {counted(len(rows), 'grade')} new or changed"
-    is_provisional = any(row.new and row.new.is_provisional for row in rows)
+    changes = f"{len(chosen.changes)} of {counted(len(rows), 'grade')} new or changed"
+    is_provisional = any(row.new and row.new.is_provisional for row in chosen.rows)
     return (
         ", ".join([changes, *others])
         + ". They are provisional until the last result" * is_provisional

@@ -29,6 +29,12 @@ def remove_override(client, grading, target):
     return client.post(url, {"remove": client.get(url).context["version"]})
 
 
+def save_marks(client, url, form):
+    """Post a column's form, and then confirm its effect on the grades."""
+    effect = client.post(url, form).context["regrade"].effect
+    assert client.post(url, form | {"effect": effect.digest}).status_code == 302
+
+
 def preview(client, grading):
     calculated.refresh(grading)
     return selectors.preview_of(Grading.objects.get(pk=grading.pk))

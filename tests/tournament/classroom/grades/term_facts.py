@@ -304,8 +304,8 @@ class Facts:
             since and since.due.date(),
         )
         before = self.with_hidden_runs(grading)
-        effect = effect_of(Grading.objects.get(pk=grading.pk), fields, day)
-        grading_services.save(grading=grading, regrade_from=day, **fields)
+        effect = effect_of(Grading.objects.get(pk=grading.pk), fields, day, reprices=bool(day))
+        grading_services.save(grading=grading, regrade_from=day, reprices=bool(day), **fields)
         self.model.edit(column, terms, since)
         shown = {name: row.after for row in effect.rows for name in row.students}
         assert before | shown == self.with_hidden_runs(grading)

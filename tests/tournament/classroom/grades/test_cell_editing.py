@@ -106,12 +106,22 @@ def test_the_second_editor_of_a_cell_sees_the_first_value(staff, report, bob, vi
     assert [type_into(staff, report, vic, text, "")[0] for text in "12"] == [200, 409]
 
 
-def test_a_correction_keeps_the_comment_unless_it_is_about_another_change(staff, cup, eve):
-    override(staff, cup, eve, 70)
-    type_into(staff, cup, eve, "71")
-    assert Override.objects.get().comment == "Oral exam"
-    type_into(staff, cup, eve, "ex")
+@pytest.mark.parametrize("text", ["70", "ex"])
+def test_a_comment_goes_with_its_value_and_stays_in_the_log(staff, cup, eve, course, text):
+    override(staff, cup, eve, 0, comment="Copied")
+    type_into(staff, cup, eve, "0,0")
+    assert Override.objects.get().comment == "Copied"
+    type_into(staff, cup, eve, text)
     assert Override.objects.get().comment == ""
+    assert "Copied" in course.events.latest("pk").sentence
+
+
+def test_a_teams_comment_is_not_sent_with_a_students_own_value(staff, cup, eve, rivals):
+    override(staff, cup, rivals[1], 0, comment="Copied")
+    override(staff, cup, eve, 5, "adjust")
+    assert "Copied" in export_rows(cup)[1]["reason"]
+    type_into(staff, cup, eve, "70")
+    assert "Copied" not in export_rows(cup)[1]["reason"]
 
 
 def test_an_excuse_rescales_the_total_and_reaches_the_student_when_released(

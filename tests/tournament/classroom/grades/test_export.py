@@ -8,6 +8,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from xlsxwriter import Workbook
 
 from tests.tournament.built_once import built_once
+from tests.tournament.classroom.grades.publishing import save_marks
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import calculate_grades
@@ -202,6 +203,6 @@ def test_the_instructions_give_each_column_its_own_target_in_moodle(upload):
 def test_a_scheme_takes_a_decimal_comma_and_shows_its_total(grading, client_of, ada):
     client, url = client_of(ada), f"/gradings/{grading.pk}/edit/"
     parts = {"for_baselines": 0, "for_place": "12,5", "for_points": "0,5", "for_playing": "25.000"}
-    client.post(url, {"name": "Cup", "confidence": 90, **parts})
+    save_marks(client, url, {"name": "Cup", "confidence": 90, **parts})
     assert Grading.objects.get().most == 38
     assert "out of 38<" in client.get(url).text

@@ -6,7 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from tests.tournament.built_once import built_once
-from tests.tournament.classroom.grades.publishing import preview
+from tests.tournament.classroom.grades.publishing import preview, save_marks
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -154,5 +154,5 @@ def test_the_downloaded_gradebook_matches_the_preview(grading, staff):
 
 def test_a_blank_part_of_a_scheme_counts_as_zero(grading, staff):
     blank = {"for_baselines": "", "for_place": " ", "for_points": "12,5", "for_playing": ""}
-    staff.post(f"/gradings/{grading.pk}/edit/", SCHEME_FORM | blank)
+    save_marks(staff, f"/gradings/{grading.pk}/edit/", SCHEME_FORM | blank)
     assert Grading.objects.get().most == 12.5

@@ -4,6 +4,7 @@ import pytest
 from django.db import transaction
 from django.utils import timezone
 
+from tests.tournament.classroom.grades.publishing import save_marks
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import FORM, make_baselines, play_to_completion
@@ -48,7 +49,8 @@ def test_a_scheme_is_made_first_and_gets_its_tournament_later(staff, rivals):
     assert staff.get(grading.get_absolute_url()).status_code == 200
     cup = started_tournament(rivals)
     play_to_completion()
-    submit(staff, edit_url(grading), source=f"tournament-{cup.pk}")
+    form = fields_of(staff.get(edit_url(grading))) | {"source": f"tournament-{cup.pk}"}
+    save_marks(staff, edit_url(grading), form)
     assert sorted(grading.calculated.values_list("value", flat=True)) == [0, 100]
 
 

@@ -198,7 +198,8 @@ def test_a_series_without_its_baseline_is_refused_and_a_run_without_it_is_named(
     complete = play_run(series, 2, [*rivals, baseline])
     preview(staff, grading)
     page = staff.get(f"/gradings/{grading.pk}/publish/")
-    (warning,) = filter(None, page.context["warnings"])
+    ((key, warning, *_),) = page.context["obstacles"]
     assert (str(without) in warning, str(complete) in warning) == (True, False)
     assert warning in page.text
-    assert publish(staff, grading)
+    assert not publish(staff, grading)
+    assert publish(staff, grading, confirm=key)

@@ -156,7 +156,13 @@ def test_replacing_grades_needs_a_confirmation_of_exactly_those_grades(staff, re
 def test_a_new_maximum_keeps_the_marks_and_waits_for_a_release(staff, report, ada, course):
     release(report, ada)
     assert "below the marks of Bob Bär" in edit(staff, report, maximum=10).text
-    edit(staff, report, maximum=25)
+    (asked,) = edit(staff, report, maximum=25).context["obstacles"]
+    assert ("75" in asked.cause, "60" in asked.cause, Grading.objects.get().most) == (
+        True,
+        True,
+        20,
+    )
+    edit(staff, report, maximum=25, confirm=asked.key)
     assert (str(report.grades.get()), len(todo_items(course))) == ("15.00 of 20", 1)
     release(report, ada)
     assert str(report.grades.get()) == "15.00 of 25"
@@ -167,7 +173,13 @@ def test_a_column_that_someone_else_changed_is_not_overwritten_unseen(staff, rep
     edit(staff, report, name="Essay")
     page = edit(staff, report, maximum=30, seen=seen)
     assert (page.status_code, Grading.objects.get().most) == (422, 20)
-    edit(staff, report, maximum=30, seen=page.context["form"]["seen"].value())
+    edit(
+        staff,
+        report,
+        maximum=30,
+        seen=page.context["form"]["seen"].value(),
+        confirm=page.context["obstacles"][0].key,
+    )
     assert Grading.objects.get().most == 30
 
 

@@ -312,4 +312,4 @@ def test_a_script_saves_at_once_only_what_needs_no_review(client_of, ada):
     page = post(staff, url, cells=cells)
     assert (page.status_code, "Late" in page.text) == (422, True)
     post(staff, url, cells=cells, confirmed=page.context["plan"].digest)
-    assert stored() == {"Al": (18, "Good"), "Bo": (9, "On time")}
+    assert stored() == {"Al": (18, ""), "Bo": (9, "On time")}

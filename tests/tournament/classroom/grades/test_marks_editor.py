@@ -3,7 +3,7 @@
 import pytest
 
 from tests.tournament.built_once import built_once
-from tests.tournament.classroom.grades.publishing import release
+from tests.tournament.classroom.grades.publishing import release, save_marks
 from tests.tournament.factories import make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.scripted_results import play_script
@@ -175,7 +175,7 @@ def test_a_stored_scheme_stays_released_until_its_marks_change(staff, cup, basel
     assert (
         Grading.objects.filter(has_unpublished_changes=False, for_place=2).get().name == "Renamed"
     )
-    Editor(staff, url).post(part_0_marks=11)
+    Editor(staff, url).post(part_0_marks=11).post()
     released = [one.value + 10 for one in column.grades.order_by("pk")]
     assert [one.value for one in calculated.read(Grading.objects.get())] == released
 
@@ -191,7 +191,9 @@ def test_only_a_scheme_that_has_a_confidence_offers_one(staff, cup, baselines):
 def test_a_released_field_changes_only_its_own_part(staff, cup):
     parts = [CURVE, {"measure": "rank", "steps": [[1, 2]]}]
     column = Grading.objects.create(tournament=cup, name="Cup", parts=parts, maximum=50)
-    staff.post(f"/gradings/{column.pk}/edit/", {"name": "Cup", "for_place": 0, "for_playing": 7})
+    save_marks(
+        staff, f"/gradings/{column.pk}/edit/", {"name": "Cup", "for_place": 0, "for_playing": 7}
+    )
     column.refresh_from_db()
     assert ([one.most for one in column.scheme.parts], column.most) == ([10, 7], 50)
     Grading.objects.update(for_playing=9)

@@ -4,7 +4,7 @@ import pytest
 
 from tests.tournament.classroom.lti.book import CREATED
 from tests.tournament.classroom.lti.fake_platform import ACTIVITY
-from tests.tournament.classroom.lti.steps import in_both, launch, submit, sync
+from tests.tournament.classroom.lti.steps import in_both, launch, submit, submit_anyway, sync
 from tournament.classroom.courses.lifecycle import archive, create_course
 from tournament.classroom.grades import grading_services
 
@@ -35,7 +35,8 @@ def test_an_earlier_column_is_counted_and_named(book, platform):
     assert predicted(page) == {platform.anna: (22, 40), platform.lin: (10, 20)}
     assert "Essay" in page.context["totals"].unused
     assert page.context["totals"].differs
-    book.finish(submit(page))
+    assert submit(page).status_code == 422
+    book.finish(submit_anyway(page))
     assert predicted(page) == {one: platform.course_total(one) for one in predicted(page)}
 
 
@@ -66,5 +67,5 @@ def test_a_teachers_grade_in_the_activitys_own_column_is_counted(book, report, m
     moodle.add_activity_column()
     moodle.edit(ACTIVITY, moodle.lin, 30)
     page = book.preview(report)
-    book.finish(submit(page))
+    book.finish(submit_anyway(page))
     assert predicted(page) == {one: moodle.course_total(one) for one in (moodle.anna, moodle.lin)}

@@ -8,7 +8,6 @@ import pytest
 from tournament.classroom.grades.gradebook.totals import Part, Total
 from tournament.classroom.grades.models import Grade, Grading, Override
 from tournament.domain.agents.models import Team
-from tournament.web.grades.export_preview import ExportPreview
 from tournament.web.grades.override_cards import OverrideCard
 from tournament.web.grades.student_grades_card import StudentGrades
 
@@ -26,9 +25,3 @@ def test_a_complete_total_says_whether_more_is_to_come(is_pending, label):
 def test_an_override_names_the_maximum_from_which_it_is_scaled(is_excuse, maximum, shown):
     override = Override(kind=Override.Kind.EXCUSE if is_excuse else "", maximum=maximum)
     assert OverrideCard(SimpleNamespace(most=20), Team(), override).earlier_maximum == shown
-
-
-@pytest.mark.parametrize(("count", "ending"), [(5, "."), (7, " and 2 more in the table below.")])
-def test_an_export_names_at_most_five_overwritten_grades(count, ending):
-    preview = ExportPreview(SimpleNamespace(overwritten=[object()] * count))
-    assert (len(preview.overwritten), preview.overwritten_ending) == (5, ending)

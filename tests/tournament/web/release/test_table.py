@@ -181,3 +181,17 @@ def test_the_late_window_is_named_once_and_holds_back_only_its_users(league, sta
     assert (page.text.count("late window"), "extra time" in page.text) == (1, False)
     press(page, confirm=f"late-code-{run.pk}")
     assert set(values(league)) == {"bob", "vic"}
+
+
+def test_the_count_follows_the_boxes_and_releases_nothing(league, staff, rivals):
+    page = open_page(staff, league)
+    assert page.context["table"].summary.startswith("3 of 3 ")
+    summary = press(page, only=f"team-{rivals[1].pk}", preview="1").context["table"].summary
+    assert (summary.startswith("1 of 3 "), "2 left" in summary, values(league)) == (True, True, {})
+
+
+def test_the_count_has_the_grades_that_are_ticked_to_be_lowered(final, staff):
+    Grading.objects.update(for_playing=10, for_points=90)
+    page = open_page(staff, final)
+    assert page.context["table"].summary.startswith("0 of 3 ")
+    assert press(page, lower="all", preview="1").context["table"].summary.startswith("1 of 3 ")

@@ -47,8 +47,11 @@ def _explained(mark: Mark, result: Explanation, whole: Explanation, is_manual: b
     `result` is the start of `whole`, which explains the grade before overrides.
     """
     value = mark.result or ZERO
+    is_replaced = len(mark.overrides) > 1 and mark.overrides[-1].kind == SET
     for override in mark.overrides:
-        line = _line(override, value, mark.most, is_manual)
+        # The team's comment is about a value that this student does not get.
+        shown = override._replace(comment="") if is_replaced and override.team_id else override
+        line = _line(shown, value, mark.most, is_manual)
         stands_alone = override.kind == EXCUSE or (is_manual and override.kind == SET)
         whole = line if stands_alone else whole.followed_by(line)
         value = value_after(override, value, mark.most)

@@ -1,4 +1,4 @@
-"""The effect of applying a grading's new terms to its earlier runs, before anything is saved."""
+"""The effect that an edit of a grading has on its grades, before anything is saved."""
 
 from __future__ import annotations
 
@@ -9,12 +9,11 @@ from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
-from tournament.classroom.grades import grading_services
+from tournament.classroom.grades import grading_services, shown_prices
 from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
 from tournament.classroom.grades.grading_texts import missing_baselines
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.rules import rescaled
-from tournament.classroom.grades.terms import differs_in_maximum
+from tournament.classroom.grades.rules import ZERO, rescaled
 from tournament.core.digests import repr_digest
 from tournament.core.plurals import listed
 
@@ -32,54 +31,96 @@ class Row(NamedTuple):
 
     team: str
     students: list[str]
-    before: Decimal
-    after: Decimal
+    before: Decimal | None  # None means no grade
+    after: Decimal | None
     steps: tuple[Step, ...]
     gain: Decimal
 
 
 class Effect(NamedTuple):
-    """A regrade's grade changes, largest drop first, with hidden runs but without overrides."""
+    """A regrade's grade changes, largest drop first, with hidden runs but without overrides.
+
+    `prices` names the runs whose late code keeps a lower penalty, unless staff reprice them.
+    """
 
     rows: list[Row]
     warnings: list[str]
     digest: str
     most_before: Decimal
     most_after: Decimal
+    prices: str
+
+    def changes(self, row: Row) -> bool:
+        """Return True unless the row keeps its percentage, apart from rounding to a new maximum."""
+        rounding = ZERO if self.most_before == self.most_after else Decimal("0.01")
+        return None in (row.before, row.after) or abs(row.gain) > rounding
 
 
-def changes_maximum_of_runs(stored: Grading, fields: Mapping[str, object]) -> bool:
-    """Return True if saving `fields` would also change the maximum of runs that have started."""
-    new = grading_services.edited(stored, fields)
-    return any(
-        differs_in_maximum(stored.terms_of(run.pk).scheme, new.terms_of(run.pk).scheme)
-        for run in source_tournaments(new)
-        if run.started_at
-    )
+def effect_to_confirm(
+    stored: Grading, fields: Mapping[str, object], regrade_from: date | None, *, reprices: bool
+) -> Effect | None:
+    """Return the `effect_of` an edit, or None if it regrades no run and changes no grade or price.
+
+    A new grading has no grades to change, but may cover late code.
+    """
+    new = grading_services.edited(stored, fields, regrade_from=regrade_from, reprices=reprices)
+    if stored.pk and (regrade_from or _inputs(stored) != _inputs(new)):
+        effect = effect_of(stored, fields, regrade_from, reprices=reprices)
+        is_felt = any(effect.changes(row) for row in effect.rows)
+        return effect if regrade_from or is_felt or effect.prices else None
+    is_new_rate = not stored.pk or stored.terms.late != new.terms.late
+    prices = _prices(stored, fields, None) if is_new_rate else ""
+    return Effect([], [], repr_digest(prices), new.most, new.most, prices) if prices else None
+
+
+def _inputs(grading: Grading) -> list[object]:
+    """Return the settings on which today's grades depend."""
+    runs = [(run.pk, grading.terms_of(run.pk)) for run in source_tournaments(grading)]
+    return [runs, grading.scope, grading.most, grading.best_runs, grading.absent_get_zero]
+
+
+def _prices(stored: Grading, fields: Mapping[str, object], regrade_from: date | None) -> str:
+    charged = grading_services.edited(stored, fields, regrade_from=regrade_from, reprices=True)
+    return shown_prices.describe(shown_prices.raised_prices(stored, charged))
 
 
 def effect_of(
-    stored: Grading, fields: Mapping[str, object], regrade_from: date | None = date.min
+    stored: Grading,
+    fields: Mapping[str, object],
+    regrade_from: date | None = date.min,
+    *,
+    reprices: bool = False,
 ) -> Effect:
     """Return how saving `fields` in the grading `stored` would change current students' grades.
 
     The runs on or after the day `regrade_from` are regraded, which by default means all runs.
     """
-    old, new = copy(stored), grading_services.edited(stored, fields, regrade_from=regrade_from)
+    old = copy(stored)
+    new = grading_services.edited(stored, fields, regrade_from=regrade_from, reprices=reprices)
     runs = source_tournaments(new)
     old.released_runs = new.released_runs = frozenset(
         run.pk for run in (*runs, *source_tournaments(old))
     )
-    grades = calculate_grades(new)
-    before, after = unsaved(calculate_grades(old)), unsaved(grades)
+    earlier, grades = calculate_grades(old), calculate_grades(new)
+    before, after = unsaved(earlier), unsaved(grades)
+    people = {one.person_id: one for one in (*earlier, *grades)}
     groups = defaultdict(list)
-    for grade in (one for one in grades if not one.person.has_left):
-        was, now = before.get(grade.person_id), after[grade.person_id]
-        if was and (steps := tuple(steps_between(was, now))):
+    for grade in (one for one in people.values() if not one.person.has_left):
+        was, now = before.get(grade.person_id), after.get(grade.person_id)
+        steps = tuple(steps_between(was, now)) if was and now else ()
+        if steps or not (was and now):
             team = grade.entry.team.name if grade.entry else ""
-            groups[team, was.value, now.value, steps].append(str(grade.person))
+            key = team, was.value if was else None, now.value if now else None, steps
+            groups[key].append(str(grade.person))
     rows = [
-        Row(team, names, first, second, steps, second - rescaled(first, old.most, new.most))
+        Row(
+            team,
+            names,
+            first,
+            second,
+            steps,
+            (second or ZERO) - rescaled(first or ZERO, old.most, new.most),
+        )
         for (team, first, second, steps), names in groups.items()
     ]
     rows.sort(key=lambda row: (row.gain, row.team))
@@ -93,4 +134,4 @@ def effect_of(
     if live := [run.name for run in regraded if run.is_live and new.series_id]:
         warnings.append(f"Also regraded, but still being played: {listed(live)}.")
     digest = repr_digest((rows, [run.pk for run in runs], new.digest_values))
-    return Effect(rows, warnings, digest, old.most, new.most)
+    return Effect(rows, warnings, digest, old.most, new.most, _prices(stored, fields, regrade_from))

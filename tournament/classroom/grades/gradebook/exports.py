@@ -100,7 +100,7 @@ def total_source(course: Course, *, missing_as_zero: bool, released: bool = Fals
         most=book.counted_share,
         grades=grades,
         warnings=warnings,
-        obstacles=sending_obstacles(book),
+        book=book,
         no_grade_note="This person has no total. A weighted grade is missing, or all are excused.",
     )
 

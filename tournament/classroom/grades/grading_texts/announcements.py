@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Iterator
+from dataclasses import replace
 
 from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.models import Grading
@@ -35,7 +36,8 @@ def announce_change(before: Grading | None, after: Grading) -> None:
     if before:
         text = " ".join(_sentences(before, after))
     else:
-        is_news = after.late_penalty and windows.exclude(started_at=None).exists()
+        is_open = windows.exclude(started_at=None).values_list("pk", flat=True)
+        is_news = after.late_penalty and any(after.terms_of(pk).late.daily for pk in is_open)
         text = after.terms.late.sentence if is_news else ""
     if text:
         key, link = f"terms-{secrets.token_hex(8)}", ("my-team/grades/", "View marks")
@@ -48,6 +50,9 @@ def announce_change(before: Grading | None, after: Grading) -> None:
 def _sentences(before: Grading, after: Grading) -> Iterator[str]:
     """Describe the change. If the marks are hidden from students, cover only the late penalty."""
     old, new, is_shown = before.terms, after.terms, after.is_shown_to_students
+    if after.tournament_id:  # It keeps its late penalty once teams have relied on that.
+        old = replace(old, late=before.terms_of(before.tournament_id).late)
+        new = replace(new, late=after.terms_of(after.tournament_id).late)
     changes = ["The marks have changed."] if is_shown and old.scheme != new.scheme else []
     if old.late != new.late:
         was = f" It was {old.late}." if old.late.daily else " There was none before."
@@ -64,7 +69,10 @@ def _sentences(before: Grading, after: Grading) -> Iterator[str]:
     }
     if regraded := [day for day, now in changed.items() if now == new]:
         yield f"The current terms now also apply to {runs_phrase(regraded)}."
-    if others := [day for day, now in changed.items() if now != new]:
+    rest = {day: now for day, now in changed.items() if now != new}
+    if cheaper := [day for day, now in rest.items() if now.scheme == new.scheme]:
+        yield f"The current marks now also apply to {runs_phrase(cheaper)}."
+    if others := [day for day, now in rest.items() if now.scheme != new.scheme]:
         yield f"The new maximum also applies to {runs_phrase(others)}."
     if changes and runs and not changed:
         yield "This applies from the next run. Earlier runs keep their terms."

@@ -243,18 +243,16 @@ def _note_empty_cells(plan: Plan, layout: MarksTable, column: int) -> None:
 
 
 def _compare_with_stored(plan: Plan, finder: StudentFinder) -> None:
-    """Add the current grades to the plan. A correction without a comment keeps the old one."""
+    """Add the current grades to the plan. An old comment is kept only with its value."""
     grading = plan.grading
     decisions = decide({}, {}, overrides.of_grading(grading), grading.most)
     current = {pk: one.new for pk, one in decisions.items()}
-    rows = grading.overrides.exclude(person=None).values_list("person", "kind", "comment")
-    stored = {person: (kind, comment) for person, kind, comment in rows}
+    stored = dict(grading.overrides.exclude(person=None).values_list("person", "comment"))
     for person, award in plan.awards.items():
         if mark := current.get(person.pk):
-            kind, old_comment = stored.get(person.pk, ("", ""))
+            old_comment = stored.get(person.pk, "")
             old = EXCUSE if mark.is_excused else CellValue(Override.Kind.SET, mark.value)
-            is_kept = kind == award.new.kind or old == award.new
-            comment = award.comment or (old_comment if is_kept else "")
+            comment = award.comment or (old_comment if old == award.new else "")
             plan.awards[person] = award._replace(old=old, old_comment=old_comment, comment=comment)
     students = finder.current_students()
     if missing := [str(one) for one in students if not (one in plan.awards or one.pk in current)]:

@@ -13,6 +13,7 @@ from django.db import transaction
 from tournament.classroom.grades import calculated, override_services
 from tournament.classroom.grades.comparison import unreleased
 from tournament.classroom.grades.gradebook.cell_values import MAX_MARKS
+from tournament.classroom.grades.gradebook.totals import percent_of
 from tournament.classroom.grades.gradebook.weights import default_weight
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.services import lock_grading
@@ -20,6 +21,7 @@ from tournament.classroom.marks.text import rounded
 from tournament.core.digests import repr_digest
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
+from tournament.core.obstacles import Confirmed, Obstacle, require_confirmed
 from tournament.core.plurals import counted, listed
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.enrolment import lock
@@ -60,11 +62,18 @@ def create(
 
 @transaction.atomic
 def update(
-    *, grading: Grading, name: str, maximum: Decimal, actor: User, seen: str = ""
+    *,
+    grading: Grading,
+    name: str,
+    maximum: Decimal,
+    actor: User,
+    seen: str = "",
+    confirmed: Confirmed = False,
 ) -> Grading:
     """Change a grading's name and maximum, and return it. The marks stay as they were entered.
 
-    Raises EditConflict if `seen` is given and is not the `version_of` the stored grading.
+    Raises EditConflict if `seen` is given and is not the `version_of` the stored grading, and
+    Unconfirmed if a new maximum changes what the marks are worth.
     """
     grading = _lock(grading)
     old_name, old_maximum = grading.name, grading.most
@@ -82,6 +91,7 @@ def update(
             raise Refusal(
                 f"The new maximum is below the marks of {listed(names, 5)}. Lower those first."
             )
+        require_confirmed(revaluation(grading, maximum), confirmed)
         grading.overrides.update(maximum=maximum)
     grading.name, grading.manual_maximum = name, maximum
     grading.save(update_fields=["name", "manual_maximum"])
@@ -120,6 +130,19 @@ def import_grades(
         sentence = f"Imported {counted(len(entries), 'grade')} into “{grading}”."
         grading.course.events.create(actor=actor, sentence=sentence)
     return plan
+
+
+def revaluation(grading: Grading, maximum: Decimal) -> list[Obstacle]:
+    """Return what a new maximum does to the marks that were entered, for staff to confirm."""
+    values = sorted(grading.overrides.filter(value__gt=0).values_list("value", flat=True))
+    if not values or maximum == grading.most:
+        return []
+    was, now = (format_number(percent_of(values[-1], one)) for one in (grading.most, maximum))
+    cause = (
+        f"Marks are not scaled, so this changes the percentage of {counted(len(values), 'grade')}."
+        f" The highest, {format_number(values[-1])}, goes from {was}% to {now}%."
+    )
+    return [Obstacle(f"maximum-{repr_digest(cause)[:8]}", cause, "Check the maximum.")]
 
 
 def _lock(grading: Grading) -> Grading:

@@ -46,9 +46,14 @@ class Source:
     most: Decimal
     grades: list[Grade]
     warnings: list[str]
-    obstacles: list[Obstacle]
+    book: Gradebook
+    grading: Grading | None = None
     no_grade_note: str = NO_GRADE_NOTE
     memberless: Callable[[], dict[int, Grade]] = dict  # loads the grades of teams without members
+
+    def obstacles(self, export: Export) -> list[Obstacle]:
+        changes = [f"{row.name} ({row.overwrites} → {row.value})" for row in export.overwritten]
+        return sending_obstacles(self.book, self.grading, overwritten=changes)
 
 
 @dataclass
@@ -242,7 +247,8 @@ def grading_source(grading: Grading, *, released: bool = False) -> Source:
         most,
         grades,
         warnings,
-        sending_obstacles(book, grading),
+        book,
+        grading,
         memberless=lambda: memberless_grades(grading),
     )
 

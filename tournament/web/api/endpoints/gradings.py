@@ -9,13 +9,13 @@ from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema, Status
 
 from tournament.classroom.grades import calculated, grading_services, models, selectors, services
-from tournament.classroom.grades.comparison.preview import Change, Preview
+from tournament.classroom.grades.comparison.preview import Preview
+from tournament.classroom.grades.comparison.regrade import effect_to_confirm
 from tournament.classroom.grades.gradebook import totals, weights
-from tournament.classroom.grades.grading_texts import description, missing_baselines
+from tournament.classroom.grades.grading_texts import description
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.marks.document import write_parts
 from tournament.core.errors import Refusal
-from tournament.core.plurals import counted, listed
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.states import TournamentState
@@ -240,14 +240,14 @@ def publish_grades(
         keys = team_keys(grading.course, "teams", body.teams)
         selected = [one for one in groups if one.team and one.team.pk in keys]
     chosen = Preview([row for one in selected for row in one.rows])
-    if not body.confirm:
-        _check_consequences(grading, chosen.rows)
     warnings = selectors.grade_warnings(grading.course_id, chosen.marks, grading)
     outcome = services.publish(
         grading=grading,
         seen=preview.digest if body.digest is None else body.digest,
         actor=request.user,
         only=[one.key for one in selected] if groups or body.teams is not None else None,
+        confirmed=body.confirm,
+        is_reviewed=False,
     )
     return outcome._asdict() | {"warnings": warnings}
 
@@ -255,22 +255,13 @@ def publish_grades(
 def _create(
     request: HttpRequest, grading: models.Grading, body: NewGrading
 ) -> Status[dict[str, Any]]:
-    grading_services.save(grading=grading, **validated_rules(body, grading))
+    rules, doubts = validated_rules(body, grading)
+    if not body.reprices and (effect := effect_to_confirm(grading, rules, None, reprices=False)):
+        doubts.append(f"{effect.prices} That penalty stays, unless you send `reprices`.")
+    if doubts and not body.confirm:
+        raise confirmation_required(" ".join(doubts))
+    grading_services.save(grading=grading, reprices=body.reprices, **rules)
     return Status(201, get_grading(request, grading.pk))
-
-
-def _check_consequences(grading: models.Grading, rows: list[Change]) -> None:
-    """Raise a Problem with the warnings that the publishing page shows, if there are any."""
-    warnings = missing_baselines.warnings(grading)
-    if changes := [
-        f"{row.person} ({row.old} to {row.new or 'no grade'})"
-        for row in rows
-        if row.old and row.changes_value
-    ]:
-        number = counted(len(changes), "published grade")
-        warnings.append(f"This changes {number}: {listed(changes)}.")
-    if warnings:
-        raise confirmation_required(" ".join(warnings))
 
 
 def _describe(gradings: list[models.Grading]) -> list[dict[str, Any]]:
