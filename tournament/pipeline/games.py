@@ -38,9 +38,11 @@ from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.entrants import agents_of, entrants_of
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import LIVE_STATES, TournamentState
+from tournament.domain.tournaments.states import LIVE_STATES, UPCOMING_STATES, TournamentState
 from tournament.pipeline.submissions import rechecks, uploads
+from tournament.pipeline.submissions.fitness import entrant_obstacles
 from tournament.results.notices.services import Notification, notify_users
 
 
@@ -84,10 +86,12 @@ def change_game(
     if not (sentences := _sentences(before, game)):
         return change
     _require_layouts(game, before)
+    upcoming = row.tournaments.filter(state__in=UPCOMING_STATES)
+    locked = list(filter(_follows_game, upcoming.select_for_update().order_by("pk")))
     game.save()
-    change.sentences, change.running = sentences, _running(row)
-    drafts = row.tournaments.filter(state=TournamentState.DRAFT)
-    locked = list(drafts.select_for_update().order_by("pk"))
+    waiting = [one.pk for one in locked if one.state == TournamentState.STARTING]
+    Tournament.objects.filter(pk__in=waiting).update(library=game.library)
+    change.sentences, change.running = sentences, _running(row, waiting)
     if actor and _checked_parts(before) != _checked_parts(game):
         rechecks.discard(row)
         if not game.rule_set.carries_food:
@@ -195,9 +199,16 @@ def _update_built_in_baselines(course: Course) -> list[str]:
     return sorted(agent.team.name for agent in outdated)
 
 
-def _running(course: Course) -> list[str]:
+def _follows_game(tournament: Tournament) -> bool:
+    """A requested start fixes the game, unless it waits for teams that the game may have broken."""
+    if tournament.state == TournamentState.DRAFT:
+        return True
+    return bool(entrant_obstacles(tournament, agents_of(entrants_of(tournament))))
+
+
+def _running(course: Course, following: list[int]) -> list[str]:
     running = course.tournaments.filter(state__in=(*LIVE_STATES, TournamentState.STARTING))
-    return list(running.order_by("pk").values_list("name", flat=True))
+    return list(running.exclude(pk__in=following).order_by("pk").values_list("name", flat=True))
 
 
 def _update_drafts(

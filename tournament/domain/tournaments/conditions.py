@@ -38,9 +38,9 @@ class Conditions(NamedTuple):
 
     @classmethod
     def of_tournament(cls, tournament: Tournament, library: str) -> Conditions:
-        """Return where the entrants play. Until the start, they get the course's `library`."""
+        """Return where the entrants play. In a draft, they get the course's `library`."""
         own = cls.of(tournament.backend, vars(tournament))
-        return own if tournament.state in STARTED_STATES else own._replace(library=library)
+        return own._replace(library=library) if tournament.state == TournamentState.DRAFT else own
 
     @property
     def setup(self) -> str:
@@ -79,5 +79,7 @@ def is_barred(tournament: Tournament) -> Exists:
     if tournament.state in STARTED_STATES:
         entered = Entry.objects.filter(tournament=tournament.pk).values("agent")
         return Exists(failed.filter(library=tournament.library).exclude(agent__in=entered))
+    if tournament.state == TournamentState.STARTING:
+        return Exists(failed.filter(library=tournament.library, is_from_upload=True))
     library = Subquery(Course.objects.filter(pk=tournament.course_id).values("game__library"))
     return Exists(failed.filter(library=Coalesce(library, Value("")), is_from_upload=True))

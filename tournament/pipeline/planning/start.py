@@ -62,7 +62,7 @@ BATCH_SIZE = 200
 PLANNED_FIELDS = ("state", "all_ready", "rules", "limits", "backend", "layouts", "length", "rounds",
             "submissions_close_at", "start_asked_at", "secret", "system", "group_size",
             "finalists", "baselines", "seeded_from", "top", "third_place",
-            "late_until")  # fmt: skip
+            "late_until", "library")  # fmt: skip
 MAX_ATTEMPTS = 5
 """Maximum number of attempts to start a tournament.
 

@@ -17,6 +17,7 @@ from tournament.core import sandbox_backends
 from tournament.core.background import work_queue
 from tournament.domain.agents.models import Agent
 from tournament.domain.games.models import Recheck
+from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.tournaments.entrants import NotPlayingReason, agents_of, entrants_of
 from tournament.domain.tournaments.models import Entry, Tournament
@@ -197,3 +198,21 @@ def test_an_upload_in_the_late_window_is_checked_with_the_old_library(course, ad
     Tournament.objects.update(submissions_close_at=now - day, late_until=now + day)
     change_game(course, ada, library=OTHER_LIBRARY)
     assert run.name in submit("library == NEW").check_row.report["warnings"][0]
+
+
+@pytest.mark.parametrize("breaks", [True, False])
+def test_a_waiting_start_follows_the_game_only_to_repair_a_team(submit, course, ada, breaks):
+    change_game(course, ada, library=LIBRARY)
+    submit("library == OLD and is_usual")
+    if breaks:
+        change_game(course, ada, library=OTHER_LIBRARY, rules="classic")
+        run_rechecks()
+    game = {name: getattr(game_of(course), name) for name in ("library", "rules")}
+    run = make_tournament(state="starting", started_at=None, **game)
+    assert obstacles(run) == ["failing"] * breaks
+    later = {"library": LIBRARY, "rules": "modern"} if breaks else {"library": OTHER_LIBRARY}
+    change = change_game(course, ada, **later)
+    run_rechecks()
+    run.refresh_from_db()
+    assert (run.library, run.rules, obstacles(run)) == (LIBRARY.sha256, "modern", [])
+    assert change.running == [run.name] * (not breaks)
