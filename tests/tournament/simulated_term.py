@@ -15,6 +15,7 @@ from tests.tournament.pipeline.job_results import made_up_result
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tournament.core.background import work_queue
 from tournament.domain.agents.models import Team
+from tournament.domain.games.models import Recheck
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.selectors import completed_tournaments
 from tournament.pipeline.controls import finish_if_complete
@@ -122,6 +123,14 @@ def update_ratings():
     for _ in range(1 + MAX_TREND):
         run_queued_rating_updates()
     assert not Refresh.objects.exclude(state="done").values_list("error")
+
+
+def finish_rechecks(*, fail=False):
+    """Store made-up outcomes for the queued re-checks, as a background worker would."""
+    fault = {"kind": "crash", "message": "AttributeError", "traceback": []}
+    outcome = {"state": "done", "finished_at": timezone.now()} | ({"fault": fault} if fail else {})
+    for key in Recheck.objects.filter(state="queued").order_by("pk").values_list("pk", flat=True):
+        Recheck.objects.filter(pk=key).update(**outcome)
 
 
 def notifications_of(user):

@@ -32,7 +32,7 @@ from tests.tournament.classroom.grades.term_model import (
 from tests.tournament.classroom.grades.term_releases import Releases
 from tests.tournament.factories import add_agent
 from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournament
-from tests.tournament.simulated_term import play_quickly, play_to_completion
+from tests.tournament.simulated_term import finish_rechecks, play_quickly, play_to_completion
 from tournament.classroom.grades import (
     disqualifications,
     grading_services,
@@ -77,19 +77,7 @@ class Term(Facts, Releases):
             [Run(first + timedelta(weeks=n), columns.get(name)) for n, name in enumerate(weeks)],
             rules.random_parts(tables, ["rank"]),
         )
-        ranked_by = tables.choice(["pairings", "matches"])
-        window = {"late_hours": 48}
-        self.series = schedule.create_series(
-            course=course,
-            name="League",
-            at=time(12),
-            weekdays=[THURSDAY],
-            first_day=monday,
-            last_day=monday + timedelta(weeks=len(weeks), days=-1),
-            pattern={"layouts": LAYOUTS, "length": 24, "rounds": 1, "ranked_by": ranked_by}
-            | window,
-            shown_until=HIDDEN,
-        )
+        self.series = self.create_league(monday, len(weeks), tables.choice(["pairings", "matches"]))
         self.leagues = {
             one: Grading(course=course, series=self.series, name=name)
             for name, one in columns.items()
@@ -113,6 +101,19 @@ class Term(Facts, Releases):
             self.put(who, team)
         for team in (0, 2, 3):
             self.upload(team, "a")
+
+    def create_league(self, monday, weeks, ranked_by):
+        game = {"layouts": LAYOUTS, "length": 24, "rounds": 1, "ranked_by": ranked_by}
+        return schedule.create_series(
+            course=self.course,
+            name="League",
+            at=time(12),
+            weekdays=[THURSDAY],
+            first_day=monday,
+            last_day=monday + timedelta(weeks=weeks, days=-1),
+            pattern=game | {"late_hours": 48},
+            shown_until=HIDDEN,
+        )
 
     def add_team(self, age):
         """Older teams win. A baseline's age is not a whole number."""
@@ -161,6 +162,7 @@ class Term(Facts, Releases):
             self.release_league(column, lowers=True)
 
     def play_final(self):
+        finish_rechecks()
         self.release_ungraded_runs()
         teams, top = self.model.with_code(), self.random.choice([2, 8])
         qualifier = self.play("Qualifier")
@@ -206,6 +208,7 @@ class Term(Facts, Releases):
             grading=(column := grading_services.unsaved_for(final)), parts=self.model.final_parts
         )
         self.wait(2)
+        finish_rechecks()
         play_to_completion(play_quickly)
         seeds = [self.teams.index(one.team) for one in final.entries.order_by("number")]
         assert [averages[team] for team in seeds] == sorted(averages.values())[:top]
@@ -237,10 +240,14 @@ class Term(Facts, Releases):
         end = self.now + timedelta(hours=hours, minutes=10)
         while (event := self.model.next_event()) and event < end:
             self.set_clock(event + timedelta(minutes=2, seconds=30))
-            for _ in range(2):  # a late team's pairings are created in the first pass
-                play_to_completion(self.play_league_jobs)
+            self.catch_up()
             self.model.pass_time(self.now)
         self.set_clock(end)
+
+    def catch_up(self):
+        finish_rechecks()
+        for _ in range(2):  # a late team's pairings are created in the first pass
+            play_to_completion(self.play_league_jobs)
 
     def play_league_jobs(self):
         days = [
