@@ -39,8 +39,10 @@ def hidden_runs(source: Source) -> QuerySet[Tournament]:
     A run that is still being played is released only from its own page.
     """
     if isinstance(source, Series):
-        return source.nights.filter(withholding(), state=TournamentState.FINISHED).order_by("pk")
-    return Tournament.objects.filter(withholding(), pk=source.pk).exclude(started_at=None)
+        runs = source.nights.filter(state=TournamentState.FINISHED)
+    else:
+        runs = Tournament.objects.filter(pk=source.pk).exclude(started_at=None)
+    return runs.filter(withholding()).select_related("course").order_by("pk")
 
 
 class Offer(NamedTuple):
