@@ -9,6 +9,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[3]
 RULE = "tournament/domain/tournaments/visibility.py"
 MODELS = {
+    "tournament/classroom/grades/graded_visibility.py",
     "tournament/classroom/series/models.py",
     "tournament/domain/tournaments/models/tournament.py",
 }

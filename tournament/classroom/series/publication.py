@@ -6,9 +6,10 @@ of its own, because the lock order allows no tournament to be locked after the s
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from datetime import datetime
+from typing import Any
 
 from django.db import transaction
 from django.db.models import Q, QuerySet
@@ -58,8 +59,9 @@ def apply_visibility(
     return list(filter(None, delays))
 
 
-def obstacles_to_change(series: Series, shown_until: datetime | None) -> list[Obstacle]:
-    """Return the obstacles to the releases that giving the series this `shown_until` would make."""
+def obstacles_to_change(series: Series, fields: Mapping[str, Any]) -> list[Obstacle]:
+    """Return the obstacles to the releases that saving the series' new `fields` would make."""
+    shown_until = fields["shown_until"]
     if shown_until == current_fields(series)["shown_until"]:
         return []
     runs = series.nights.filter(withholding()).order_by("pk")

@@ -382,10 +382,7 @@ _TABLE = (
             "hidden": "Hidden: only staff see results",
         },
         api=ApiKey(
-            "results",
-            "Only staff see hidden results, and frozen ones from after `frozen_at`. If you omit"
-            " this, a knockout's results are hidden, and so are those of any other tournament that"
-            " is graded before its start.",
+            "results", "Only staff see hidden results, and frozen ones from after `frozen_at`."
         ),
     ),
     Setting(

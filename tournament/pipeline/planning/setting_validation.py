@@ -75,8 +75,9 @@ def validate(
     fields = _checked(
         _protected(given, choices), names, _Proposal({}, choices, draft), _RULES
     ).fields()
-    if "shown_until" in fields:
-        fields["hides_if_graded"] = given.get("results") is None and not fields["shown_until"]
+    if "results" in names:
+        is_public = default_results(given.get("system") or "") == "public"
+        fields["hides_if_graded"] = is_public and given.get("results") is None
     fields.pop("maze_dialect", None)  # A tournament has only the mazes' names.
     return fields
 

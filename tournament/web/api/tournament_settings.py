@@ -57,11 +57,11 @@ def _schema_field(setting: Setting, has_default: bool) -> tuple[Any, Any]:
 
 def _default_sentence(setting: Setting) -> str:
     is_of_game = setting.name in GAME
-    if setting.name == "results":
-        return " Otherwise the default is `public`."
     if setting.default in (None, ""):
         return " The default comes from the course's game." if is_of_game else ""
     unless = ", unless the course's game has another value" if is_of_game else ""
+    if setting.name == "results":
+        unless = ", but `hidden` for a knockout, or if you add a grading before the start"
     return f" The default is `{setting.default_text}`{unless}."
 
 

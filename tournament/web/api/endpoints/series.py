@@ -110,7 +110,7 @@ def change_series(request: SignedInRequest, id: int, body: SeriesChanges) -> dic
     series = series_of(id)
     form = validated_form(body, course_of(request), series)
     values = form.values()
-    require_confirmed(publication.obstacles_to_change(series, values["shown_until"]), body.confirm)
+    require_confirmed(publication.obstacles_to_change(series, values), body.confirm)
     warnings = services.change(series=series, actor=request.user, confirmed=body.confirm, **values)
     return _saved(id, form.warnings_about_dates() + warnings)
 
