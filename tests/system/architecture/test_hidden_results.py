@@ -9,11 +9,11 @@ import pytest
 ROOT = Path(__file__).resolve().parents[3]
 RULE = "tournament/domain/tournaments/visibility.py"
 MODELS = {
-    "tournament/classroom/grades/graded_visibility.py",
     "tournament/classroom/series/models.py",
     "tournament/domain/tournaments/models/tournament.py",
 }
 SETTERS = {
+    "tournament/classroom/grades/graded_visibility.py",
     "tournament/classroom/series/publication.py",
     "tournament/classroom/term_plan/intentions.py",
     "tournament/classroom/term_plan/tournaments.py",
