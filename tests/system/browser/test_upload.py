@@ -214,7 +214,7 @@ def test_an_upload_can_be_retried_after_signing_in_but_not_as_another_user(
     page.context.clear_cookies()
     sign_in(opened.value, "bob")
     send(page)
-    expect_message(page, "signed in as bob, in the team Night Owls.")
+    expect_message(page, "signed in as bob.")
     page.get_by_role("link", name="Reload this page").click()
     expect(page.get_by_role("heading", name="Night Owls")).to_be_visible()
 
