@@ -29,8 +29,7 @@ def test_a_form_shows_what_another_tab_has_saved(fresh_page: Page) -> None:
     sign_in(page, "ada")
     for tab in (page, other):
         tab.goto("/instructor/course/")
-    size = page.get_by_label("Maximum team size").input_value()
-    for tab, value in ((other, "9"), (page, size)):
+    for tab, value in ((other, "9"), (page, "6")):
         tab.get_by_label("Maximum team size").fill(value)
         tab.get_by_label("Maximum team size").press("Enter")
         expect(tab.locator(".toasts .toast")).to_be_visible()

@@ -13,6 +13,7 @@ from django.utils import timezone
 from tests.seed_site import PASSWORD
 from tests.tournament.factories import make_tournament
 from tests.tournament.page_forms import Page, visit
+from tests.tournament.web.season.league import League
 from tournament.classroom.courses import lifecycle, members
 from tournament.classroom.teams import assignment
 from tournament.domain.agents.models import Agent, Invitation, Membership, Team
@@ -127,8 +128,7 @@ def test_a_form_does_not_undo_a_newer_change_unseen(staff, course):
     refused = page.press("^Save", name="AI 2027")
     course.refresh_from_db()
     assert (course.name, course.max_team_size) == ("Pacman", 7)
-    assert "Currently saved: 7" in refused.text
-    refused.press("^Save", max_team_size=7)
+    refused.press("^Save")
     course.refresh_from_db()
     assert (course.name, course.max_team_size) == ("AI 2027", 7)
 
@@ -144,7 +144,30 @@ def test_a_drafts_form_does_not_take_back_a_moved_deadline(staff, rivals):
     refused = second.press("^Save", name="Spring cup")
     cup.refresh_from_db()
     assert (cup.name, cup.submissions_close_at.date()) == ("Cup", later.date())
-    assert refused.values("^Save")["name"] == ["Spring cup"]
+    assert refused.text.count("Currently saved") == 1
+    refused.press("^Save")
+    cup.refresh_from_db()
+    assert (cup.name, cup.submissions_close_at.date()) == ("Spring cup", later.date())
+
+
+def test_a_field_that_both_changed_shows_both_values(staff, course):
+    page = visit(staff, SETTINGS)
+    lifecycle.change_course(course=course, max_team_size=7, students_choose_teams=False)
+    refused = page.press("^Save", max_team_size=3)
+    assert "Currently saved: 7" in refused.text
+    refused.press("^Save")
+    course.refresh_from_db()
+    assert (course.max_team_size, course.students_choose_teams) == (3, False)
+
+
+def test_two_edits_of_a_league_are_merged(staff, clock, rivals, course):
+    League(clock, staff)
+    path = f"{course.series.get().get_absolute_url()}settings/"
+    first, second = visit(staff, path), visit(staff, path)
+    first.press("^Save", at="05:00", weekdays=["0", "1"])
+    second.press("^Save", name="Ladder").press("^Save")
+    series = course.series.get()
+    assert (series.name, series.at.hour, series.weekdays) == ("Ladder", 5, [0, 1])
 
 
 def test_an_old_role_form_does_not_bring_back_a_removed_person(staff, ada, bob, course):

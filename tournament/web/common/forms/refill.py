@@ -12,6 +12,8 @@ import lxml.html
 from tournament.core.plurals import listed
 from tournament.web.common.current_course import split_course_prefix
 
+from .shown_values import digest
+
 _NOT_TYPED = ("hidden", "password", "file", "submit", "button")
 _CHOICES = ("checkbox", "radio")
 _VERSIONS = ("seen", "replaces", "revision")
@@ -65,12 +67,12 @@ class Form:
         """Return False if the post had more fields, such as added rows or a later step's."""
         return values.keys() <= {one.get("name") for one in self._controls}
 
-    def fill(self, values: Values, *, keeps_version: bool, shows_stored: bool) -> None:
+    def fill(self, values: Values, *, keeps_version: bool, conflict: list[str] | None) -> None:
         """Fill in the fields, and unfold the form.
 
         Hidden fields describe what the page shows now. With `keeps_version`, the posted version
-        stays, so that the view still notices an edit conflict. `shows_stored` adds the page's own
-        value to each field that gets another one.
+        stays, so that the view still notices an edit conflict. After a `conflict`, a field that
+        the user left alone is not filled, and the others also show the page's own value.
         """
         left = {name: list(given) for name, given in values.items()}
         fields = [
@@ -78,11 +80,12 @@ class Form:
             for one in self._controls
             if one.tag != "button" and one.get("type") not in _NOT_TYPED
             if "disabled" not in one.attrib
+            if digest(one.name, values.get(one.name, ())) not in (conflict or ())
         ]
         for field in fields:
             stored = _shown(field)
             _fill(field, left.get(field.name, []))
-            if shows_stored and _shown(field) != stored and not _is_other_choice(field):
+            if conflict is not None and _shown(field) != stored and not _is_other_choice(field):
                 _add_note(field, f"Currently saved: {stored or 'empty'}")
         for field in self._of_type("hidden") if keeps_version else ():
             if field.name in _VERSIONS:

@@ -38,12 +38,12 @@ SECRET = re.compile("password|proof|csrfmiddlewaretoken")
 class Unsent(NamedTuple):
     """A refusal before the view ran. With a signed `origin`, the post can be sent again as it is.
 
-    `is_conflict` means that the stored values have changed. `needs_sign_in` means that the reason
-    is shown on the sign-in page, and not beside the form.
+    If the stored values have changed, `conflict` has the digests of `shown_values`.
+    `needs_sign_in` means that the reason is shown on the sign-in page, and not beside the form.
     """
 
     origin: str = ""
-    is_conflict: bool = False
+    conflict: list[str] | None = None
     needs_sign_in: bool = False
 
 
@@ -171,8 +171,11 @@ def _bring_back(request: HttpRequest, response: HttpResponse) -> None:
     unsent = Unsent(*posted["unsent"]) if posted["unsent"] else None
     form = page.find(posted["action"], posted["values"])
     if form:
-        is_conflict = bool(unsent and unsent.is_conflict)
-        form.fill(posted["values"], keeps_version=bool(unsent), shows_stored=is_conflict)
+        form.fill(
+            posted["values"],
+            keeps_version=bool(unsent),
+            conflict=unsent.conflict if unsent else None,
+        )
         form.ask_for_files(posted["files"])
     if unsent and unsent.origin and not (form and form.holds(posted["values"])):
         fields = {"csrfmiddlewaretoken": [get_token(request)], FIELD: [unsent.origin]}

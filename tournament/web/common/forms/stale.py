@@ -87,9 +87,10 @@ def _refusal_if_changed(request: HttpRequest, origin: Origin, view: str) -> Http
     if "preview" in request.POST:
         return None
     current = versions.of_page(request, origin.page)
-    if current.get(view) == origin.versions[view]:
+    version, _, shown = origin.versions[view].partition(":")
+    if current.get(view, "").partition(":")[0] == version:
         return None
-    mark_unsent(request, Unsent(origin._replace(versions=current).signed(), is_conflict=True))
+    mark_unsent(request, Unsent(origin._replace(versions=current).signed(), conflict=shown.split()))
     text = f"{_NOTHING} {watch.what} changed after you opened that page. Check it, and try again."
     return _refuse(request, text, origin)
 

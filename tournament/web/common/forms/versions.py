@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from urllib.parse import unquote, urlsplit
 
 from django.conf import settings
-from django.forms import model_to_dict
+from django.forms import BaseForm, model_to_dict
 from django.http import HttpRequest, QueryDict
 from django.urls import Resolver404, resolve
 from django.utils.crypto import salted_hmac
@@ -31,6 +31,9 @@ from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, split_course_prefix
 from tournament.web.courses.forms import CourseSettingsForm
 from tournament.web.series.forms import SeriesForm
+from tournament.web.tournaments.forms import TournamentForm
+
+from .shown_values import digests_of
 
 
 class Page(NamedTuple):
@@ -42,12 +45,16 @@ class Page(NamedTuple):
 
 
 class Watch(NamedTuple):
-    """`read` returns the data that the `pages` show. `what` names it in the refusal."""
+    """`read` returns the data that the `pages` show. `what` names it in the refusal.
+
+    With `form`, which returns the unbound form, the user's changes are merged with the others'.
+    """
 
     pages: tuple[str, ...]
     what: str
     read: Callable[[Page], object]
     applies: Callable[[HttpRequest], bool] = lambda request: True
+    form: Callable[[Page], BaseForm | None] = lambda page: None
 
 
 def _course(page: Page) -> object:
@@ -63,6 +70,11 @@ def _tournament(page: Page) -> object:
     return found and stored_settings(found.in_full())
 
 
+def _draft_form(page: Page) -> BaseForm | None:
+    found = page.course.tournaments.filter(slug=page.url["slug"], state="draft").first()
+    return TournamentForm(course=page.course.pk, tournament=found.in_full()) if found else None
+
+
 def _state(page: Page) -> object:
     return list(page.course.tournaments.filter(slug=page.url["slug"]).values_list("pk", "state"))
 
@@ -72,9 +84,14 @@ def _participants(page: Page) -> object:
     return sorted(rows.values_list("entry", "user"))
 
 
-def _series(page: Page) -> object:
+def _series_form(page: Page) -> BaseForm | None:
     found = page.course.series.filter(pk=page.url["pk"]).first()
-    return found and SeriesForm(course=page.course, series=found).initial
+    return SeriesForm(course=page.course, series=found) if found else None
+
+
+def _series(page: Page) -> object:
+    form = _series_form(page)
+    return form.initial if form else None
 
 
 def _team(page: Page) -> object:
@@ -115,16 +132,21 @@ _EMAILS = Watch(
     lambda request: request.POST.get("email") == "all",
 )
 WATCHED = {
-    "course:settings": Watch(("course:settings",), _SETTINGS, _course),
+    "course:settings": Watch(
+        ("course:settings",),
+        _SETTINGS,
+        _course,
+        form=lambda page: CourseSettingsForm(course=page.course),
+    ),
     "course:name_and_access": Watch(("agents:instructor",), _SETTINGS, _course),
     "course:archive": Watch(("course:settings",), "what archiving does", _archiving),
-    "tournaments:edit": _TOURNAMENT,
+    "tournaments:edit": _TOURNAMENT._replace(form=_draft_form),
     "tournaments:results": _TOURNAMENT,
     "tournaments:delete": Watch(("tournaments:delete",), "the tournament's state", _state),
     "tournaments:participants": Watch(
         ("tournaments:teams", "tournaments:extensions"), "the teams' members", _participants
     ),
-    "series:edit": Watch(("series:settings",), _SETTINGS, _series),
+    "series:edit": Watch(("series:settings",), _SETTINGS, _series, form=_series_form),
     **dict.fromkeys(("agents:rename", "agents:merge", "agents:ranking"), _TEAM),
     **dict.fromkeys(("course:role", "course:move", "course:remove"), _PERSON),
     "agents:draw": Watch(("agents:instructor",), "the list of students without a team", _alone),
@@ -136,7 +158,7 @@ WATCHED = {
 
 
 def of_page(request: HttpRequest, url: str) -> dict[str, str]:
-    """Return a digest of the watched data for each form that the page at `url` can have."""
+    """Return "VERSION:SHOWN_VALUES" for each watched form that the page at `url` can have."""
     parts = urlsplit(url)
     try:
         found = resolve(split_course_prefix(unquote(parts.path))[1], settings.ROOT_URLCONF)
@@ -150,4 +172,8 @@ def of_page(request: HttpRequest, url: str) -> dict[str, str]:
         text = json.dumps(read(page), default=str, sort_keys=True)
         return salted_hmac("form-version", text, algorithm="sha256").hexdigest()[:12]
 
-    return {name: digest(one.read) for name, one in WATCHED.items() if found.view_name in one.pages}
+    return {
+        name: f"{digest(one.read)}:{digests_of(form) if (form := one.form(page)) else ''}"
+        for name, one in WATCHED.items()
+        if found.view_name in one.pages
+    }
