@@ -59,6 +59,13 @@ def test_grades_are_typed_into_the_gradebook(page: Page, open_page: OpenPage) ->
     expect(first).to_have_text("17.50")
     expect(page.locator("#columns")).to_contain_text("2 not released")
 
+    page.get_by_role("link", name="Release Report").first.click()
+    page.goto(f"{page.url}?choose")
+    expect(page.locator("#release-summary")).to_contain_text("2 of 2 grades")
+    for box in page.locator("[type=checkbox][name=only]").all():
+        box.uncheck()
+    expect(page.locator("#release-summary")).to_contain_text("0 of 2 grades")
+
 
 def test_marks_are_imported_through_their_preview(page: Page) -> None:
     page.locator("summary", has_text="Columns and weights").click()
