@@ -9,8 +9,8 @@ from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
-from tournament.classroom.grades import grading_services, shown_prices
-from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
+from tournament.classroom.grades import calculated, grading_services, shown_prices
+from tournament.classroom.grades.calculation import source_tournaments
 from tournament.classroom.grades.grading_texts import missing_baselines
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.rules import ZERO, rescaled
@@ -101,7 +101,8 @@ def effect_of(
     old.released_runs = new.released_runs = frozenset(
         run.pk for run in (*runs, *source_tournaments(old))
     )
-    earlier, grades = calculate_grades(old), calculate_grades(new)
+    # These are cached, because the confirmation needs them again.
+    earlier, grades = calculated.for_release(old), calculated.for_release(new)
     before, after = unsaved(earlier), unsaved(grades)
     people = {one.person_id: one for one in (*earlier, *grades)}
     groups = defaultdict(list)
