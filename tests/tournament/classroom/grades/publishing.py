@@ -56,11 +56,15 @@ def release(grading, actor):
 
 
 def confirm_release(client, url):
-    """Press the yellow button of a Release page, which must succeed. Return the form's text."""
+    """Press the yellow button of a Release page, which must succeed. Return the form's text.
+
+    Only a missing baseline is confirmed, because waiting does not bring it back.
+    """
     page = lxml.html.fromstring(client.get(url).text)
     (form,) = page.xpath("//main//form[.//*[@name='what']]")
     (button,) = form.find_class("button-main")
     pressed = [(button.get("name"), button.get("value"))] if button.get("name") else []
+    pressed += [("confirm", key) for key in form.xpath(".//@value[starts-with(., 'baseline-')]")]
     data, kind = urlencode([*form.form_values(), *pressed]), "application/x-www-form-urlencoded"
     answer = client.post(urljoin(url, form.action), data, content_type=kind)
     assert answer.status_code == 302

@@ -112,7 +112,7 @@ class Releases:
 
     def release_ungraded_runs(self):
         runs = [run for run in self.model.runs if run.is_hidden and not run.column]
-        release.release(runs=list(map(self.tournament_of, runs)), actor=self.ada)
+        release.release(runs=list(map(self.tournament_of, runs)), actor=self.ada, confirmed=True)
         for run in runs:
             run.is_hidden = False
 
@@ -140,7 +140,14 @@ class Releases:
     def release(self, column, expected, runs=(), kept=(), **options):
         later = release.after_release(Grading.objects.get(pk=column.pk), runs)
         preview = selectors.preview_of(later, calculate_grades(later))
-        release.release(runs=runs, actor=self.ada, grading=column, seen=preview.digest, **options)
+        release.release(
+            runs=runs,
+            actor=self.ada,
+            grading=column,
+            seen=preview.digest,
+            confirmed=True,
+            **options,
+        )
         if column.series_id:
             lowered = [row.without_keeping() for row in preview.rows]
             self.check_reasons(column, lowered if options.get("lower") else preview.rows)
