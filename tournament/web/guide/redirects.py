@@ -217,6 +217,9 @@ MOVED_SECTIONS = {
         "a-team-in-one-file": "getting-started.md#write-your-first-team",
         "play-watch-replay": "getting-started.md#choose-the-opponent-layout-and-seed",
     },
+    "instructor-reference": {
+        "submissions-that-are-being-checked": "instructor-reference.md#what-a-start-waits-for",
+    },
     "installation": {
         "for-operators": "installation.md",
         "stalled-work": "maintenance.md#stalled-work",
