@@ -8,13 +8,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from decimal import Decimal
 
-from django.db.models import Q
-
 from tournament.core.plurals import listed
 from tournament.domain.tournaments.graded_runs import graded_by
 from tournament.domain.tournaments.late_rate import LateRate
-from tournament.domain.tournaments.lateness import PENALISED
-from tournament.domain.tournaments.models import Extension, Tournament
+from tournament.domain.tournaments.lateness import has_priced_code
+from tournament.domain.tournaments.models import Tournament
 
 from .models import Grading
 from .rules import ZERO, late_penalty
@@ -29,11 +27,8 @@ def raised_prices(stored: Grading, new: Grading) -> dict[Tournament, LateRate]:
     """
     if not new.has_late_penalty:
         return {}
-    # A team has a row for the late window only once it has used the window.
-    is_used = Q(window_until__isnull=False) | Q(tournament__started_at__isnull=False)
-    late = Extension.objects.filter(PENALISED, is_used).values("tournament")
     found = {}
-    for run in Tournament.objects.filter(graded_by(new.scope), pk__in=late).order_by("pk"):
+    for run in Tournament.objects.filter(graded_by(new.scope), has_priced_code()).order_by("pk"):
         shown = stored.terms_of(run.pk).late if stored.pk and stored.is_for(run) else LateRate()
         now = new.terms_of(run.pk).late
         if any(_percent(now, days) > _percent(shown, days) for days in _DAYS):

@@ -15,6 +15,13 @@ PENALISED = Q(window_until=None, is_penalised=True) | Q(window_until__isnull=Fal
 """Filter for the extensions whose `Deadline.has_penalty` is true."""
 
 
+def has_priced_code() -> Q:
+    """Return a filter for the tournaments in which a team may have relied on the late penalty."""
+    # A team has a row for the late window only once it has used the window.
+    is_used = Q(window_until__isnull=False) | Q(tournament__started_at__isnull=False)
+    return Q(pk__in=Extension.objects.filter(PENALISED, is_used).values("tournament"))
+
+
 def days_late(tournaments: Iterable[Tournament]) -> dict[int, int]:
     """Return the days by which each entry's code was late, keyed by entry ID, if it was late."""
     entry = Entry.objects.filter(tournament=OuterRef("tournament"), team=OuterRef("team"))

@@ -8,7 +8,13 @@ from tests.tournament.domain.tournaments.moments import DUE, TICK, at, end
 from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import deadline_of
-from tournament.domain.tournaments.lateness import PENALISED, days_late, days_late_with
+from tournament.domain.tournaments.lateness import (
+    PENALISED,
+    days_late,
+    days_late_with,
+    has_priced_code,
+)
+from tournament.domain.tournaments.models import Tournament
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
@@ -28,6 +34,15 @@ def test_the_filter_for_penalties_agrees_with_the_rule():
         cup.extensions.create(team=team, until=at(9), window_until=window, **flags)
     expected = {one for one in cup.extensions.all() if deadline_of(one).has_penalty}
     assert set(cup.extensions.filter(PENALISED)) == expected
+
+
+def test_a_price_matters_once_a_penalised_run_has_started_or_its_window_is_used():
+    (team,), cup, excused = make_teams(1), started(), started("Excused")
+    draft, used = make_tournament("Draft"), make_tournament("Used")
+    extend(cup, team), extend(draft, team)
+    excused.extensions.create(team=team, until=at(9))
+    used.extensions.create(team=team, until=at(9), window_until=at(9))
+    assert set(Tournament.objects.filter(has_priced_code())) == {cup, used}
 
 
 def test_only_entries_with_late_code_are_listed(django_assert_num_queries):

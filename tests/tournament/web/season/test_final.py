@@ -82,7 +82,7 @@ def test_the_season_must_be_public_and_finished(league, teams):
     controls.set_visibility(tournament=hidden, actor=None)
     assert not seeding(league, teams).problem
     started_tournament(teams[:2], name="Open", series=league, night=date(2026, 10, 9))
-    assert "not finished" in seeding(league, teams).problem
+    assert "not complete" in seeding(league, teams).problem
     assert "deleted" in seeding(league, teams, season_key(999)).problem
 
 
