@@ -39,7 +39,9 @@ def term(course, job, people, bob, eve, vic, make_user, bobs_team, eves_team):
         Check(agent=one, state="done") for one in Agent.objects.filter(check_row=None)
     )
     make_tournament("Draft", all_ready=True)
-    grading = Grading.objects.create(course=course, series=series, name="Runs", for_playing=10)
+    grading = Grading.objects.create(
+        course=course, series=series, name="Runs", for_playing=10, weight=1
+    )
     assert publish(people[Audience.INSTRUCTOR], grading)
 
 
