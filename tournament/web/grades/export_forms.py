@@ -9,6 +9,7 @@ from django import forms
 from django.core import signing
 from django.http import QueryDict
 
+from tournament.classroom.grades.gradebook.exports import RELEASED
 from tournament.classroom.grades.platform_export import platforms
 from tournament.classroom.grades.platform_export.export import default_feedback
 from tournament.classroom.grades.platform_export.feedback import Feedback
@@ -18,7 +19,6 @@ from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
 from tournament.classroom.tables.table_reader import MAX_BYTES, Unreadable
 from tournament.web.common.number_fields import DecimalField
 
-RELEASED = "released"
 _SALT = "tournament.grades"
 
 

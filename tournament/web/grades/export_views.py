@@ -34,7 +34,7 @@ from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
 
-from .export_forms import RELEASED, FillForm, TotalFillForm, UploadForm
+from .export_forms import FillForm, TotalFillForm, UploadForm
 from .export_preview import ExportPreview
 
 
@@ -71,7 +71,8 @@ def fill_total(request: HttpRequest) -> HttpResponseBase:
 @require_safe
 @requires(Resource.STAFF)
 def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase:
-    grading, released = _get_grading(pk), _is_released(request)
+    grading = _get_grading(pk)
+    released = _is_released(request) if "grades" in request.GET else bool(grading.published_at)
     if not released and calculated.load(grading).is_pending:
         messages.warning(request, "The grades are being calculated. Try again in a moment.")
         return redirect(grading)
@@ -79,7 +80,7 @@ def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase
     return download(
         request,
         lambda: tables.write_rows("grades", rows, form),
-        name=_file_name(grading.name + " released" * released, form),
+        name=_file_name(grading.name + " released" * _is_released(request), form),
         kind=tables.CONTENT_TYPES[form],
     )
 
@@ -88,20 +89,20 @@ def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase
 @require_safe
 @requires(Resource.STAFF)
 def download_gradebook(request: HttpRequest, form: str) -> HttpResponseBase:
-    course, released = course_of(request), _is_released(request)
+    course, grades = course_of(request), request.GET.get("grades", "")
     confirmed = request.GET.getlist("confirm")
-    obstacles = exports.table_obstacles(course, released=released)
+    obstacles = exports.table_obstacles(course, grades)
     try:
         require_confirmed(obstacles, confirmed)
     except Unconfirmed:
-        context = {"obstacles": obstacles, "confirmed": confirmed, "grades": RELEASED * released}
+        context = {"obstacles": obstacles, "confirmed": confirmed, "grades": grades}
         context["up_url"] = reverse("grades:gradebook")
         return render(request, "grades/download.html", context, status=409)
-    rows = partial(exports.table_rows, course, released=released)
+    rows = partial(exports.table_rows, course, grades)
     return download(
         request,
         lambda: tables.write_rows("gradebook", rows, form),
-        name=f"{course.slug}{'-released' * released}-gradebook.{form}",
+        name=f"{course.slug}{'-released' * _is_released(request)}-gradebook.{form}",
         kind=tables.CONTENT_TYPES[form],
     )
 
@@ -159,7 +160,7 @@ def _review(
 
 def _is_released(request: HttpRequest) -> bool:
     """Return True if the user asks for the grades that students see, not the current ones."""
-    return (request.POST or request.GET).get("grades") == RELEASED
+    return (request.POST or request.GET).get("grades") == exports.RELEASED
 
 
 def _file_name(title: str, extension: str) -> str:

@@ -108,7 +108,7 @@ def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     own = student.get("/my-team/grades/").text
     assert ("78.33" in own, "100.00" in own) == (True, False)
     file = f"/gradings/{grading.pk}/grades.csv"
-    assert b"Early Birds,100.0,100" in staff.get(file).getvalue()
+    assert b"Early Birds,100.0,100" in staff.get(file, {"grades": "current"}).getvalue()
     assert b"Early Birds,78.33,100" in staff.get(file, {"grades": "released"}).getvalue()
     assert "1 new or changed" in publish(staff, grading)
     assert notifications_of(eve)[-1] == "Your grade has changed."

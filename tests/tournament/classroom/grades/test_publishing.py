@@ -64,7 +64,7 @@ def lower_eves_result():
 
 
 def gradebook_row(course, name):
-    return next(row for row in table_rows(course, released=True) if row["full_name"] == name)
+    return next(row for row in table_rows(course, "released") if row["full_name"] == name)
 
 
 def test_a_disqualification_lowers_a_published_grade(grading, staff, rivals, course, eve):

@@ -149,16 +149,19 @@ def test_a_file_has_the_pages_grades_or_only_released_ones(staff, league, add, a
     assert "grades=released" not in staff.get(BOOK).text
     override(staff, league, bob, 80)
     override(staff, add("Report", weight=Decimal(2)), bob, 40)
-    assert f"{CSV}?grades=released" in staff.get(BOOK).text
+    assert all(f"{CSV}?grades={one}" in staff.get(BOOK).text for one in ("current", "released"))
     for query, expected in (
-        ({}, ["80.0", "40.0", "60.0"]),
+        ({"grades": "current"}, ["80.0", "40.0", "60.0"]),
         ({"grades": "released"}, ["60.0", "", "30.0"]),
     ):
         assert list(bobs_row(staff.get(CSV, query)).values())[5:8] == expected
         column = bobs_row(staff.get(f"/gradings/{league.pk}/grades.csv", query))
-        assert (column["grade"], column["released"]) == (expected[0], str(bool(query)))
+        assert (column["grade"], column["released"]) == (
+            expected[0],
+            str(query["grades"] == "released"),
+        )
     (row,) = api_gradebook(ada)["items"]
-    assert (row["total"]["value"], row["grades"][0]["current"]["value"]) == (60, 80)
+    assert (row["current_total"]["value"], row["grades"][0]["current"]["value"]) == (60, 80)
 
 
 def test_unreleased_grades_reach_a_platforms_file_only_on_request(staff, league, ada, bob):

@@ -25,22 +25,23 @@ from .weights import unanswered
 
 TOTAL_TITLE = "Term grade"  # Canvas and Moodle treat some titles with "total" as calculated columns
 _NAMES_LISTED = 10
+CURRENT, RELEASED = "current", "released"
 
 
-def table_rows(course: Course, *, released: bool = False) -> Iterator[dict[str, Any]]:
+def table_rows(course: Course, grades: str = CURRENT) -> Iterator[dict[str, Any]]:
     """Yield a row for each student, including those who left the course with a grade.
 
-    The rows have the current grades, as the gradebook shows them, or only the `released` ones.
+    See `load_gradebook` for `grades`.
 
     A missing grade is an empty cell, and so is an incomplete total. `notes` explains both. An
     excuse is `EX`. Writes nothing, because downloads are built from a read-only snapshot.
     """
-    book, rows = load_gradebook(course, released=released)
+    book, rows = load_gradebook(course, grades)
     headings, stale = _headings(book.gradings), _stale_gradings(book, rows)
     borrowed = borrowed_addresses(course)
     for row in rows:
         person, total = row.person, row.total
-        grades = {heading: _exported(row.cells.get(pk)) for pk, heading in headings.items()}
+        values = {heading: _exported(row.cells.get(pk)) for pk, heading in headings.items()}
         totals: dict[str, float | None] = {}
         if total is not None:
             totals["total"] = float(total.value) if total.is_complete else None
@@ -51,7 +52,7 @@ def table_rows(course: Course, *, released: bool = False) -> Iterator[dict[str, 
             "login": person.login,
             "number": person.number,
             "team": row.team,
-            **grades,
+            **values,
             **totals,
             "notes": " ".join(_notes(book, row, stale)),
             "provisional": ", ".join(one.name for one in _provisional(book, row)),
@@ -59,10 +60,10 @@ def table_rows(course: Course, *, released: bool = False) -> Iterator[dict[str, 
         }
 
 
-def table_obstacles(course: Course, *, released: bool) -> list[Obstacle]:
+def table_obstacles(course: Course, grades: str) -> list[Obstacle]:
     if not unanswered(list(course.gradings.all())):  # saves loading the grades twice
         return []
-    return sending_obstacles(load_gradebook(course, released=released)[0], is_for_staff=True)
+    return sending_obstacles(load_gradebook(course, grades)[0], is_for_staff=True)
 
 
 def total_source(course: Course, *, missing_as_zero: bool, released: bool = False) -> Source:
@@ -71,7 +72,7 @@ def total_source(course: Course, *, missing_as_zero: bool, released: bool = Fals
     Also raises Refusal while unreleased grades that the total needs are being recalculated. A
     student with a missing grade is left out unless `missing_as_zero` is true.
     """
-    book, rows = load_gradebook(course, released=released)
+    book, rows = load_gradebook(course, RELEASED if released else CURRENT)
     if book.total_obstacle:
         raise Refusal(book.total_obstacle)
     outdated = [one for one in _stale_gradings(book, rows) if one.weight and not released]
@@ -122,11 +123,15 @@ def _exported(cell: Cell | None) -> float | str | None:
     return EXCUSED if cell.is_excused else float(cell.value)
 
 
-def load_gradebook(course: Course, *, released: bool = False) -> tuple[Gradebook, list[Row]]:
-    """Return the gradebook with its current grades or only its `released` ones, and its rows."""
+def load_gradebook(course: Course, grades: str = CURRENT) -> tuple[Gradebook, list[Row]]:
+    """Return the gradebook and its rows, with the `CURRENT` or only the `RELEASED` grades.
+
+    For any other `grades`, a cell has its released grade or else its current one, as in the API.
+    """
     current = list(students(course))
-    whole = Gradebook.of(Columns.of(course), [one.pk for one in current])
-    book = whole.released(course.pk) if released else whole.current()
+    book = Gradebook.of(Columns.of(course), [one.pk for one in current])
+    if grades in (CURRENT, RELEASED):
+        book = book.current() if grades == CURRENT else book.released(course.pk)
     former = [one for one in students(course, has_left=True) if book.cells.get(one.pk)]
     return book, rows_of(book, [*current, *former])
 

@@ -88,8 +88,11 @@ class GradebookRow(Schema):
     disqualified_from: list[str] = Field(description=_DISQUALIFIED)
     grades: list[GradebookGrade]
     total: Marks | None = Field(
-        description="The weighted total of the `current` grades in the columns graded so far."
+        description="The weighted total of each `value` in the columns graded so far."
         " Null if one of those grades is missing, or if the gradebook has no total."
+    )
+    current_total: Marks | None = Field(
+        description="Like `total`, but of the `current` grades, as the gradebook's page shows it."
     )
 
 
@@ -216,7 +219,10 @@ def _grade(disqualified: ByStudent, row: Change) -> Grade:
 
 def _gradebook_row(book: table.Gradebook, row: Row, *, has_total: bool) -> GradebookRow:
     current = latest(row.cells)
-    total = book.total(current) if has_total else None
+    total, current_total = (
+        _marks(one) if has_total and one and one.is_complete else None
+        for one in (row.total, book.total(current))
+    )
     return GradebookRow(
         student=_student(row.person),
         team_name=row.team or None,
@@ -230,7 +236,8 @@ def _gradebook_row(book: table.Gradebook, row: Row, *, has_total: bool) -> Grade
             )
             for pk, cell in sorted(row.cells.items())
         ],
-        total=_marks(total) if total and total.is_complete else None,
+        total=total,
+        current_total=current_total,
     )
 
 

@@ -211,7 +211,7 @@ def get_grading(request: HttpRequest, id: int) -> dict[str, Any]:
         "issues": list(map(str, selectors.team_issues(grading))),
         "warnings": selectors.grade_warnings(grading.course_id, preview.marks, grading)
         + grading.terms.doubts
-        + [_NO_WEIGHT] * (grading.weight is None),
+        + [_NO_WEIGHT] * (grading in weights.unanswered(list(grading.course.gradings.all()))),
         "unpublished_changes": None if preview.is_pending else len(preview.changes),
         "digest": None if preview.is_pending else preview.digest,
     }
