@@ -85,7 +85,7 @@ class Group:
 
     @property
     def changes(self) -> int:
-        return sum(row.changes_value for row in self.rows)
+        return sum(row.is_changed for row in self.rows)
 
 
 def published(grading: Grading) -> list[Grade]:

@@ -91,12 +91,12 @@ def publish(
     require_confirmed(grade_obstacles(grading, Preview(rows), is_reviewed=is_reviewed), confirmed)
     selected = {row.person.pk for row in rows}
     others = [row for row in preview.rows if row.person.pk not in selected]
-    changes = [row for row in rows if row.changes_value]
+    changes = [row for row in rows if row.is_changed]
     outcome = Publication(
         changed=len(changes),
         kept=sum(row.is_kept for row in rows),
         lowered=sum(row.is_lowered for row in rows),
-        left_out=sum(row.changes_value for row in others),
+        left_out=sum(row.is_changed for row in others),
     )
     key = _log(grading, actor, f"Released the “{grading}” grades ({outcome}).")
     now, runs = timezone.now(), [run.pk for run in graded_tournaments(grading)]

@@ -9,6 +9,7 @@ from django.db.models import OuterRef, Q, QuerySet, Subquery
 
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.deadline_rule import end_of
 from tournament.domain.tournaments.models import Entry, Extension, Tournament
 
 PENALISED = Q(window_until=None, is_penalised=True) | Q(window_until__isnull=False, is_waived=False)
@@ -20,6 +21,13 @@ def has_priced_code() -> Q:
     # A team has a row for the late window only once it has used the window.
     is_used = Q(window_until__isnull=False) | Q(tournament__started_at__isnull=False)
     return Q(pk__in=Extension.objects.filter(PENALISED, is_used).values("tournament"))
+
+
+def has_submitted_late(extension: Extension) -> bool:
+    """Return True if the team has uploaded code in its extra time or late window."""
+    closed, end = deadlines.cutoff(extension.tournament), end_of(extension.until)
+    uploads = Agent.objects.filter(team=extension.team_id, uploaded_at__lte=end)
+    return closed is not None and uploads.filter(uploaded_at__gt=closed).exists()
 
 
 def days_late(tournaments: Iterable[Tournament]) -> dict[int, int]:

@@ -52,3 +52,11 @@ def _current_url(request: HttpRequest) -> str:
         segments[len(segments) - 1 - segments[::-1].index(slug)] = team.slug
     path = escape_uri_path("/".join(segments))
     return f"{path}?{query.urlencode()}" if query else path
+
+
+def with_current_slug(url: str, slug: str) -> str | None:
+    """Return `url` with a team's `slug` in place of its earlier ones, or None without the team."""
+    team = Team.objects.filter(slug=slug).first()
+    for former in (team.former_slugs or ()) if team else ():
+        url = url.replace(f"/teams/{former}/", f"/teams/{slug}/")
+    return url if team else None

@@ -19,6 +19,7 @@ from tournament.web.api.problems import Problem
 
 MULTIPART = "multipart/form-data"
 _FORM_TYPES = (MULTIPART, "application/x-www-form-urlencoded")
+_JSON, _WITH_BODY = "application/json", ("POST", "PUT", "PATCH")
 _TAIL_BYTES = 1024
 _MAX_DIGITS = 15
 _INCOMPLETE = "The request did not arrive completely, so nothing was stored. Send it again."
@@ -50,6 +51,9 @@ class RequestBodyMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         if "Transfer-Encoding" in request.headers:
             _read_chunks(request)
+        is_json_write = request.content_type == _JSON and request.method in _WITH_BODY
+        if is_json_write and declared_length(request) is None:
+            raise UnreadBody(_length_required())
         if length := declared_length(request):
             is_page = request.method == "POST" and not hasattr(request, "urlconf")
             if is_page and request.content_type not in _FORM_TYPES:
@@ -59,10 +63,14 @@ class RequestBodyMiddleware:
         return self.get_response(request)
 
 
+def _length_required() -> Problem:
+    return Problem(411, "length-required", "Send the request with a Content-Length header.")
+
+
 def _read_chunks(request: HttpRequest) -> None:
     """Read a chunked body into memory, and give the request its length."""
     limit = settings.DATA_UPLOAD_MAX_MEMORY_SIZE
-    too_long = Problem(411, "length-required", "Send the request with a Content-Length header.")
+    too_long = _length_required()
     if not request.META.get("wsgi.input_terminated"):  # The server cannot find the body's end.
         raise UnreadBody(too_long)
     set_socket_timeout(request)

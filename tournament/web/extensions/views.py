@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
@@ -9,6 +11,7 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.classroom.series import run_extensions
 from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.lateness import has_submitted_late
 from tournament.domain.tournaments.models import Extension, PlannedExtension
 from tournament.pipeline.planning import accommodations, extensions
 from tournament.web.common import earlier_posts
@@ -18,8 +21,10 @@ from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.return_page import redirect_back
 from tournament.web.extensions.forms import EVERY_DEADLINE, ExtraTimeForm
 from tournament.web.extensions.granting import grant
+from tournament.web.tournaments.action_preview import Question, confirmation_page
 
 _REVOKED = "Extra time revoked."
+_UNANNOUNCED = "The team has already submitted in this time, while no late penalty applied."
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -54,9 +59,18 @@ def revoke(request: SignedInRequest, number: int) -> HttpResponse:
 def set_penalty(request: SignedInRequest, number: int) -> HttpResponse:
     extension = get_object_or_404(Extension, pk=number, tournament__course=course_of(request))
     applies = bool(request.POST.get("applies"))
+    change = partial(
+        extensions.set_penalty, extension=extension, applies=applies, actor=request.user
+    )
+    verb, back = "Apply" if applies else "Waive", _back(request)
+    note = _UNANNOUNCED * (applies and has_submitted_late(extension))
+    title = f"{verb} the late penalty of {extension.team}?"
+    question = Question(title, f"{verb} penalty", back["Location"], applies, note)
+    if page := confirmation_page(request, question, extension.tournament, change):
+        return page
     with flash_result(request, "Late penalty applied." if applies else "Late penalty waived."):
-        extensions.set_penalty(extension=extension, applies=applies, actor=request.user)
-    return _back(request)
+        change()
+    return back
 
 
 @require_POST

@@ -56,6 +56,8 @@ def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
 @requires(Resource.STAFF)
 def fill_total(request: HttpRequest) -> HttpResponseBase:
     course, as_zero = course_of(request), request.POST.get("missing") == "zero"
+    if request.method == "POST" and not _is_released(request):
+        exports.bring_up_to_date(course.gradings.all())
     return _fill(
         request,
         TotalFillForm,
@@ -91,6 +93,7 @@ def download_table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase
 def download_gradebook(request: HttpRequest, form: str) -> HttpResponseBase:
     course, grades = course_of(request), request.GET.get("grades", "")
     confirmed = request.GET.getlist("confirm")
+    exports.bring_up_to_date(() if _is_released(request) else course.gradings.all())
     obstacles = exports.table_obstacles(course, grades)
     try:
         require_confirmed(obstacles, confirmed)

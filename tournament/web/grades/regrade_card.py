@@ -19,9 +19,9 @@ class RegradeCard:
     @property
     def summary(self) -> str:
         rows = self.effect.rows
-        if not rows:
+        effects = [(row.gain, len(row.students)) for row in rows if self.effect.changes(row)]
+        if not effects:
             return "No grade would change."
-        effects = [(row.gain, len(row.students)) for row in rows]
         down = sum(count for effect, count in effects if effect < 0)
         up = sum(count for effect, count in effects if effect > 0)
         text = (

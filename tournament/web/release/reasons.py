@@ -26,11 +26,16 @@ def reasons_of(row: Change) -> list[Step]:
             if new and one.entry and (one.day or one.replaced)
         ]
         return [Step("First release" + (f": {listed(marks, MAX_STEPS)}" if marks else ""))]
-    steps = shortened(causes_of(row))
+    steps = [*shortened(causes_of(row)), *_comment_steps(*row.comments)]
     if row.is_kept:
         return [*steps, Step("Kept, although it would fall.")]
     becomes_final = new and old.is_provisional and not new.is_provisional
     return steps or ([Step("Becomes final")] if becomes_final else [])
+
+
+def _comment_steps(old: list[str], new: list[str]) -> list[Step]:
+    added = [Step(f"Comment: “{one}”") for one in new if one not in old]
+    return added or [Step("Comment removed")] * (old != new)
 
 
 def shortened(steps: list[Step]) -> list[Step]:

@@ -162,7 +162,7 @@ def _trend(row: Change) -> str:
     old, new = row.old, row.new
     if row.is_kept:
         return "kept"
-    if not row.changes_value:
+    if not row.is_changed:
         return "same"
     if row.is_lowered:
         return "down"
@@ -183,7 +183,7 @@ def _summary(preview: Preview, selection: Selection) -> str:
     counts = {"going down": len(chosen.lowered), "kept": len(chosen.kept)}
     counts["left for later"] = sum(row.group not in selection.only for row in preview.changes)
     others = (f"{number} {label}" for label, number in counts.items() if number)
-    rows = [row for row in preview.rows if row.changes_value or not row.person.has_left]
+    rows = [row for row in preview.rows if row.is_changed or not row.person.has_left]
     changes = f"{len(chosen.changes)} of {counted(len(rows), 'grade')} new or changed"
     is_provisional = any(row.new and row.new.is_provisional for row in chosen.rows)
     return (

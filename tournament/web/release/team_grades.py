@@ -45,7 +45,8 @@ def _equal_grades(group: Group) -> list[list[Change]]:
     parts = defaultdict(list)
     for row in group.rows:
         values = map(_value, (row.old, row.new, row.recalculated))
-        parts[(*values, row.person.has_left)].append(row)
+        comments = frozenset(row.comments[0]).symmetric_difference(row.comments[1])
+        parts[(*values, comments, row.person.has_left)].append(row)
     return list(parts.values())
 
 

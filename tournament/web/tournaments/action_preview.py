@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import NamedTuple
 
 from django.http import HttpRequest, HttpResponse
@@ -40,6 +41,7 @@ class Question(NamedTuple):
     button: str
     back: str
     is_harmful: bool = False
+    note: str = ""
 
 
 @dataclass(frozen=True)
@@ -74,8 +76,16 @@ def confirmation_page(
     Returns None if the action changes no marks, is confirmed, or will be refused anyway. The
     arguments after `question` are those of `effect_on_marks`.
     """
+    find = partial(effect_on_marks, run, act, own=own, all_runs=all_runs)
+    return preview_page(request, question, find)
+
+
+def preview_page(
+    request: HttpRequest, question: Question, find_effect: Callable[[], Effect | None]
+) -> HttpResponse | None:
+    """Like `confirmation_page`, with any effect. A question with a `note` is always asked."""
     try:
-        effect = effect_on_marks(run, act, own=own, all_runs=all_runs)
+        effect = find_effect() or (Effect([], []) if question.note else None)
     except Refusal, IllegalTransition:
         return None
     if effect is None or effect.digest == request.POST.get("effect"):

@@ -5,6 +5,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from tests.tournament.factories import add_agent
+from tests.tournament.page_forms import Page
 from tests.tournament.simulated_term import DAY, FORM, play_quickly, play_to_completion
 from tournament.classroom.people import participants
 from tournament.core.errors import Refusal
@@ -17,7 +18,9 @@ def url_of(tournament, team):
 
 
 def correct_on_page(staff, user, **form):
-    return staff.post(f"/people/{user.enrolments.get().pk}/participation/", form, follow=True)
+    answer = staff.post(f"/people/{user.enrolments.get().pk}/participation/", form, follow=True)
+    is_asked = 'name="effect"' in answer.text
+    return Page(answer).press("^Correct$").response if is_asked else answer
 
 
 def stored_grades(grading):

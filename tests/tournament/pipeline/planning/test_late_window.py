@@ -10,6 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_teams
+from tests.tournament.page_forms import Page
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tests.tournament.simulated_term import (
     DAY,
@@ -303,7 +304,7 @@ def test_staff_can_waive_one_teams_penalty_and_apply_it_again(cup, rivals, at, c
     (row,) = (one for one in rows_of_source(cup) if one.holder == rivals[0])
     client_of(ada).post(row.penalty_url)
     assert late_days(cup) == {rivals[1]: 1}
-    client_of(ada).post(row.penalty_url, {"applies": "1"})
+    Page(client_of(ada).post(row.penalty_url, {"applies": "1"})).press("Apply penalty")
     assert late_days(cup) == dict.fromkeys(rivals, 1)
 
 

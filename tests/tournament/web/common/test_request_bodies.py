@@ -102,3 +102,8 @@ def test_every_json_body_rejects_unknown_keys():
 
 def _references(part):
     return [one for one in json.dumps(part).split('"') if one.startswith("#/components/")]
+
+
+def test_json_without_a_length_is_not_taken_for_no_body(ada, role_path):
+    answer = send(api_client(ada), role_path, b"{}", JSON, "PUT", CONTENT_LENGTH="")
+    assert problem_of(answer) == (411, "length-required")

@@ -278,3 +278,20 @@ def test_a_file_that_is_too_large_is_not_taken_for_no_file(staff, settings):
     refused = Page(staff.post(urljoin(page.path, form.action or ""), values, follow=True))
     assert "larger than" in refused.text
     assert refused.tree.xpath("//main//input[@name='name']/@value") == ["Report"]
+
+
+def test_a_form_of_a_renamed_team_comes_back_with_its_reason(staff, bobs_team):
+    stale = visit(staff, bobs_team.get_absolute_url())
+    visit(staff, bobs_team.get_absolute_url()).press("Rename team", name="Larks")
+    page = stale.press("Rename team", name="Swifts")
+    assert page.tree.xpath("//*[contains(@class, 'toast')]")
+    assert Team.objects.get(pk=bobs_team.pk).name == "Larks"
+    page.press("Rename team")
+    assert Team.objects.get(pk=bobs_team.pk).name == "Swifts"
+
+
+def test_a_double_click_is_no_conflict(staff):
+    page = visit(staff, SETTINGS)
+    page.press("Save settings", name="AI")
+    again = page.press("Save settings", name="AI")
+    assert [one.level_tag for one in again.response.context["messages"]] == ["info"]

@@ -17,12 +17,13 @@ from django.db.models import Q
 from tournament.classroom.grades.calculation import calculate_grades, source_tournaments
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import team_marks
+from tournament.classroom.grades.rules import ZERO
 from tournament.core import cache
 from tournament.core.database.locks import lock_rows
 from tournament.core.digests import repr_digest
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.lateness import days_late
-from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.models import Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
 
 from . import unreleased
@@ -77,7 +78,8 @@ def effect_on_marks(
     if not before:
         return None
     with transaction.atomic(), cache.bypassed():
-        lock_rows(touched)
+        if all_runs:  # A single run is left to `act`, which may lock the course first.
+            lock_rows(touched)
         act()
         fresh = gradings.filter(pk__in=[one.pk for one in before]).select_related("tournament")
         found = [_compare(one, graded[one], before[one], own) for one in fresh]
@@ -86,6 +88,34 @@ def effect_on_marks(
         transaction.set_rollback(True)
     changed = [one for one in found if one.teams]
     return Effect(changed, reopened) if changed or reopened else None
+
+
+def effect_on_students(run: Tournament, act: Callable[[], object]) -> Effect | None:
+    """Like `effect_on_marks`, for an action that changes with which team students took part."""
+    touched = Tournament.objects.filter(Q(series=run.series_id) if run.series_id else Q(pk=run.pk))
+    finished = touched.filter(state=TournamentState.FINISHED)
+    rows = Participant.objects.filter(entry__tournament__in=finished)
+    fields = ("entry__tournament", "entry__tournament__night", "user", "entry__team")
+    with transaction.atomic():
+        before = {row[:3]: row[3] for row in rows.values_list(*fields)}
+        act()
+        after = {row[:3]: row[3] for row in rows.values_list(*fields)}
+        transaction.set_rollback(True)
+    moved = sorted(key for key in {*before, *after} if before.get(key) != after.get(key))
+    people = run.course.enrolments.filter(user__in={user for *_, user in moved})
+    names, columns = {one.user_id: str(one) for one in people}, []
+    for grading in run.course.gradings.filter(manual_maximum=None):
+        runs = _graded_runs(grading, {pk for pk, *_ in moved})
+        marks = {(team.pk, day): one for (team, day), one in _marks(grading, runs).items()}
+        changes = defaultdict(list)
+        for key in (one for one in moved if one[0] in runs):
+            day = key[1] if grading.series_id else None
+            was, now = (marks.get((teams.get(key, 0), day), ZERO) for teams in (before, after))
+            if was != now:
+                changes[names[key[2]]].append(RunChange(day, was, now))
+        if changes:
+            columns.append(ColumnEffect(grading.name, grading.most, list(changes.items()), []))
+    return Effect(columns, []) if columns else None
 
 
 def _graded_runs(grading: Grading, changed: set[int]) -> set[int]:

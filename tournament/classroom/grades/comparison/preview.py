@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
@@ -16,6 +17,7 @@ from tournament.domain.courses.models import Enrolment
 from tournament.domain.tournaments.models import Entry
 
 NO_TEAM = "none"
+_COMMENT = re.compile("Comment: “([^”]*)”")  # as `decision_text` writes it
 
 
 @dataclass(frozen=True)
@@ -67,6 +69,19 @@ class Change:
     @property
     def keys(self) -> set[str]:
         return {self.group, self.key}
+
+    @cached_property
+    def comments(self) -> tuple[list[str], list[str]]:
+        """The comments in the released and in the new grade, if the student has both."""
+        old, new = self.old, self.new
+        if not (old and new):
+            return [], []
+        return _COMMENT.findall(old.explanation.text), _COMMENT.findall(new.explanation.text)
+
+    @property
+    def is_changed(self) -> bool:
+        """True if the student would get a new value or another comment."""
+        return self.changes_value or self.comments[0] != self.comments[1]
 
     @property
     def differs(self) -> bool:
@@ -133,7 +148,7 @@ class Preview:
 
     @cached_property
     def changes(self) -> list[Change]:
-        return [row for row in self.rows if row.changes_value]
+        return [row for row in self.rows if row.is_changed]
 
     @cached_property
     def kept(self) -> list[Change]:

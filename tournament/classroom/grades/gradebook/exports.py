@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from tournament.classroom.grades import calculated, disqualifications
@@ -37,7 +37,7 @@ def table_rows(course: Course, grades: str = CURRENT) -> Iterator[dict[str, Any]
     excuse is `EX`. Writes nothing, because downloads are built from a read-only snapshot.
     """
     book, rows = load_gradebook(course, grades)
-    headings, stale = _headings(book.gradings), _stale_gradings(book, rows)
+    headings, stale = _headings(book.gradings), [] if grades == RELEASED else _stale_gradings(book)
     borrowed = borrowed_addresses(course)
     for row in rows:
         person, total = row.person, row.total
@@ -75,7 +75,7 @@ def total_source(course: Course, *, missing_as_zero: bool, released: bool = Fals
     book, rows = load_gradebook(course, RELEASED if released else CURRENT)
     if book.total_obstacle:
         raise Refusal(book.total_obstacle)
-    outdated = [one for one in _stale_gradings(book, rows) if one.weight and not released]
+    outdated = [one for one in _stale_gradings(book) if one.weight and not released]
     for grading in outdated:
         calculated.enqueue_if_outdated(grading)
     # The grades of a running tournament change all the time, so they only cause a warning.
@@ -136,14 +136,15 @@ def load_gradebook(course: Course, grades: str = CURRENT) -> tuple[Gradebook, li
     return book, rows_of(book, [*current, *former])
 
 
-def _stale_gradings(book: Gradebook, rows: list[Row]) -> list[Grading]:
-    stale = []
-    for grading in book.gradings:
-        cells = [row.cells[grading.pk] for row in rows if grading.pk in row.cells]
-        is_published = cells and all(cell.is_published for cell in cells)
-        if not (is_published or grading.is_manual or calculated.is_current(grading)):
-            stale.append(grading)
-    return stale
+def _stale_gradings(book: Gradebook) -> list[Grading]:
+    return [one for one in book.gradings if not (one.is_manual or calculated.is_current(one))]
+
+
+def bring_up_to_date(gradings: Iterable[Grading]) -> None:
+    """Calculate what the background worker has yet to, so that a file has no outdated grade."""
+    for one in gradings:
+        if not (one.is_manual or _is_running(one) or calculated.is_current(one)):
+            calculated.refresh(one)
 
 
 def _is_running(grading: Grading) -> bool:
@@ -169,7 +170,7 @@ def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
     for grading in book.gradings:
         if cell := row.cells.get(grading.pk):
             notes = cell.labels
-            if grading in stale and not cell.is_published:
+            if grading in stale:
                 notes.append("not yet recalculated")
             if cell.most != grading.most:
                 notes.append(f"out of {format_number(cell.most)}")

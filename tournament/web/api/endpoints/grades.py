@@ -210,7 +210,7 @@ def _grade(disqualified: ByStudent, row: Change) -> Grade:
         team=TeamReference.from_orm(row.team) if row.team else None,
         published=_explained(row.old),
         current=_explained(new),
-        is_outdated=bool(row.old) and row.changes_value,
+        is_outdated=bool(row.old) and row.is_changed,
         is_overridden=bool(new and new.overrides),
         is_kept=row.is_kept,
         disqualified_from=[one.name for one in disqualified.get(row.person.pk, ())],

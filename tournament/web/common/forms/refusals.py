@@ -29,6 +29,7 @@ from tournament.web.common.lock_retries import has_tried_to_store
 from .origin import FIELD, Origin, origin_of
 
 _KEY = "unsaved_form"
+_TEXT_FIELDS = ("comment", "reason", "text")
 _RESTORED = """<p class="toast tone-warn">
 <span>The form is as you left it. It has not been saved yet, so send it again.</span></p>"""
 SECRET = re.compile("password|proof|csrfmiddlewaretoken")
@@ -191,8 +192,8 @@ def _bring_back(request: HttpRequest, response: HttpResponse) -> None:
 
 def _notice(posted: dict[str, Any], **offers: object) -> str:
     """Render the text that the user typed, and the ways to go on, or "" if there are none."""
-    values = (one for given in posted["values"].values() for one in given)
-    texts = [one for one in values if _is_prose(one)]
+    values = ((name, one) for name, given in posted["values"].items() for one in given)
+    texts = [one for name, one in values if _is_prose(one) or (one and name in _TEXT_FIELDS)]
     context = {"back": "", "again": None, "is_outage": False, **offers}
     if not (texts or any(context.values())):
         return ""

@@ -13,18 +13,22 @@ from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.views.csrf import csrf_failure
 
+from tournament.core.digests import repr_digest
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import course_access
 from tournament.web.common.browser_data import account_tag
 from tournament.web.common.current_course import current_access, prefer_course
+from tournament.web.common.lock_retries import has_tried_to_store
 from tournament.web.common.private_courses import is_site_view
+from tournament.web.common.renamed_teams import with_current_slug
 from tournament.web.common.sign_in import ask_to_sign_in
 from tournament.web.common.upload_handler import unexplained_size_error
 
 from . import versions
-from .origin import Origin, read_origin
+from .origin import FIELD, Origin, read_origin
 from .refusals import Unsent, mark_unsent, return_url
 
+_SENT = "last_sent_form"
 _NOTHING = "Nothing was changed, because"
 EXPIRED = f"{_NOTHING} this form had expired. Check it, and send it again."
 
@@ -34,7 +38,10 @@ class StaleFormMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
-        return self.get_response(request)
+        response = self.get_response(request)
+        if _SENT in vars(request) and response.status_code == 302 and has_tried_to_store(request):
+            request.session[_SENT] = vars(request)[_SENT]
+        return response
 
     def process_view(self, request: HttpRequest, view: object, *_: object) -> HttpResponse | None:
         if request.method != "POST" or getattr(view, "csrf_exempt", False):
@@ -88,8 +95,19 @@ def _refusal_if_changed(request: HttpRequest, origin: Origin, view: str) -> Http
         return None
     current = versions.of_page(request, origin.page)
     version, _, shown = origin.versions[view].partition(":")
+    post = repr_digest((request.path, origin, sorted(request.POST.lists())))
     if current.get(view, "").partition(":")[0] == version:
+        vars(request)[_SENT] = post
         return None
+    if request.session.get(_SENT) == post and not _is_from_script(request):  # a double click
+        messages.info(request, "You have already sent this form.")
+        return redirect(return_url(request, origin))
+    if "agents:team" in watch.pages and request.resolver_match:
+        page = with_current_slug(origin.page, request.resolver_match.kwargs["slug"])
+        if page is None:
+            return None  # The post comes again, after `redirect_if_renamed`.
+        origin = vars(request)[FIELD] = origin._replace(page=page)
+        current = versions.of_page(request, page)
     mark_unsent(request, Unsent(origin._replace(versions=current).signed(), conflict=shown.split()))
     text = f"{_NOTHING} {watch.what} changed after you opened that page. Check it, and try again."
     return _refuse(request, text, origin)

@@ -19,6 +19,7 @@ from django.urls import Resolver404, resolve
 from django.utils.crypto import salted_hmac
 
 from tournament.classroom.archive_warnings import archive_consequence
+from tournament.classroom.grades.team_members import recipients
 from tournament.classroom.undelivered_mail import undelivered
 from tournament.domain.agents import enrolled_people
 from tournament.domain.agents.models import Team
@@ -104,6 +105,19 @@ def _person(page: Page) -> object:
     return list(rows.values_list("user", "role", "has_left", "user__memberships__team"))
 
 
+def _maxima(page: Page) -> object:
+    gradings = page.course.gradings.all()
+    return [one.most for one in (gradings.filter(pk=page.url["pk"]) if page.url else gradings)]
+
+
+def _team_grade(page: Page) -> object:
+    grading = page.course.gradings.filter(pk=page.url["pk"]).first()
+    team = page.course.teams.filter(pk=page.url["team"]).first()
+    if not (grading and team):
+        return None
+    return grading.most, [one.pk for one in recipients(grading, team, None)]
+
+
 def _alone(page: Page) -> object:
     return _people(page, "alone") if page.query.get("show") == "alone" else None
 
@@ -149,6 +163,12 @@ WATCHED = {
     "series:edit": Watch(("series:settings",), _SETTINGS, _series, form=_series_form),
     **dict.fromkeys(("agents:rename", "agents:merge", "agents:ranking"), _TEAM),
     **dict.fromkeys(("course:role", "course:move", "course:remove"), _PERSON),
+    "grades:override": Watch(
+        ("grades:override", "grades:gradebook", "grades:list"), "a column's maximum", _maxima
+    ),
+    "grades:team_override": Watch(
+        ("grades:team_override",), "the maximum or the team's students", _team_grade
+    ),
     "agents:draw": Watch(("agents:instructor",), "the list of students without a team", _alone),
     "course:remind": Watch(("agents:people",), "the list of people to invite", _people),
     "notices:read": Watch(("notices:list",), "your unread notifications", _unread),
