@@ -54,16 +54,13 @@ class Library:
         return any(package.encode() in data for data in self.files.values())
 
     @cached_property
-    def large_packages(self) -> set[str]:
+    def _markers(self) -> dict[str, bytes]:
         sizes = Counter[str]()
         for path, data in self.files.items():
             if "/" in path and path.endswith(".py"):
                 sizes[path.partition("/")[0]] += len(data)
-        return {name for name, size in sizes.items() if size > MAX_ANALYSED_BYTES}
-
-    @cached_property
-    def _markers(self) -> dict[str, bytes]:
-        return {f"{name}/{INSTALLED}": b"" for name in sorted(self.large_packages)}
+        large = (name for name, size in sizes.items() if size > MAX_ANALYSED_BYTES)
+        return {f"{name}/{INSTALLED}": b"" for name in large}
 
     def beside(self, own: Mapping[str, bytes], main: str) -> dict[str, bytes]:
         """Return a team's `own` files, with the library's files added next to its `main` file.

@@ -38,7 +38,7 @@ from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.selectors import layouts_named
 from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.entrants import agents_of, entrants_of
+from tournament.domain.tournaments.entrants import entrants_of
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import LIVE_STATES, UPCOMING_STATES, TournamentState
 from tournament.pipeline.submissions import rechecks, uploads
@@ -92,12 +92,14 @@ def change_game(
     waiting = [one.pk for one in locked if one.state == TournamentState.STARTING]
     Tournament.objects.filter(pk__in=waiting).update(library=game.library)
     change.sentences, change.running = sentences, _running(row, waiting)
-    if actor and _checked_parts(before) != _checked_parts(game):
+    old, new = GameFields.of(before), GameFields.of(game)
+    # Code that passed on one layout still does after others are added.
+    has_lost_layouts = bool(game.layouts) and not set(old.layouts) <= set(new.layouts)
+    if actor and (_checked_parts(before) != _checked_parts(game) or has_lost_layouts):
         rechecks.discard(row)
         if not game.rule_set.carries_food:
             change.baselines = _update_built_in_baselines(row)
         change.rechecks = rechecks.queue(row)
-    old, new = GameFields.of(before), GameFields.of(game)
     if old.differences(new):
         _update_drafts(row, locked, actor, old, new, change)
     if change.baselines:
@@ -203,7 +205,7 @@ def _follows_game(tournament: Tournament) -> bool:
     """A requested start fixes the game, unless it waits for teams that the game may have broken."""
     if tournament.state == TournamentState.DRAFT:
         return True
-    return bool(entrant_obstacles(tournament, agents_of(entrants_of(tournament))))
+    return bool(entrant_obstacles(tournament, entrants_of(tournament)))
 
 
 def _running(course: Course, following: list[int]) -> list[str]:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from pacman_engine.teams.diagnosis.native_only import is_own
 from pacman_engine.teams.library import Library
+from pacman_engine.teams.loader.team_folders import INSTALLED
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from pacman_engine.teams.upload.import_graph import imported_files, imported_modules
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
@@ -61,10 +62,11 @@ def module_sources(library: Library) -> dict[str, bytes]:
 
 def _own_sources(library: Library) -> dict[str, bytes]:
     # A large package was installed, and has optional parts that need further packages.
+    merged = library.beside({}, _MAIN)
     return {
         path: data
         for path, data in library.files.items()
-        if path.endswith(".py") and path.partition("/")[0] not in library.large_packages
+        if path.endswith(".py") and f"{path.partition('/')[0]}/{INSTALLED}" not in merged
     }
 
 

@@ -13,7 +13,7 @@ MODELS = {
     "tournament/domain/tournaments/models/tournament.py",
 }
 SETTERS = {
-    "tournament/classroom/grades/graded_visibility.py",
+    "tournament/classroom/grades/graded_defaults.py",
     "tournament/classroom/series/publication.py",
     "tournament/classroom/term_plan/intentions.py",
     "tournament/classroom/term_plan/tournaments.py",

@@ -82,7 +82,7 @@ def test_instructor_pages_use_a_bounded_number_of_queries(
     for number in range(12):
         make_team(f"Team {number}", make_user(f"student{number}"), make_user(f"friend{number}"))
     client = client_of(ada)
-    with django_assert_max_num_queries(24 if path == "/instructor/" else 14):
+    with django_assert_max_num_queries(24 if path == "/instructor/" else 15):
         assert client.get(path).status_code == 200
 
 

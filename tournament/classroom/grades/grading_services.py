@@ -26,7 +26,7 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from . import calculated
 from .gradebook import weights
-from .graded_visibility import hide_results_by_default
+from .graded_defaults import follow_default_seeds, hide_results_by_default, lock_upcoming
 from .grading_texts.announcements import announce_change
 from .models import RULES, Grading
 from .shown_prices import raised_prices
@@ -76,12 +76,14 @@ def save(
         grading.weight = weights.default_weight(grading.course_id)
     for name, value in fields.items():
         setattr(grading, name, value)
+    upcoming = lock_upcoming(grading)
     if grading.tournament_id:
         attached = Tournament.objects.select_for_update().filter(pk=grading.tournament_id)
         if not attached.first():
             raise Refusal("The tournament has been deleted. Choose another one.")
-    hide_results_by_default(grading)
     grading.save(update_fields=fields if grading.pk else None)
+    hide_results_by_default(grading, upcoming)
+    follow_default_seeds(upcoming)
     if grading.series_id:
         announce_change(stored, after)
         calculated.enqueue_grading(grading.pk)

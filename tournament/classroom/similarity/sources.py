@@ -6,6 +6,8 @@ import re
 import zipfile
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
+from datetime import datetime
+from functools import cache
 from importlib.resources import files
 from typing import BinaryIO
 
@@ -78,12 +80,25 @@ def given_fingerprints(course: int) -> Iterator[int]:
 
 
 def published_fingerprints(course: int) -> Callable[[Agent, int], bool]:
-    """Return a test of whether another team had published a fingerprint before an upload."""
+    """Return a test of whether another team had published a fingerprint before an upload.
+
+    Code that a team had already uploaded before its publication does not count as published.
+    """
     owners: defaultdict[int, list[Agent]] = defaultdict(list)
     for one in published_in(course):
         for fingerprint in _all_fingerprints(_archive(one)):
             owners[fingerprint].append(one)
-    return lambda agent, code: any(_may_copy(agent, one) for one in owners.get(code, ()))
+
+    @cache
+    def had_before(team: int, moment: datetime) -> frozenset[int]:
+        last = Agent.objects.filter(team=team, uploaded_at__lte=moment).order_by("version").last()
+        is_stored = last and store.has(last.sha256)
+        return frozenset(_all_fingerprints(_archive(last)) if last and is_stored else ())
+
+    return lambda agent, code: any(
+        _may_copy(agent, one) and code not in had_before(agent.team_id, one.published_at)
+        for one in owners.get(code, ())
+    )
 
 
 def _may_copy(agent: Agent, published: Agent) -> bool:

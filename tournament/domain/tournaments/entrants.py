@@ -225,8 +225,7 @@ def _by_deadline(
     for until in set(later.values()):
         extended = copy(tournament)
         extended.submissions_close_at = until
-        if tournament.is_knockout:  # It may have waited for this code, which cannot enter later.
-            extended.start_asked_at = None
+        extended.start_asked_at = None  # The start may be waiting for this very code.
         yield extended, teams.filter(pk__in=[key for key in later if later[key] == until])
 
 

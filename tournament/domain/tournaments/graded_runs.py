@@ -126,3 +126,7 @@ class Columns(NamedTuple):
 def _scopes(found: Q) -> list[Scope]:
     gradings = apps.get_model("grades.Grading").objects.filter(found).order_by()
     return list(map(Scope._make, gradings.values_list(*Scope._fields)))
+
+
+def is_graded(run: Tournament) -> bool:
+    return Columns.load(run.course_id).grade(RunKey.of(run))

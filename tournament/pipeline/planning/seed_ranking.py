@@ -28,6 +28,7 @@ from tournament.results.standings.season import average_ranks
 from tournament.results.standings.selectors import standings
 
 _GONE = "The tournament that gives the seeds was cancelled or deleted. Choose another."
+_CHOOSE_AGAIN = "Choose other seeds in the settings of the draft, and then start it."
 _STALE_RATINGS = Obstacle(
     f"{PENDING}-ratings",
     "The leaderboard gives the seeds, and does not have the latest results yet.",
@@ -87,6 +88,10 @@ def _season(knockout: Tournament, pk: int) -> SeedRanking:
     runs = [run for run in due if season.counts(RunKey.of(run))]
     if unready := _unready(runs):
         return SeedRanking(problem=str(unready[0]), obstacles=unready)
+    if due and not runs:
+        cause = f"The seeds come from the graded runs of {series}, and it has had only pilot weeks."
+        pilots = Obstacle("seeds-pilots", cause, _CHOOSE_AGAIN)
+        return SeedRanking(obstacles=[pilots])
     next_runs = map(RunKey.of, series.open_drafts)
     later_runs = (RunKey(None, pk, day) for day in series.days_from(series.next_at))
     has_more = any(map(season.counts, chain(later_runs, next_runs)))
@@ -181,7 +186,7 @@ def _ungraded(
             "seeds-ungraded",
             "The leaderboard gives the seeds, and includes results that are not graded:"
             f" {_names(pilots or included)}.",
-            "Seed the draft from the graded tournament or league, or confirm the start.",
+            f"{_CHOOSE_AGAIN} Or confirm the start.",
         )
 
 

@@ -78,6 +78,10 @@ def validate(
     if "results" in names:
         is_public = default_results(given.get("system") or "") == "public"
         fields["hides_if_graded"] = is_public and given.get("results") is None
+    if given.get("system") == System.KNOCKOUT and given.get("seeded_from") is None:
+        fields["has_default_seeds"] = True
+    elif draft and fields.get("seeded_from") != draft.seeded_from:
+        fields["has_default_seeds"] = False
     fields.pop("maze_dialect", None)  # A tournament has only the mazes' names.
     return fields
 
@@ -88,7 +92,9 @@ def _protected(given: Mapping[str, Any], choices: SettingChoices) -> dict[str, A
     if found.get("results") is None:
         found["results"] = default_results(system)
     if system == System.KNOCKOUT and found.get("seeded_from") is None:
-        found["seeded_from"] = default_source(key_of(choices.course))
+        found["seeded_from"] = default_source(
+            key_of(choices.course), found.get("submissions_close_at")
+        )
     return found
 
 

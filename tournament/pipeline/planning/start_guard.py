@@ -9,7 +9,7 @@ from __future__ import annotations
 from tournament.core.obstacles import PENDING, Obstacle, unconfirmed
 from tournament.core.sentences import mention_all
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.graded_runs import Columns, RunKey
+from tournament.domain.tournaments.graded_runs import is_graded
 from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.models import Tournament
@@ -26,7 +26,7 @@ def start_obstacles(tournament: Tournament, plan: Plan) -> list[Obstacle]:
         *_open_deadline(tournament),
         *_unchecked_uploads(tournament, plan),
         *plan.seeding.obstacles,
-        *entrant_obstacles(tournament, plan.agents),
+        *entrant_obstacles(tournament, plan.entrants),
         *_public_bracket(tournament, plan),
     ]
 
@@ -56,7 +56,7 @@ def _open_deadline(tournament: Tournament) -> list[Obstacle]:
 
 def _unchecked_uploads(tournament: Tournament, plan: Plan) -> list[Obstacle]:
     """The clock gives up on a slow or failed check, but not if that could cost a team marks."""
-    if not (plan.awaited and Columns.load(tournament.course_id).grade(RunKey.of(tournament))):
+    if not (plan.awaited and is_graded(tournament)):
         return []
     teams = mention_all(one.team for one in plan.awaited)
     cause = "The site has not finished checking the on-time code of " + teams + "."

@@ -8,51 +8,49 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from django.apps import apps
 from django.db import transaction
 
 from tournament.core.background import work_queue
 from tournament.core.background.work import WorkState
 from tournament.core.digests import repr_digest
 from tournament.core.obstacles import Obstacle
-from tournament.core.plurals import counted, listed
+from tournament.core.plurals import counted
 from tournament.core.sandbox_backends import backend_status
-from tournament.domain.agents.models import Agent, Check
+from tournament.core.sentences import mention, mention_all
+from tournament.domain.agents.models import Agent
 from tournament.domain.games.models import OF_COURSE, Recheck
 from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments.conditions import Conditions
-from tournament.domain.tournaments.entrants import candidates
-from tournament.domain.tournaments.graded_runs import RunKey, Scope, grades
+from tournament.domain.tournaments.entrants import Entrant, candidates
+from tournament.domain.tournaments.graded_runs import is_graded
 from tournament.domain.tournaments.models import Backend, Entry, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
 
 from . import checks, rechecks
 
 _OPEN = (WorkState.QUEUED, WorkState.RUNNING)
-_MAX_NAMES = 5
 _PARTS = ("backend", "rules", "time limits", "library")
 
 
-def entrant_obstacles(tournament: Tournament, agents: Sequence[Agent]) -> list[Obstacle]:
-    """Return what keeps `agents` from playing, among the things that staff have changed.
+def entrant_obstacles(tournament: Tournament, entrants: Sequence[Entrant]) -> list[Obstacle]:
+    """Return what keeps the `entrants` from playing, among the things that staff have changed.
 
     An ungraded tournament does not wait after a server error, nor for a failure with which staff
     have already started a tournament.
     """
-    rows, conditions, originals = _rechecks(tournament, agents)
+    teams = {one.agent.pk: one.team for one in entrants if one.agent}
+    rows, conditions, originals = _rechecks(tournament, list(teams))
     failing = [one for one in rows if one.fault]
     unchecked = [one for one in rows if one.state == WorkState.FAILED]
-    if (failing or unchecked) and not _is_graded(tournament):
+    if (failing or unchecked) and not is_graded(tournament):
         failing, unchecked = _not_accepted(failing, conditions), []
-    names = {agent.pk: f"{agent.team.name} v{agent.version}" for agent in agents}
     digest, found = repr_digest(conditions)[:12], []
     if failing:
-        who = listed([names[one.agent_id] for one in failing], _MAX_NAMES)
+        who = mention_all(teams[one.agent_id] for one in failing)
         parts = _changed_parts(conditions, [originals[one.agent_id] for one in failing])
-        cause = (
-            f"{who} passed the check, but would forfeit with this tournament's {parts}."
-            f" {names[failing[0].agent_id]}: {rechecks.error_text(failing[0]).rstrip('.')}."
-        )
+        cause = who + f" passed the check, but would forfeit with this tournament's {parts}. "
+        cause += mention(teams[failing[0].agent_id])
+        cause += f": {rechecks.error_text(failing[0]).rstrip('.')}."
         remedy = (
             "Undo the change on the Game page or in the tournament's settings, or let the teams"
             " submit again. After the deadline or a request to start, they need extra time."
@@ -61,11 +59,13 @@ def entrant_obstacles(tournament: Tournament, agents: Sequence[Agent]) -> list[O
             remedy += " The site's operator can add a missing package to NATIVE_PACKAGES."
         found.append(Obstacle(f"failing-{digest}", cause, remedy))
     if unchecked:
-        who = listed([names[one.agent_id] for one in unchecked], _MAX_NAMES)
-        cause = f"A server error kept {who} from being checked with this tournament's settings."
+        who = mention_all(teams[one.agent_id] for one in unchecked)
+        cause = (
+            "A server error kept " + who + " from being checked with this tournament's settings."
+        )
         remedy = "Retry the failed checks on the dashboard."
         found.append(Obstacle(f"unchecked-{digest}", cause, remedy))
-    # A rejected submission that passes after the change may take the place of one of `agents`.
+    # A rejected submission that passes after the change may take the place of an entrant.
     rejected = Recheck.objects.filter(was_rejected=True, state__in=_OPEN)
     hopeful = rejected.filter(agent__team__in=candidates(tournament).values("pk")).count()
     if pending := hopeful + sum(not one.is_over for one in rows):
@@ -84,7 +84,7 @@ def awaits_recheck(tournament: Tournament, agent: Agent) -> bool:
     """
     if tournament.entries.filter(agent__sha256=agent.sha256, team=agent.team_id).exists():
         return False
-    return any(one.fault or not one.is_over for one in _rechecks(tournament, [agent]).rows)
+    return any(one.fault or not one.is_over for one in _rechecks(tournament, [agent.pk]).rows)
 
 
 class _Found(NamedTuple):
@@ -95,7 +95,7 @@ class _Found(NamedTuple):
     originals: dict[int, Conditions | None]
 
 
-def _rechecks(tournament: Tournament, agents: Sequence[Agent]) -> _Found:
+def _rechecks(tournament: Tournament, keys: list[int]) -> _Found:
     """Find or queue a re-check for each submission that passed under other conditions.
 
     A submission that already failed on every real layout has nothing to lose, and gets none.
@@ -104,15 +104,19 @@ def _rechecks(tournament: Tournament, agents: Sequence[Agent]) -> _Found:
     wanted = Conditions.of_tournament(tournament, game.library)
     # The course's re-checks are replaced at each change, which a started tournament ignores.
     is_usual = wanted == game.conditions and tournament.state not in STARTED_STATES
-    keys = [agent.pk for agent in agents]
-    fields = (f"report__{name}" for name in ("backend", checks.GAME, "layout_fault"))
-    reports = Check.objects.filter(agent__in=keys).values_list("agent", *fields)
+    fields = (f"check_row__report__{name}" for name in ("backend", checks.GAME, "layout_fault"))
+    reports = Agent.objects.filter(pk__in=keys, check_row__isnull=False).values_list("pk", *fields)
     originals = {
         key: Conditions.of(backend or wanted.backend, played or {}) if backend or played else None
         for key, backend, played, fault in reports
         if not fault
     }
-    if not (doubtful := [key for key in keys if originals.get(key, wanted) != wanted]):
+    doubtful = [key for key in keys if originals.get(key, wanted) != wanted]
+    if is_usual and game.layouts and set(tournament.layouts) == set(game.layouts):
+        # Other layouts leave the conditions as they were, but the course has re-checks for them.
+        found = Recheck.objects.filter(agent__in=originals, **OF_COURSE)
+        doubtful = sorted({*doubtful, *found.values_list("agent", flat=True)})
+    if not doubtful:
         return _Found([], wanted, originals)
     stored = Recheck.objects.filter(agent__in=doubtful, **OF_COURSE if is_usual else wanted.key)
     rows = {one.agent_id: one for one in stored}
@@ -129,12 +133,6 @@ def _changed_parts(now: Conditions, before: Sequence[Conditions | None]) -> str:
     known = list(filter(None, before))
     parts = [name for at, name in enumerate(_PARTS) if any(one[at] != now[at] for one in known)]
     return " and ".join(parts) or "game"
-
-
-def _is_graded(tournament: Tournament) -> bool:
-    gradings = apps.get_model("grades.Grading").objects.filter(course=tournament.course_id)
-    scopes = map(Scope._make, gradings.values_list(*Scope._fields))
-    return any(grades(scope, RunKey.of(tournament)) for scope in scopes)
 
 
 def _not_accepted(failing: list[Recheck], conditions: Conditions) -> list[Recheck]:

@@ -21,6 +21,7 @@ from django.utils import timezone
 from pacman_engine.check.report import Report
 from tournament.core.background import work, work_queue
 from tournament.core.background.work import WorkState
+from tournament.core.plurals import listed
 from tournament.core.sandbox_backends import backend_status
 from tournament.domain.agents.models import PLAYS, Agent, Check, Team
 from tournament.domain.agents.selectors import ready_agents
@@ -113,7 +114,7 @@ def _yield_to_checks(report: Report) -> None:
 
 
 def _store(recheck: Recheck, inputs: checks.CheckInputs, result: Report) -> None:
-    agent, fault = recheck.agent, _fault(recheck.agent, result)
+    agent, fault = recheck.agent, _fault(recheck.agent, result) or _layout_fault(inputs, result)
     notes = inputs.notes(list(inputs.archive.notes))
     is_accepted = agent.state == AgentState.REJECTED and not fault
     gif = checks.store_gif(result.get("replay"), agent.check_row) if is_accepted else ""
@@ -137,6 +138,16 @@ def _fault(agent: Agent, result: Report) -> dict[str, Any] | None:
     if not fault and result.get("native_only") and was_in_sandbox:
         return checks.crash(f"The sandbox does not have the module {', '.join(result['lacks'])}.")
     return fault
+
+
+def _layout_fault(inputs: checks.CheckInputs, result: Report) -> dict[str, Any] | None:
+    """Return an error if code that had failed on no layout now passes only outside the game's."""
+    names, agent = [one.name for one in inputs.layouts], inputs.agent
+    if not (names and result.get("failures")) or result["board"] in names:
+        return None
+    if agent.state != AgentState.READY or agent.check_row.report.get("failures"):
+        return None
+    return checks.crash(f"It fails on the course's layouts: {listed(names, 5)}.")
 
 
 def error_text(recheck: Recheck) -> str:

@@ -129,24 +129,32 @@ def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) ->
 def refuse_broken_by_change(rejected: Sequence[Agent]) -> None:
     """Raise RunError if a team's code passed in an earlier run, but fails with today's settings.
 
-    Such a team would get no marks. A change of settings reuses no results, so a new folder is a
+    New code counts too if it fails inside the library. Such a team would get no marks.
+    A change of settings reuses no results, so a new folder is a
     cheap way to confirm it.
     """
-    passed = Agent.objects.filter(state=AgentState.READY, sha256__in={a.sha256 for a in rejected})
-    rows = passed.values_list("team", "sha256", "check_row__report")
+    passed = Agent.objects.filter(state=AgentState.READY, team__in=[a.team_id for a in rejected])
+    rows = passed.order_by("version").values_list("team", "sha256", "check_row__report")
     before = {(team, code): report for team, code, report in rows if not checks.fault_in(report)}
-    broken = [
-        agent.team.known_as
-        for agent in rejected
-        if (report := before.get((agent.team_id, agent.sha256)))
-        and _conditions(report) != _conditions(agent.check_row.report)
-    ]
+    latest = {team: report for (team, _), report in before.items()}
+    broken = []
+    for agent in rejected:
+        report = before.get((agent.team_id, agent.sha256))
+        report = report or (latest.get(agent.team_id) if _fails_in_library(agent) else None)
+        if report and _conditions(report) != _conditions(agent.check_row.report):
+            broken.append(agent.team.known_as)
     if broken:
         raise RunError(
             f"{listed(broken)} passed the check in an earlier run, but not with the new rules, time"
             " limits, library or sandbox. Undo the change. To play without these teams, choose"
             " another --out folder."
         )
+
+
+def _fails_in_library(agent: Agent) -> bool:
+    frames = (agent.check_row.report.get("fault") or {}).get("traceback") or []
+    library = load_library(game_of(FIRST).library) if frames else None
+    return bool(library and not frames[-1]["own"] and frames[-1]["file"] in library.files)
 
 
 def _conditions(report: Mapping[str, Any]) -> Conditions:

@@ -24,6 +24,7 @@ from tournament.domain.games.comparison import GameFields
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.formats import RankedBy, Schedule, System
 from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.seed_sources import default_source
 from tournament.domain.tournaments.settings_table import (
     GAME,
     KNOCKOUT,
@@ -253,6 +254,9 @@ class TournamentForm(ReleaseFields):
         if given["ranked_by"] == RankedBy.SCORE:
             given |= dict.fromkeys(SCORING[1:])
         given["results"] = self.chosen_results
+        is_new = not (self.tournament or self.own_settings)
+        if is_new and given.get("seeded_from") == default_source(key_of(self.choices.course)):
+            given["seeded_from"] = None
         if self.has_choice and "starts_itself" not in self.own_settings:
             given["starts_itself"] = bool(
                 data.get("submissions_close_at") and data["starts_itself"]

@@ -41,7 +41,8 @@ def library(text):
 class UnwatchedTerm(Term):
     """`way` is "page" or "api". The other three arguments are choices that the instructor makes.
 
-    With `final_first`, the final is created before the league, so the leaderboard gives its seeds.
+    With `final_first`, the final is created before the league, and a script seeds it from the
+    leaderboard.
     With `breaks_library`, a library that teams cannot play with is uploaded before the final.
     """
 
@@ -96,6 +97,7 @@ class UnwatchedTerm(Term):
             "public_at": f"{self.final_at + timedelta(days=1):%Y-%m-%dT%H:%M}",
         }
         page, api = given | {"release": "time"}, given | {"format": "knockout"}
+        api |= {"seeded_from": ""} if self.final_first else {}
         self.final = self.create_once("Final", "final", self.final_at, page, api)
 
     def set_up(self):

@@ -21,7 +21,7 @@ from pacman_engine.layouts import mazes
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 from tests.tournament.classroom.rosters.import_helpers import text_of
-from tests.tournament.factories import enter_teams, make_tournament
+from tests.tournament.factories import add_agent, enter_teams, make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import SOURCE, upload_agent, zipped
 from tournament.classroom.similarity.code_selection import MAX_CHARACTERS, select
 from tournament.classroom.similarity.fingerprints import compare, fingerprints_of
@@ -82,6 +82,14 @@ def test_published_code_is_ignored_only_in_later_uploads(staff, make_team, ada, 
         publish(agents=[source.pk])
     assert ("No similar code" in text_of(staff.get(PAGE))) == is_earlier
     assert ("base/seniors-v1/myTeam.py" in sources_zip(staff).namelist()) == is_earlier
+
+
+def test_uploading_a_copy_again_after_the_publication_clears_nothing(staff):
+    ((_, first, second, _),) = staff.get(PAGE).context["page"]
+    publish(agents=[first.agent_id])
+    again = add_agent(second.team, sha256=second.agent.sha256)
+    first.tournament.entries.filter(pk=second.pk).update(agent=again)
+    assert len(staff.get(PAGE).context["page"]) == 1
 
 
 def test_the_upgrade_dates_a_publication_after_the_submissions_of_its_tournament(staff):

@@ -62,7 +62,7 @@ def submit(bob, bobs_team):
 
 
 def obstacles(tournament):
-    found = entrant_obstacles(tournament, agents_of(entrants_of(tournament)))
+    found = entrant_obstacles(tournament, entrants_of(tournament))
     return [one.key.partition("-")[0] for one in found]
 
 
@@ -79,9 +79,10 @@ def started_with(agent, **fields):
 
 
 def test_nothing_waits_while_nothing_has_changed(submit, django_assert_max_num_queries):
-    draft, agent = make_tournament(), submit("True")
+    submit("True")
+    entrants = entrants_of(draft := make_tournament())
     with django_assert_max_num_queries(4):
-        assert entrant_obstacles(draft, [agent]) == []
+        assert entrant_obstacles(draft, entrants) == []
     assert not Recheck.objects.exists()
 
 
@@ -216,3 +217,31 @@ def test_a_waiting_start_follows_the_game_only_to_repair_a_team(submit, course, 
     run.refresh_from_db()
     assert (run.library, run.rules, obstacles(run)) == (LIBRARY.sha256, "modern", [])
     assert change.running == [run.name] * (not breaks)
+
+
+def test_working_code_from_extra_time_ends_the_wait_at_once(submit, course, ada, bobs_team, clock):
+    change_game(course, ada, library=LIBRARY)
+    submit("library == OLD")
+    change_game(course, ada, library=OTHER_LIBRARY)
+    run_rechecks()
+    closed = dict.fromkeys(("submissions_close_at", "start_asked_at"), timezone.now())
+    run = make_tournament(state="starting", started_at=None, library=OTHER_LIBRARY.sha256, **closed)
+    clock.shift(timedelta(hours=1))
+    submit("True")
+    assert obstacles(run) == ["failing"]
+    extensions.extend(tournament=run, team=bobs_team, hours=5, reason="Library", actor=ada)
+    assert obstacles(run) == []
+
+
+@pytest.mark.parametrize(("layouts", "waits"), [(["meadow"], 1), (["keyhole", "meadow"], 0)])
+def test_a_start_waits_for_a_team_that_other_layouts_broke(
+    submit, course, ada, monkeypatch, layouts, waits
+):
+    change_game(course, ada, layouts=["keyhole"])
+    submit("True")
+    fell_back = {**READY, "board": "keyhole", "failures": [{"board": "meadow", "hint": None}]}
+    monkeypatch.setattr(pacman_engine.check, "check_agent", lambda *_, **__: dict(fell_back))
+    assert change_game(course, ada, layouts=layouts).rechecks == waits
+    run_rechecks()
+    assert obstacles(make_tournament(layouts=layouts)) == ["failing"] * waits
+    assert obstacles(make_tournament("Own", layouts=["keyhole"])) == []

@@ -215,6 +215,18 @@ def test_a_library_that_cannot_be_imported_stops_the_run_before_any_check(worksp
     assert workspace.query("SELECT * FROM agents_agent") == []
 
 
+def test_a_library_that_breaks_a_team_stops_the_run_even_after_the_team_has_changed(workspace):
+    uses = "\nimport plans\nplans.step()\n"
+    workspace.add("Owls", extra=uses)
+    workspace.add("Bats")
+    workspace.write("lib/plans.py", "def step():\n    return 0\n")
+    workspace.run("--library", "lib", "--check-only")
+    workspace.write("lib/plans.py", "def step():\n    return O\n")
+    for extra in (uses, uses + "# the next week\n"):
+        workspace.add("Owls", extra=extra)
+        assert "Owls" in workspace.run("--library", "lib", code=2).stderr
+
+
 def test_the_similarity_report_is_private_and_forgets_dropped_references(workspace):
     def pages(folder):
         return " ".join(one.read_text("utf-8") for one in folder.rglob("*.html"))

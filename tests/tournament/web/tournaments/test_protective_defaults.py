@@ -131,3 +131,28 @@ def test_a_script_can_still_choose_the_leaderboard_and_public_results(create, ca
     )
     final = Tournament.objects.get(slug="f")
     assert (final.seeded_from, final.is_hidden) == ("", False)
+
+
+@pytest.mark.parametrize("way", ["page", "api", "chosen"])
+@pytest.mark.parametrize(("closes", "follows"), [("2026-11-01", True), ("2026-11-20", False)])
+def test_seeds_that_nobody_chose_follow_a_later_qualifier(
+    create, call, ada, client_of, way, closes, follows
+):
+    league, deadline = season_key(create("api", True).split("/")[2]), "2026-11-10T12:00"
+    if way == "page":
+        page = visit(client_of(ada), "/tournaments/new/?preset=final")
+        page.press("Create", submissions_close_at=deadline)
+        visit(client_of(ada), "/tournaments/final/settings/").press("^Save", top=4)
+    else:
+        chosen = {"seeded_from": league} if way == "chosen" else {}
+        call(
+            "/courses/first/tournaments",
+            name="Final",
+            format="knockout",
+            deadline=deadline,
+            **chosen,
+        )
+    call("/courses/first/tournaments", name="Qualifier", deadline=f"{closes}T12:00")
+    call("/tournaments/qualifier/gradings", marks=MARKS)
+    expected = "qualifier" if follows and way != "chosen" else league
+    assert Tournament.objects.get(slug="final").seeded_from == expected

@@ -24,6 +24,11 @@ class Migration(migrations.Migration):
             name="waits_for",
             field=models.JSONField(editable=False, null=True),
         ),
+        migrations.AddField(
+            model_name="tournament",
+            name="has_default_seeds",
+            field=models.BooleanField(db_default=False, default=False, editable=False),
+        ),
         migrations.AlterField(
             model_name="tournament",
             name="state",

@@ -102,6 +102,8 @@ class Tournament(models.Model):
     # The source of a knockout's seeds (see `seed_sources.py`). Slugs are never reused, so a deleted
     # tournament is noticed.
     seeded_from = models.CharField(max_length=90, blank=True, default="", db_default="")
+    # Set while nobody has chosen that source, so that it follows what the course grades.
+    has_default_seeds = models.BooleanField(default=False, db_default=False, editable=False)
     top = models.PositiveSmallIntegerField(null=True, blank=True)
     third_place = models.BooleanField(default=False, db_default=False)
     ranked_by = models.CharField(

@@ -67,7 +67,7 @@ STATE_STYLES = {
     "done": StateStyle("good", "check", "Done"),
     "failed": StateStyle("bad", "cross", "Failed"),
     "draft": StateStyle("soft", "pencil", "Draft"),
-    "starting": StateStyle("live", "", "Waiting for checks", lasts=True),
+    "starting": StateStyle("live", "", "Waiting to start", lasts=True),
     "paused": StateStyle("warn", "pause", "Paused", lasts=True),
     "finished": StateStyle("good", "flag", "Finished"),
     "cancelled": StateStyle("soft", "stop", "Cancelled"),
