@@ -16,9 +16,11 @@ from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.gradebook.cells import KEPT, Columns, load_cells
+from tournament.classroom.grades.gradebook.exports import total_source
 from tournament.classroom.grades.gradebook.histogram import histogram_of
 from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.selectors import preview_of
+from tournament.core.errors import Refusal
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course, Enrolment
 from tournament.domain.tournaments.models import HIDDEN
@@ -312,8 +314,12 @@ def test_exported_totals_count_a_missing_grade_as_zero_only_on_request(staff, en
 def test_totals_are_not_exported_from_outdated_calculated_grades(staff, entry):
     Grading.objects.filter(pk=entry.pk).update(absent_get_zero=False)
     file = SimpleUploadedFile("a", b"Student ID,Student Name,Term [100]\nbob,Bob,\n")
-    assert staff.post(FILL, {"file": file}).status_code == 302
-    assert "recalculated" in table(staff)["vic"]["notes"]
+    with pytest.raises(Refusal):
+        total_source(entry.course, missing_as_zero=False)
+    assert entry.calculated.count() == 3
+    assert staff.post(FILL, {"file": file}).status_code == 200
+    assert entry.calculated.count() == 2
+    assert "Entry: no grade" in table(staff)["vic"]["notes"]
 
 
 def test_downloads_keep_names_as_text_and_schemes_of_one_name_apart(staff, cup, bob):

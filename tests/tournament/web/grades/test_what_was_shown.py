@@ -73,15 +73,15 @@ def test_a_new_comment_is_a_change_that_a_release_shows(staff, report, bob, eve,
     page = visit(staff, f"/gradings/{report.pk}/publish/")
     assert ("Draft note" in page.text, "1 of 2" in page.text) == (True, True)
     assert api_client(ada).get(f"{API}/gradings/{report.pk}").json()["unpublished_changes"] == 1
-    released = [row["released"] for row in rows_of(staff.get(f"/gradings/{report.pk}/grades.csv"))]
-    assert len(set(released)) == 2
+    rows = rows_of(staff.get(f"/gradings/{report.pk}/grades.csv?grades=current"))
+    assert sorted(row["released"] for row in rows) == ["False", "True"]
 
 
 def test_a_download_does_not_wait_for_the_background_worker(league, staff, rivals, ada):
     league.release()
     entry = league.run.entries.get(team=rivals[0])
     entry_controls.remove_entry(entry=entry, state="disqualified", reason="", actor=ada)
-    rows = rows_of(staff.get("/instructor/gradebook.csv"))
+    rows = rows_of(staff.get("/instructor/gradebook.csv?grades=current"))
     assert {row["team"]: float(row["total"]) for row in rows}[rivals[0].name] == 0
 
 

@@ -88,7 +88,10 @@ def test_a_student_is_named_only_if_the_grade_differs(league, staff, rivals, ada
         ("vic", "100.00", "90.00"),
         (birds, "40.00", "40.00"),
     ]
-    assert (reason(lines[owls]), reason(lines["vic"])) == ("", "Override added")
+    assert (reason(lines[owls]), reason(lines["vic"])) == (
+        "",
+        "Override added; Comment: “Oral exam”",
+    )
 
 
 def test_a_student_who_changed_team_is_named_in_later_weeks_too(league, staff, rivals, ada, vic):
