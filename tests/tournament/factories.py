@@ -11,7 +11,7 @@ from tournament.domain.agents.models import Agent, Team
 from tournament.domain.tournaments.formats import round_robin
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState, JobWinner, TournamentState
-from tournament.pipeline.planning.start import record_participants
+from tournament.pipeline.planning.entries import record_participants
 from tournament.results.replays.models import Gif
 from tournament.results.totals import update_totals
 

@@ -33,8 +33,8 @@ from tournament.domain.tournaments.transitions import move
 from tournament.pipeline import controls, entry_controls, job_controls
 from tournament.pipeline.blockers import blocking_reason
 from tournament.pipeline.job_specs import layouts_of, spec_of
+from tournament.pipeline.planning.entries import record_participants
 from tournament.pipeline.planning.pairing import Pairer
-from tournament.pipeline.planning.start import record_participants
 from tournament.results.notices.services import Notification, notify_teams
 from tournament.results.totals import update_totals
 

@@ -7,10 +7,10 @@ The master process periodically looks whether the wait is over, so the wait surv
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import asdict
-from datetime import datetime, timedelta
+from datetime import timedelta
 from functools import partial
 from typing import NamedTuple
 
@@ -28,7 +28,7 @@ from tournament.core.sentences import (
     mention,
 )
 from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Agent, Membership
+from tournament.domain.agents.models import Agent
 from tournament.domain.games.selectors import game_of
 from tournament.domain.tournaments import deadlines
 from tournament.domain.tournaments.actions import Action
@@ -39,13 +39,14 @@ from tournament.domain.tournaments.entrants import (
     has_check_error,
     removals_from_series,
 )
-from tournament.domain.tournaments.models import Entry, Participant, Tournament
-from tournament.domain.tournaments.states import EntryState, TournamentState
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.transitions import IllegalTransition, check_transition, move
 from tournament.pipeline import controls, waits
 from tournament.pipeline.errors import AWAITING_TEAMS, CannotStart, ConcurrentChange
 from tournament.pipeline.job_specs import layouts_of
 from tournament.pipeline.planning import accommodations
+from tournament.pipeline.planning.entries import create_entries, record_participants
 from tournament.pipeline.planning.extra_hours import follow_deadline, recalculate_extensions
 from tournament.pipeline.planning.job_creation import add_jobs
 from tournament.pipeline.planning.pairing import assign_groups
@@ -57,7 +58,6 @@ from tournament.pipeline.submissions.uploads_during_start import stored_count
 log = logging.getLogger(__name__)
 
 Actor = User | None
-BATCH_SIZE = 200
 # The fields that a start plan depends on. They must be unchanged when the start is committed.
 PLANNED_FIELDS = ("state", "all_ready", "rules", "limits", "backend", "layouts", "length", "rounds",
             "submissions_close_at", "start_asked_at", "secret", "system", "group_size",
@@ -320,7 +320,7 @@ def _commit_start(
         if draft.submissions_close_at is None:
             recalculate_extensions(draft)
         _close_superseded_extensions(draft)
-        entries = _create_entries(draft, plan, groups)
+        entries = create_entries(draft, plan, groups)
         for entrant in plan.entrants:
             if entrant.other is not None:
                 record(
@@ -357,52 +357,3 @@ def _lock_if_unchanged(tournament: Tournament) -> Tournament:
 def _skipped_submission_message(entrant: Entrant) -> str:
     plays = f"entered with v{entrant.agent.version}" if entrant.agent else "was left out"
     return mention(entrant.team) + f" {plays}: {entrant.explanation}."
-
-
-def _create_entries(tournament: Tournament, plan: Plan, groups: dict[int, int]) -> list[Entry]:
-    """Create the entries. An unranked team gets one too, so that it can be ranked afterwards.
-
-    A knockout has no such entries, because no team can join its bracket.
-    """
-    entries = [
-        Entry(team=agent.team, agent=agent, group=groups.get(agent.team_id, 0))
-        for agent in plan.agents
-    ]
-    entries += [
-        Entry(team=one.team, agent_id=one.unranked.pk, state=EntryState.UNRANKED)
-        for one in plan.entrants
-        if one.unranked and not tournament.is_knockout
-    ]
-    for number, entry in enumerate(entries, 1):
-        entry.tournament, entry.number = tournament, number
-    Entry.objects.bulk_create(entries)
-    # MySQL does not return primary keys from a bulk insert.
-    has_keys = all(entry.pk for entry in entries)
-    return entries if has_keys else list(tournament.entries.order_by("number"))
-
-
-def record_participants(entries: Iterable[Entry], joined_after: datetime | None = None) -> None:
-    """Record the teams' current members as participants, unaffected by later membership changes.
-
-    A user who is already a participant is skipped, so nobody can take part twice by moving to a
-    team that enters late. Members who joined before `joined_after` are skipped too, because staff
-    may have removed them from the participants.
-    """
-    by_team = {entry.team_id: entry for entry in entries}
-    tournaments = {entry.tournament_id for entry in by_team.values()}
-    entered = Participant.objects.filter(entry__tournament__in=tournaments).values("user")
-    members = Membership.objects.filter(team__in=by_team).exclude(user__in=entered).order_by("user")
-    if joined_after:
-        members = members.filter(joined_at__gte=joined_after)
-    Participant.objects.bulk_create(
-        (
-            Participant(
-                entry=by_team[member.team_id],
-                user_id=member.user_id,
-                is_lead=member.is_lead,
-                joined_at=member.joined_at,
-            )
-            for member in members
-        ),
-        batch_size=BATCH_SIZE,
-    )
