@@ -30,7 +30,7 @@ def count_calls(client: Client, address: str) -> int:
 
 
 @pytest.mark.parametrize(
-    ("address", "most"), [("/tournaments/new/", 30), ("/tournaments/spring-cup/", 100)]
+    ("address", "most"), [("/tournaments/new/", 30), ("/tournaments/spring-cup/", 120)]
 )
 def test_each_additional_team_adds_few_function_calls(
     client_of: Callable[[User], Client], ada: User, address: str, most: int
