@@ -11,7 +11,9 @@ from tests.tournament.simulated_term import DAY, HOUR, notifications_of
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tournament.classroom.series import services as schedule
 from tournament.core.obstacles import Unconfirmed
+from tournament.core.sentences import subject_key
 from tournament.domain.courses.models import FIRST, Course
+from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.selectors import course_todos
 from tournament.pipeline import controls, entry_controls, reveal, timed_releases
@@ -194,3 +196,24 @@ def test_the_projector_asks_before_it_reveals_a_bracket_that_can_change(cup, ada
     assert client.post(form.action, {"release": ""}).status_code == 409
     shown = dict(form.form_values()) | {"count": 1, "version": version}
     assert client.post(form.action, shown).json() == {"count": 1}
+
+
+def test_an_obstacle_says_until_when_it_lasts_in_the_courses_time_zone(cup, season, teams, course):
+    Course.objects.update(time_zone="Asia/Tokyo")
+    course.refresh_from_db()
+    runs = [Tournament.objects.get(pk=one.pk) for one in (cup, season.nights.earliest("night"))]
+    extra, window = (one.cause for one in release_obstacles(runs))
+    assert format_moment(cup.extensions.get().until, course.zone) in extra
+    assert format_moment(runs[1].late_until, course.zone) in window
+    assert (subject_key(teams[1]),) in [part.subjects for part in extra.parts]
+
+
+def test_only_a_knockouts_obstacle_is_about_its_bracket(cup, teams):
+    run = qualifier(teams, "Week", shown_until=HIDDEN)
+    extensions.extend(tournament=run, team=teams[0], hours=24, reason="Ill", actor=None)
+    assert ["bracket" in one.cause for one in release_obstacles([cup, run])] == [True, False]
+
+
+def test_a_release_through_a_leagues_settings_is_logged_with_its_actor(season, ada):
+    schedule.change(series=season, actor=ada, shown_until=None, confirmed=True)
+    assert season.nights.earliest("night").events.first().actor == ada

@@ -301,7 +301,7 @@ def add_the_report_and_export(ada: Visitor) -> list[list[str]]:
     ada.main.locator("[name=weight_1]").fill("2")
     ada.submit("Save weights")
     with ada.page.expect_download() as download:
-        ada.pick("Export", "CSV")
+        ada.pick("Export", "All grades as CSV")
     return list(csv.reader(download.value.path().read_text("utf-8-sig").splitlines()))[1:]
 
 
