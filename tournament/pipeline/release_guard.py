@@ -1,4 +1,4 @@
-"""What stands in the way of showing hidden results. Every way to release them asks here."""
+"""What blocks the release of hidden results. Every way to release them calls this guard."""
 
 from __future__ import annotations
 

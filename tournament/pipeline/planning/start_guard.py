@@ -1,4 +1,4 @@
-"""What stands in the way of a start. The button, the clock, the API and `run` all ask here.
+"""What blocks a start. The button, the scheduler, the API and `run` all call this guard.
 
 A `Plan.problem` makes a start impossible. An obstacle only makes its results doubtful, so a person
 may confirm it.

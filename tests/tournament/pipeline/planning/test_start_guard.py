@@ -85,7 +85,7 @@ def league(course, weeks, **fields):
 
 
 def wait(clock, time, **how):
-    """Only an upset gets whole matches, which the ratings need."""
+    """Only an upset needs full-length matches, for the ratings."""
     clock.shift(time + timedelta(minutes=3))
     for _ in range(3):
         play_to_completion(play_jobs if how else play_quickly, **how)

@@ -198,7 +198,7 @@ class Tournament(models.Model):
 
     @property
     def obstacles(self) -> list[Obstacle]:
-        """What the master process found in the way of the start or the release a moment ago."""
+        """What blocked the start or the release when the master process last checked."""
         return [Obstacle(*map(one.get, Obstacle._fields)) for one in self.waits_for or ()]
 
     @property
