@@ -26,7 +26,7 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 
 from . import calculated
 from .gradebook import weights
-from .graded_defaults import follow_default_seeds, hide_results_by_default, lock_upcoming
+from .graded_defaults import follow_default_seeds, hide_results_by_default, lock_affected
 from .grading_texts.announcements import announce_change
 from .models import RULES, Grading
 from .shown_prices import raised_prices
@@ -76,14 +76,14 @@ def save(
         grading.weight = weights.default_weight(grading.course_id)
     for name, value in fields.items():
         setattr(grading, name, value)
-    upcoming = lock_upcoming(grading)
+    affected = lock_affected(grading, is_new=not stored or _has_moved(stored, grading))
     if grading.tournament_id:
         attached = Tournament.objects.select_for_update().filter(pk=grading.tournament_id)
         if not attached.first():
             raise Refusal("The tournament has been deleted. Choose another one.")
     grading.save(update_fields=fields if grading.pk else None)
-    hide_results_by_default(grading, upcoming)
-    follow_default_seeds(upcoming)
+    hide_results_by_default(grading, affected)
+    follow_default_seeds(affected)
     if grading.series_id:
         announce_change(stored, after)
         calculated.enqueue_grading(grading.pk)
@@ -109,8 +109,7 @@ def edited(
     for name, value in fields.items():
         setattr(new, name, value)
     before, after = document_of(vars(stored)), document_of(vars(new))
-    has_moved = (new.series_id, new.tournament_id) != (stored.series_id, stored.tournament_id)
-    if has_moved or not stored.pk or (regrade and not regrade_from):
+    if _has_moved(stored, new) or not stored.pk or (regrade and not regrade_from):
         new.earlier_terms = None
     elif new.series_id:
         earlier = started_runs(new).filter(night__lt=regrade_from or date.max)
@@ -121,6 +120,10 @@ def edited(
     for run, rate in () if reprices else raised_prices(stored, new).items():
         new.earlier_terms = with_rate(new.earlier_terms, after, run.pk, rate)
     return new
+
+
+def _has_moved(old: Grading, new: Grading) -> bool:
+    return (new.series_id, new.tournament_id) != (old.series_id, old.tournament_id)
 
 
 def started_runs(grading: Grading) -> QuerySet[Tournament]:

@@ -61,7 +61,7 @@ def _default_sentence(setting: Setting) -> str:
         return " The default comes from the course's game." if is_of_game else ""
     unless = ", unless the course's game has another value" if is_of_game else ""
     if setting.name == "results":
-        unless = ", but `hidden` for a knockout, or if you add a grading before the start"
+        unless = ", but `hidden` for a knockout, or if you add a grading before all results are in"
     return f" The default is `{setting.default_text}`{unless}."
 
 

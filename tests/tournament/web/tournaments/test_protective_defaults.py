@@ -1,14 +1,19 @@
 """Tests that the pages and the API share the defaults that protect results."""
 
 import pytest
+from django.utils import timezone
 
 from tests.tournament.factories import playing_teams
 from tests.tournament.page_forms import visit
-from tests.tournament.simulated_term import play_quickly, play_to_completion
+from tests.tournament.simulated_term import HOUR, play_quickly, play_to_completion
 from tests.tournament.web.api.clients import API, api_client
+from tournament.classroom.grades import grading_services
 from tournament.classroom.series.models import Series
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.seed_sources import season_key
+from tournament.pipeline import controls
+from tournament.pipeline.planning.start import start_tournament
+from tournament.results.standings.models import TournamentTotals
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image", "clock")]
 WEEKLY = {"weekdays": ["thursday"], "last_day": "2026-12-01"}
@@ -87,13 +92,40 @@ def test_grading_one_run_hides_only_that_run(create, call):
     assert (hidden(), call(path, "get")["results"]) == ({True}, "public")
 
 
-def test_grading_hides_nothing_that_students_have_seen(create, call):
+@pytest.mark.database
+@pytest.mark.parametrize("repeats", [False, True])
+@pytest.mark.parametrize(
+    ("is_finished", "late_hours", "is_hidden"),
+    [(False, 0, True), (True, 24, True), (True, 0, False)],
+)
+def test_grading_after_the_start_hides_results_while_more_can_come_in(
+    call, clock, repeats, is_finished, late_hours, is_hidden
+):
     playing_teams(2)
-    path = create("api", False)
-    call(f"{path}/start")
-    play_to_completion(play_quickly)
-    call(f"{path}/gradings", marks=MARKS)
-    assert hidden() == {False}
+    kind, dates = (
+        ("series", WEEKLY) if repeats else ("tournaments", {"deadline": "2026-11-10T12:00"})
+    )
+    made = call(f"/courses/first/{kind}", name="Cup", late_hours=late_hours, **dates)
+    path, run = f"/{kind}/{made['id' if repeats else 'slug']}", Tournament.objects.get()
+    clock.shift(run.submissions_close_at - timezone.now() + HOUR)
+    start_tournament(tournament=run, actor=None)
+    if is_finished:
+        play_to_completion(play_quickly)
+    call(f"{path}/gradings", marks=MARKS, confirm=True)
+    run.refresh_from_db()
+    assert run.is_hidden == is_hidden
+    assert TournamentTotals.objects.exists() == (not is_hidden)
+
+
+def test_editing_the_marks_does_not_hide_a_run_that_staff_released(create, call, ada):
+    playing_teams(2)
+    create("api", True)
+    run = start_tournament(tournament=Tournament.objects.get(), actor=None, confirmed=True)
+    call(f"/tournaments/{run.slug}/gradings", marks=MARKS)
+    assert Tournament.objects.get(pk=run.pk).is_hidden
+    controls.set_visibility(tournament=run, actor=ada)
+    grading_services.save(grading=run.gradings.get(), name="Week 1")
+    assert not Tournament.objects.get(pk=run.pk).is_hidden
 
 
 @pytest.mark.parametrize(
