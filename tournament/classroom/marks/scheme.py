@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Set
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from enum import StrEnum
@@ -98,6 +98,26 @@ class Part:
     @property
     def named_baselines(self) -> tuple[int, ...]:
         return (*self.baselines, *(self.condition[:1] if self.condition else ()))
+
+    @property
+    def needs(self) -> list[tuple[int, ...]]:
+        """Groups of baselines, of each of which one must play, or nobody can earn any of its marks.
+
+        An empty group accepts any baseline.
+        """
+        is_against_any = self.measure in SHARES and self.against is Against.BASELINES
+        own = [self.baselines] if self.baselines or is_against_any else []
+        return own + ([self.condition[:1]] if self.condition else [])
+
+    def lacks(self, playing: Set[int]) -> list[tuple[int, ...]]:
+        """Return the groups of baselines without which some of its marks are out of reach.
+
+        Unlike in `needs`, a baseline that has its own marks is a group by itself.
+        """
+        groups = self.needs
+        if self.measure is Measure.BASELINES:
+            groups = [(team,) for teams in groups for team in teams]
+        return [teams for teams in groups if playing.isdisjoint(teams or playing)]
 
     def scaled_to(self, most: Decimal) -> Part:
         factor = Fraction(exact(most), exact(self.most))

@@ -41,6 +41,8 @@ class Series(models.Model):
     # The field values for each new tournament, and the primary keys of the chosen teams.
     pattern = models.JSONField(default=dict)
     teams = models.JSONField(default=list)
+    # Set in the copy of a series for selected teams. See `start_guard`.
+    needs_teams = models.BooleanField(default=False, db_default=False)
     shown_until = models.DateTimeField(null=True)
     public_at = models.DateTimeField(null=True)
     hides_if_graded = models.BooleanField(default=False, db_default=False)  # as for a tournament

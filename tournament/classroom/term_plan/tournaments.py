@@ -138,6 +138,7 @@ def copy_series(series: Series, term: NextTerm) -> TournamentCopy:
     public_at = public_at and _shifted(copy, SETTINGS["public_at"].label, public_at, term)
     copy.own |= {"shown_until": until, "public_at": public_at}
     selected = list(Team.objects.filter(pk__in=series.teams)) if series.teams else None
+    copy.own["needs_teams"] = bool(selected)
     _adopt(copy, series.pattern, selected, term)
     return copy
 
@@ -213,7 +214,8 @@ def _adopt(
     if selected is not None:
         copy.settings["baselines"] = [team.pk for team in selected if team.is_baseline]
         copy.warnings.append(
-            "It was for selected teams. The copy is for all teams until you select some."
+            "It was for selected teams. The copy does not start until you select teams, or start it"
+            " for all teams."
         )
     _keep_baselines(copy, term)
     _keep_layouts(copy, term)

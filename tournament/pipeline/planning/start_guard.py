@@ -6,10 +6,15 @@ may confirm it.
 
 from __future__ import annotations
 
+from itertools import chain
+
+from tournament.core.digests import repr_digest
 from tournament.core.obstacles import PENDING, Obstacle, unconfirmed
+from tournament.core.plurals import listed
 from tournament.core.sentences import mention_all
+from tournament.domain.agents.models import Team
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.graded_runs import is_graded
+from tournament.domain.tournaments.graded_runs import RunKey, grades, is_graded
 from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.models import Tournament
@@ -25,6 +30,8 @@ def start_obstacles(tournament: Tournament, plan: Plan) -> list[Obstacle]:
     return [
         *_open_deadline(tournament),
         *_unchecked_uploads(tournament, plan),
+        *_unselected_teams(tournament),
+        *_missing_baselines(tournament, plan),
         *plan.seeding.obstacles,
         *entrant_obstacles(tournament, plan.entrants),
         *_public_bracket(tournament, plan),
@@ -61,6 +68,39 @@ def _unchecked_uploads(tournament: Tournament, plan: Plan) -> list[Obstacle]:
     teams = mention_all(one.team for one in plan.awaited)
     cause = "The site has not finished checking the on-time code of " + teams + "."
     return [Obstacle(UNCHECKED, cause, "Run a failed check again, or start without waiting.")]
+
+
+def _unselected_teams(tournament: Tournament) -> list[Obstacle]:
+    """Once a run has started with all teams, the later ones need no confirmation."""
+    series = tournament.series
+    if not (series and series.needs_teams and tournament.all_ready):
+        return []
+    if series.nights.filter(all_ready=True, started_at__isnull=False).exists():
+        return []
+    cause = f"{series} was for selected teams in the previous course, and none are selected here."
+    remedy = "Revert this run to a draft and select its teams, or confirm a start with all teams."
+    return [Obstacle("unselected-teams", cause, remedy)]
+
+
+def _missing_baselines(tournament: Tournament, plan: Plan) -> list[Obstacle]:
+    """A baseline that is being checked counts as playing, because the start waits for it anyway."""
+    playing = {one.team.pk for one in plan.entrants if one.team.is_baseline and one.expected}
+    found = []
+    for grading in tournament.course.gradings.all():
+        if not grades(grading.scope, RunKey.of(tournament)):
+            continue
+        parts = grading.terms_of(tournament.pk).scheme.parts
+        if lacking := [teams for part in parts for teams in part.lacks(playing)]:
+            teams = Team.objects.filter(pk__in=chain.from_iterable(lacking)).order_by("name")
+            names = listed([team.name for team in teams]) if teams else "a baseline"
+            found.append(
+                Obstacle(
+                    f"baselines-{repr_digest((grading.pk, lacking))[:8]}",
+                    f"No team could earn all the marks of “{grading}” without {names}.",
+                    "Let the baseline play, or change the marks and regrade this run.",
+                )
+            )
+    return found
 
 
 def _public_bracket(tournament: Tournament, plan: Plan) -> list[Obstacle]:

@@ -8,6 +8,7 @@ import pytest
 
 from tournament.classroom.marks.scheme import (
     LAST,
+    Against,
     Condition,
     Measure,
     Part,
@@ -158,3 +159,21 @@ def test_scaled_parts_add_up_exactly():
     bonus = replace(RANK, is_extra_credit=True)
     scaled = Scheme((bonus, WINS, WINS, LADDER, WINS, WINS)).scaled_to(Decimal(10))
     assert " ".join(str(part.most) for part in scaled.parts) == "5.56 1.67 1.67 3.32 1.67 1.67"
+
+
+@pytest.mark.parametrize(
+    ("part", "playing", "needs", "lacks"),
+    [
+        (RANK, set(), [], []),
+        (needing(8, RANK), {7}, [(8,)], [(8,)]),
+        (WINS, {7}, [(7,)], []),
+        (needing(9, WINS), {8}, [(7,), (9,)], [(7,), (9,)]),
+        (replace(WINS, baselines=()), {8}, [()], []),
+        (replace(WINS, baselines=()), set(), [()], [()]),
+        (replace(WINS, baselines=(), against=Against.ALL), set(), [], []),
+        (LADDER, {9}, [(8, 9, 7)], [(8,), (7,)]),
+        (replace(LADDER, measure=Measure.BASELINES_BEATEN), {9}, [(8, 9, 7)], []),
+    ],
+)
+def test_the_baselines_without_which_marks_are_out_of_reach(part, playing, needs, lacks):
+    assert (part.needs, part.lacks(playing)) == (needs, lacks)

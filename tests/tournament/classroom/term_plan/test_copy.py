@@ -221,7 +221,7 @@ def test_only_the_plan_is_copied(former, follow, ada, bobs_team, eves_team):
     assert (copy.all_ready, copy.starts_itself, copy.extensions.count()) == (True, False, 0)
     assert copy.baselines == [course.teams.get().pk]
     assert (column.tournament, column.published_at, column.overrides.count()) == (copy, None, 0)
-    assert course.series.get().teams == []
+    assert (course.series.get().teams, course.series.get().needs_teams) == ([], True)
     assert [one.user for one in course.enrolments.all()] == [ada]
 
 

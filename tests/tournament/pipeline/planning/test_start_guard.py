@@ -1,16 +1,21 @@
 """Tests of what stands in the way of a start, for a person and for the clock."""
 
-from datetime import timedelta
+import re
+from dataclasses import replace
+from datetime import time, timedelta
+from decimal import Decimal
+from zoneinfo import ZoneInfo
 
 import pytest
 from django.utils import timezone
 
-from tests.tournament.factories import add_agent, playing_teams
+from tests.tournament.factories import add_agent, make_tournament, playing_teams
 from tests.tournament.knockouts import qualifier
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tests.tournament.simulated_term import (
     DAY,
     HOUR,
+    make_baselines,
     notifications_of,
     play_jobs,
     play_quickly,
@@ -18,18 +23,25 @@ from tests.tournament.simulated_term import (
     tick,
     update_ratings,
 )
+from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.scheme import Measure, best_baseline, in_proportion
 from tournament.classroom.series import services as schedule
-from tournament.core.obstacles import Unconfirmed
-from tournament.domain.agents.models import Agent, Check
-from tournament.domain.courses.models import FIRST
+from tournament.classroom.series.models import Series
+from tournament.core import sandbox_backends
+from tournament.core.obstacles import Obstacle, Unconfirmed, keys_of
+from tournament.domain.agents.models import Agent, Check, Team
+from tournament.domain.courses.models import FIRST, Course
+from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.seed_sources import season_key
 from tournament.domain.tournaments.selectors import course_todos
 from tournament.pipeline import controls, waits
 from tournament.pipeline.errors import CannotStart
-from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning import extensions, seed_ranking
 from tournament.pipeline.planning.drafts import create_tournament
+from tournament.pipeline.planning.seed_ranking import leaderboard_ranks, ranking_for
 from tournament.pipeline.planning.start import has_pending_start, start_tournament
 from tournament.pipeline.planning.start_guard import (
     OPEN_DEADLINE,
@@ -39,6 +51,7 @@ from tournament.pipeline.planning.start_guard import (
 )
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.results.notices.models import NoticeMail
+from tournament.results.ratings.models import Refresh
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image", "clock")]
 
@@ -84,22 +97,35 @@ def league(course, weeks, **fields):
     )
 
 
-def wait(clock, time, **how):
+def wait(clock, delay, **how):
     """Only an upset needs full-length matches, for the ratings."""
-    clock.shift(time + timedelta(minutes=3))
+    clock.shift(delay + timedelta(minutes=3))
     for _ in range(3):
         play_to_completion(play_jobs if how else play_quickly, **how)
         update_ratings()
 
 
-def obstacles(tournament):
+def explained(found):
+    """Return the obstacles, each of which must have a key, a cause and a remedy."""
+    for one in found:
+        assert re.fullmatch(r"\S+", one.key)
+        assert (one.cause[-1], one.remedy[-1]) == (".", ".")
+        assert "None" not in f"{one.key} {one}"
+    return list(found)
+
+
+def guard(tournament):
     tournament.refresh_from_db()
-    return [one.key for one in start_obstacles(tournament, plan_of(tournament))]
+    return explained(start_obstacles(tournament, plan_of(tournament)))
+
+
+def obstacles(tournament):
+    return [one.key for one in guard(tournament)]
 
 
 def waits_for(tournament):
     tournament.refresh_from_db()
-    return [one.key for one in tournament.obstacles]
+    return [one.key for one in explained(tournament.obstacles)]
 
 
 def seeds(tournament):
@@ -201,6 +227,7 @@ def test_a_pilot_week_on_the_leaderboard_is_an_obstacle(teams, clock, course):
     wait(clock, 7 * DAY)
     cup = final()
     assert obstacles(cup) == ["seeds-ungraded"]
+    assert [run.name in guard(cup)[0].cause for run in season.nights.order_by("night")] == [1, 0]
     Tournament.objects.filter(pk=cup.pk).update(seeded_from=season_key(season.pk))
     assert obstacles(cup) == []
 
@@ -225,12 +252,13 @@ def test_late_code_and_undecided_pairings_can_still_change_the_seeds(teams, cloc
     wait(clock, HOUR)
     cup = final(seeded_from=source)
     assert obstacles(cup) == ["seeds-late"]
-    assert start_obstacles(cup, plan_of(cup))[0].ends_by_itself
+    assert (guard(cup)[0].ends_by_itself, decider.name in guard(cup)[0].cause) == (True, True)
     wait(clock, DAY)
     assert obstacles(cup) == []
     undecided = {"state": "undecided", "outcome": "", "representative": None}
     decider.jobs.filter(pk=decider.jobs.first().pk).update(**undecided)
     assert obstacles(cup) == ["seeds-undecided"]
+    assert decider.name in guard(cup)[0].cause
 
 
 def test_a_final_in_the_middle_of_a_league_does_not_wait_for_later_weeks(teams, clock, course):
@@ -300,6 +328,7 @@ def test_a_public_final_waits_for_a_finalists_extra_time(teams, clock, team, is_
     extensions.extend(tournament=cup, team=teams[team], hours=24, reason="Ill", actor=None)
     wait(clock, HOUR)
     assert (len(waits_for(cup)), cup.state) == (waits, "starting" if waits else "finished")
+    assert all(teams[team].name in one.cause for one in cup.obstacles)
     resubmit(teams)
     wait(clock, DAY)
     versions = [entry.agent.version for entry in cup.entries.order_by("number")]
@@ -314,6 +343,7 @@ def test_a_public_final_waits_for_the_check_of_code_from_extra_time(teams, clock
     Check.objects.create(agent=agent)
     wait(clock, DAY)
     assert len(waits_for(cup)) == 1
+    assert "until" not in cup.obstacles[0].cause
     teams[0].agents.update(state="ready")
     wait(clock, HOUR)
     assert cup.entries.get(team=teams[0]).agent == agent
@@ -337,3 +367,349 @@ def test_a_graded_run_waits_for_a_check_that_the_server_has_not_done(
     teams[0].agents.update(state="ready")
     wait(clock, HOUR)
     assert len(seeds(run)) == 2 + others
+
+
+def retire(team, is_retired=True):
+    Team.objects.filter(pk=team.pk).update(retired=is_retired)
+
+
+def marks_for(*baselines):
+    return Grading.fields_for([best_baseline({one.pk: Decimal(one.pk) for one in baselines})])
+
+
+@pytest.mark.parametrize("repair", ["baseline", "marks"])
+def test_a_run_waits_for_a_baseline_that_its_marks_need(teams, clock, course, ada, repair):
+    kept, gone = make_baselines(2)
+    season = graded(league(course, 1), **marks_for(kept, gone))
+    retire(gone)
+    wait(clock, HOUR)
+    run, grading = season.nights.get(), season.gradings.get()
+    (told,) = notifications_of(ada)
+    assert (run.state, gone.name in told, kept.name in told) == ("starting", True, False)
+    assert NoticeMail.objects.filter(notice__user=ada).count() == 1
+    if repair == "baseline":
+        retire(gone, False)
+    else:
+        grading_services.save(grading=grading, **marks_for(kept))
+        assert len(obstacles(run)) == 1, "The run keeps the marks of its deadline."
+        grading_services.save(grading=grading, regrade=True)
+    wait(clock, HOUR)
+    assert (waits_for(run), run.state, gone in seeds(run)) == ([], "finished", repair == "baseline")
+
+
+def test_a_baseline_is_needed_only_where_its_absence_puts_marks_out_of_reach(teams):
+    first, second = make_baselines(2)
+    share = in_proportion(Measure.MATCHES, Decimal(10))
+    against_second = replace(share, baselines=(second.pk,))
+    runs = [
+        graded(draft("Each"), **marks_for(first, second)),
+        graded(draft("Second"), **Grading.fields_for([against_second])),
+        graded(draft("Any"), **Grading.fields_for([share])),
+        draft("Friendly"),
+    ]
+    Agent.objects.filter(team=first).update(state="checking")
+    Check.objects.create(agent=first.agents.get())
+    assert list(map(obstacles, runs)) == [[UNCHECKED]] * 3 + [[]]
+    retire(first)
+    before = list(map(obstacles, runs))
+    assert list(map(len, before)) == [1, 0, 0, 0]
+    retire(second)
+    after = list(map(obstacles, runs))
+    assert list(map(len, after)) == [1, 1, 1, 0]
+    assert len({*before[0], *after[0], *after[1], *after[2]}) == 4, "Each needs its confirmation."
+    assert f"{first.name}, {second.name}" in guard(runs[0])[0].cause
+
+
+def test_a_copied_league_for_selected_teams_waits_for_one_answer(teams, clock, course, ada):
+    season = league(course, 2, needs_teams=True)
+    wait(clock, HOUR)
+    first, second = season.nights.order_by("night")
+    assert (waits_for(first), len(notifications_of(ada))) == (["unselected-teams"], 1)
+    start_tournament(tournament=first, actor=ada, confirmed=waits_for(first))
+    assert obstacles(second) == [OPEN_DEADLINE]
+
+
+def test_a_copied_league_does_not_wait_once_it_has_its_teams(teams, clock, course, ada):
+    season = league(course, 2, needs_teams=True)
+    schedule.change(series=season, actor=ada, teams=[team.pk for team in teams[:2]])
+    wait(clock, HOUR)
+    assert set(seeds(season.nights.earliest("night"))) == set(teams[:2])
+    schedule.change(series=season, actor=ada, teams=[])
+    assert "unselected-teams" in obstacles(season.nights.latest("night"))
+
+
+@pytest.mark.parametrize("late_hours", [0, 24])
+def test_an_open_deadline_is_named_in_the_courses_time_zone(course, late_hours):
+    Course.objects.update(time_zone="Asia/Tokyo")
+    run = draft("Week", 5, late_hours=late_hours)
+    (obstacle,) = guard(run)
+    assert format_moment(run.submissions_close_at, ZoneInfo("Asia/Tokyo")) in obstacle.cause
+    assert (obstacle.remedy == EARLY_START) == bool(late_hours)
+
+
+def test_the_clock_waits_for_a_missing_backend(teams, settings, monkeypatch):
+    settings.NATIVE_TRUSTED = True
+    monkeypatch.setattr(sandbox_backends, "_missing_for_native", lambda: "It lacks a program.")
+    run = make_tournament(state="starting", started_at=None, backend="native")
+    (obstacle,) = explained(clock_obstacles(run, plan_of(run)))
+    assert (obstacle.is_pending, obstacle.cause) == (True, plan_of(run).backend_problem)
+
+
+def test_the_clock_does_not_wait_for_what_was_confirmed(teams):
+    (gone,) = make_baselines(1)
+    retire(gone)
+    run = graded(draft("Week", 1), **marks_for(gone))
+    deadline, baseline = guard(run)
+    run.confirmed = keys_of([deadline]).split()
+    assert clock_obstacles(run, plan_of(run)) == [baseline]
+    run.confirmed = keys_of([deadline, baseline]).split()
+    assert clock_obstacles(run, plan_of(run)) == []
+    with pytest.raises(Unconfirmed) as refusal:
+        start_tournament(tournament=run, actor=None)
+    assert all(str(one) in str(refusal.value) for one in (deadline, baseline))
+
+
+# --- The ranking that gives the seeds ---
+
+
+def closed(name, **fields):
+    """Return a tournament without teams whose deadline has passed."""
+    return make_tournament(name, submissions_close_at=timezone.now() - HOUR, **fields)
+
+
+def ranking(knockout):
+    found = ranking_for(knockout)
+    explained(found.obstacles)
+    assert "None" not in " ".join([found.problem, *found.warnings])
+    return found
+
+
+def keys(found):
+    return [one.key for one in found.obstacles]
+
+
+def week(season, days_ago, **fields):
+    day = timezone.now().date() - days_ago * DAY
+    return closed(f"Week {days_ago}", series=season, night=day, **{"state": "finished"} | fields)
+
+
+def past_league():
+    return Series.objects.create(course_id=FIRST, name="League", at=time(12))
+
+
+@pytest.mark.parametrize("source", ["deleted", "cancelled", "elsewhere", "final", season_key(999)])
+def test_seeds_need_another_tournament_of_the_course(course, source):
+    closed("Cancelled", state="cancelled")
+    closed("Elsewhere", state="finished", course=Course.objects.create(name="Other", slug="other"))
+    found = ranking(final(seeded_from=source))
+    assert (bool(found.problem), keys(found)) == (True, [])
+
+
+@pytest.mark.parametrize("is_league", [False, True])
+def test_the_remedy_for_missing_results_depends_on_whether_they_come_by_themselves(
+    course, is_league
+):
+    run = week(past_league(), 1) if is_league else closed("Week", state="finished")
+    cup = final(seeded_from=season_key(run.series_id) if is_league else run.slug)
+    later, found = timezone.now() + DAY, []
+    for fields in (
+        {"state": "draft", "started_at": None, "finished_at": None},
+        {"starts_itself": True},
+        {"state": "running", "started_at": timezone.now(), "starts_itself": False},
+        {"state": "finished", "finished_at": timezone.now(), "shown_until": HIDDEN},
+        {"public_at": later},
+    ):
+        Tournament.objects.filter(pk=run.pk).update(**fields)
+        (obstacle,) = ranking(cup).obstacles
+        assert (ranking(cup).problem, run.name in obstacle.cause) == (str(obstacle), True)
+        found.append(obstacle)
+    assert [one.ends_by_itself for one in found] == [False, True, True, False, True]
+    assert [one.remedy.startswith("Wait") for one in found] == [False, True, True, False, True]
+
+
+def test_only_the_first_missing_runs_are_named(course):
+    season = past_league()
+    runs = [week(season, days, shown_until=HIDDEN) for days in (1, 2, 3, 4)]
+    problem = ranking(final(seeded_from=season_key(season.pk))).problem
+    assert [run.name in problem for run in runs] == [False, True, True, True]
+
+
+def test_a_league_gives_seeds_only_from_its_graded_runs(course):
+    season = graded(past_league(), first_day=timezone.now().date() - 2 * DAY)
+    cup = final(seeded_from=season_key(season.pk))
+    assert ranking(cup) == ({}, "", [], [])
+    week(season, 3, shown_until=HIDDEN)
+    found = ranking(cup)
+    assert (keys(found), found.problem) == (["seeds-pilots"], "")
+    assert season.name in found.obstacles[0].cause
+    week(season, 1, late_until=timezone.now() + HOUR)
+    assert keys(ranking(cup)) == ["seeds-late"]
+
+
+@pytest.mark.parametrize(("days", "warns"), [((0, 0), 1), ((7, 7), 1), ((1, 6), 0), ((8, 30), 0)])
+def test_staff_learn_that_the_league_has_graded_runs_after_the_final(course, days, warns):
+    season = league(course, 2)
+    first, last = (season.first_day + number * DAY for number in days)
+    graded(season, first_day=first, last_day=last)
+    if not days[0]:
+        schedule.end(series=season)
+        week(season, 0, state="draft")
+        season.nights.update(submissions_close_at=timezone.now() + HOUR, night=first)
+    assert len(ranking(final(seeded_from=season_key(season.pk))).warnings) == warns
+
+
+@pytest.mark.parametrize("why", ["submissions_close_at", "start_asked_at", "started_at"])
+@pytest.mark.parametrize(("hours", "is_due"), [(-3, True), (-2, True), (-1, False)])
+def test_a_final_awaits_what_was_due_when_its_start_was_requested(course, why, hours, is_due):
+    now = timezone.now()
+    cup = make_tournament("Final", system="knockout", top=2, start_asked_at=now - 2 * HOUR)
+    graded(make_tournament("Qualifier", **{why: now + hours * HOUR}))
+    assert keys(ranking(cup)) == ["seeds-unfinished"] * is_due
+
+
+def test_only_the_later_of_two_knockouts_awaits_the_other_until_that_one_starts(course):
+    first, second = (graded(closed(name, system="knockout")) for name in ("Cup", "Plate"))
+    unsaved = Tournament(course=course, system="knockout", top=2)
+    assert [len(ranking(one).obstacles) for one in (first, second)] == [0, 1]
+    assert "Cup, Plate" in ranking(unsaved).obstacles[0].cause
+    Tournament.objects.filter(pk=second.pk).update(state="running", started_at=timezone.now())
+    assert keys(ranking(first)) == ["seeds-unfinished"]
+
+
+def test_a_weekly_knockout_does_not_await_its_own_earlier_runs(course):
+    season = graded(past_league())
+    week(season, 7, system="knockout", shown_until=HIDDEN)
+    cup = week(season, 0, state="draft", system="knockout")
+    assert keys(ranking(cup)) == []
+    other = graded(past_league())
+    week(other, 3, shown_until=HIDDEN)
+    assert keys(ranking(cup)) == ["seeds-hidden"]
+
+
+def test_ungraded_results_that_the_leaderboard_lacks_give_only_a_warning(course):
+    closed("Friendly", state="finished", shown_until=HIDDEN)
+    closed("Planned", shown_until=HIDDEN)
+    closed("Public", state="finished")
+    found = ranking(final())
+    (warning,) = found.warnings
+    assert [name in warning for name in ("Friendly", "Planned", "Public")] == [True, False, False]
+    assert keys(found) == []
+
+
+def test_only_new_results_of_this_course_make_the_leaderboard_stale(course):
+    cup, run = final(), closed("Week", state="finished")
+    Refresh.objects.create(course=course)
+    Refresh.objects.create(course=course, tournament=run, state="done")
+    Refresh.objects.create(course_id=course.pk + 1, tournament=run)
+    assert keys(ranking(cup)) == []
+    Refresh.objects.create(course=course, tournament=run)
+    assert keys(ranking(cup)) == ["pending-ratings"]
+    assert ranking(draft("Open", system="knockout"))[1:] == ("", [], ())
+
+
+def test_every_knockout_but_that_of_a_repeated_run_is_seeded_by_the_leaderboard(teams):
+    qualifier(teams)
+    update_ratings()
+    cup = final(top=None)
+    ranks = ranking(cup).ranks
+    assert sorted(ranks, key=ranks.get) == [team.pk for team in teams]
+    graded(closed("Hidden", state="finished", shown_until=HIDDEN))
+    assert "Hidden" in ranking(cup).warnings[0]
+    cup.incremental = True
+    assert (ranking(cup).ranks, ranking(cup).warnings, leaderboard_ranks(cup)) == ({}, [], {})
+
+
+@pytest.mark.parametrize(
+    ("on_leaderboard", "top", "agrees"),
+    [
+        ([1, 2, 3, 4], None, True),
+        ([1, 2, 4, 3], 2, True),
+        ([1, 2, 4, 3], 3, False),
+        ([2, 1, 3, 4], 2, False),
+        ([1, 2, 3, 0], None, True),
+        ([2, 3, 4, 1], 2, False),
+    ],
+)
+def test_ungraded_results_matter_only_if_they_change_the_places_in_the_final(
+    teams, monkeypatch, on_leaderboard, top, agrees
+):
+    """The last team missed the qualifier. 0 means that it has no rank."""
+    graded(qualifier(teams[:3]))
+    update_ratings()
+    closed("Friendly", state="finished")
+    closed("Running", state="running")
+    ranks = {team.pk: rank for team, rank in zip(teams, on_leaderboard, strict=True)}
+    monkeypatch.setattr(seed_ranking, "leaderboard_ranks", lambda _: ranks)
+    found = ranking(graded(final(top=top)))
+    assert keys(found) == ["seeds-ungraded"] * (not agrees)
+    assert all(
+        ("Friendly" in one.cause, "Running" in one.cause) == (1, 0) for one in found.obstacles
+    )
+
+
+# --- What staff are told ---
+
+STUCK, TIMED, PENDING = (
+    Obstacle("stuck", "It is stuck.", "Push it."),
+    Obstacle("timed", "It is early.", "Wait.", ends_by_itself=True),
+    Obstacle("pending-work", "It is busy.", "Wait."),
+)
+
+
+def note(tournament, *found):
+    tournament.refresh_from_db()
+    waits.wait_for(tournament, found)
+    tournament.refresh_from_db()
+
+
+@pytest.fixture
+def owner(course, ada):
+    course.enrolments.get_or_create(user=ada, defaults={"role": "owner"})
+    return ada
+
+
+@pytest.mark.parametrize(("state", "what"), [("draft", "start"), ("finished", "release")])
+def test_each_cause_is_logged_and_reported_once(owner, state, what):
+    run = make_tournament(state=state)
+    note(run, STUCK)
+    note(run, STUCK, TIMED)
+    assert run.obstacles == [STUCK, TIMED]
+    logged = list(run.events.order_by("pk").values_list("sentence", flat=True))
+    assert logged == notifications_of(owner)
+    for text, obstacle in zip(logged, run.obstacles, strict=True):
+        assert (what in text, text.endswith(str(obstacle))) == (True, True)
+    assert [one.notice.sentence for one in NoticeMail.objects.all()] == logged[:1]
+    notice = owner.notices.first()
+    assert (notice.title, notice.path, bool(notice.link_words)) == (
+        run.name,
+        f"tournaments/{run.slug}/",
+        True,
+    )
+    note(run)
+    assert run.waits_for is None
+
+
+def test_pending_work_is_reported_once_it_has_delayed_the_request_for_too_long(owner, clock):
+    run = make_tournament()
+    clock.shift(DAY)
+    Tournament.objects.update(start_asked_at=timezone.now())
+    note(run, PENDING)
+    assert (run.obstacles, notifications_of(owner)) == ([PENDING], [])
+    clock.shift(waits.PATIENCE + timedelta(seconds=1))
+    note(run, PENDING)
+    note(run, PENDING, STUCK)
+    assert run.events.count() == len(notifications_of(owner)) == 2
+
+
+@pytest.mark.parametrize("change", [{"state": "cancelled"}, {"public_at": HIDDEN}, None])
+def test_no_wait_is_stored_for_a_tournament_that_has_changed(owner, change):
+    run, _ = make_tournament(), make_tournament("Other")
+    if change:
+        Tournament.objects.filter(pk=run.pk).update(**change)
+    else:
+        run.pk += 100  # as if it had been deleted
+    waits.wait_for(run, [STUCK])
+    assert (Tournament.objects.filter(waits_for__isnull=False).count(), owner.notices.count()) == (
+        0,
+        0,
+    )

@@ -6,7 +6,7 @@ Before a tournament starts, the forms reject such marks instead (see `plans`).
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import groupby
+from itertools import chain, groupby
 
 from django.db.models import Q
 
@@ -14,7 +14,7 @@ from tournament.classroom.grades.calculation import graded_tournaments, source_t
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import baseline_names
 from tournament.classroom.marks.description import label_of
-from tournament.classroom.marks.scheme import SHARES, Against, Measure, Part, Scheme
+from tournament.classroom.marks.scheme import Scheme
 from tournament.core.plurals import listed
 from tournament.domain.agents.models import BY_STRENGTH, Team
 from tournament.domain.agents.states import AgentState
@@ -32,13 +32,13 @@ def blocker(grading: Grading, sources: list[Tournament]) -> str:
     if len(groups) != 1:  # Runs with one set of marks must not hold back the others.
         return ""
     ((scheme, graded),) = groups
-    needs = [teams for part in scheme.parts for teams in _needs(part)]
+    needs = [teams for part in scheme.parts for teams in part.needs]
     if not (tournament or needs):
         return ""
     playing = {team for teams in _playing(graded).values() for team in teams}
     if tournament and tournament.system == System.BASELINES and not playing:
         return "All baselines were removed from the tournament, so no result counts. Reinstate one."
-    if not any(_is_lacking(teams, playing) for teams in needs):
+    if not any(playing.isdisjoint(teams or playing) for teams in needs):
         return ""
     if tournament:
         return "No baseline that earns marks is in the tournament. Edit the marks."
@@ -50,7 +50,7 @@ def blocker(grading: Grading, sources: list[Tournament]) -> str:
 
 def warnings(grading: Grading) -> list[str]:
     """Return a sentence for each part of the grade that a missing baseline puts out of reach."""
-    if not any(_needs(part) for terms in grading.all_terms for part in terms.scheme.parts):
+    if not any(part.needs for terms in grading.all_terms for part in terms.scheme.parts):
         return []
     sources = [grading.tournament] if grading.tournament else graded_tournaments(grading)
     graded = [one for one in reversed(sources) if one.state == TournamentState.FINISHED]
@@ -66,17 +66,19 @@ def _out_of_reach(scheme: Scheme, graded: list[Tournament]) -> Iterator[str]:
     playing = _playing(graded)
     single: set[int] = set()
     for part in scheme.parts:
-        for teams in _needs(part):
-            if part.measure is Measure.BASELINES or len(teams) == 1:
+        lacks = {run: part.lacks(playing[run.pk]) for run in graded}
+        for teams in dict.fromkeys(chain.from_iterable(lacks.values())):
+            if len(teams) == 1:
                 single.update(teams)
-            elif lacking := [one for one in graded if _is_lacking(teams, playing[one.pk])]:
+            else:
+                lacking = [run for run in graded if teams in lacks[run]]
                 yield (
                     f"None of the chosen baselines is in {_names(lacking)}, so every team gets 0"
                     f" there for “{label_of(part, scheme, baseline_names(teams))}”."
                 )
     for team in Team.objects.filter(pk__in=single).order_by(*BY_STRENGTH):
-        if lacking := [one for one in graded if team.pk not in playing[one.pk]]:
-            yield f"{team} is not in {_names(lacking)}, so no team can earn its marks there."
+        lacking = [one for one in graded if team.pk not in playing[one.pk]]
+        yield f"{team} is not in {_names(lacking)}, so no team can earn its marks there."
 
 
 def failed_checks_note(scheme: Scheme) -> str:
@@ -98,7 +100,7 @@ def removal_warning(entry: Entry) -> str:
         for grading in Grading.objects.filter(Q(tournament=run) | Q(series=run.series_id or 0))
         for scheme in [grading.terms_of(run.pk).scheme]
         if entry.team_id in scheme.named_baselines
-        or (was_last and any(() in _needs(part) for part in scheme.parts))
+        or (was_last and any(() in part.needs for part in scheme.parts))
     ]
     return advice(entry.team, [one for one in needing if run in source_tournaments(one)])
 
@@ -110,20 +112,6 @@ def advice(baseline: Team, gradings: list[Grading]) -> str:
         f"The marks of {listed([f'“{one}”' for one in gradings])} depend on {baseline}."
         " Change those marks, or reinstate the baseline."
     )
-
-
-def _needs(part: Part) -> list[tuple[int, ...]]:
-    """Return the baselines that a scheme part needs, as groups of baseline IDs.
-
-    At least one baseline of each group must play. An empty group accepts any baseline.
-    """
-    is_against_any = part.measure in SHARES and part.against is Against.BASELINES
-    own = [part.baselines] if part.baselines or is_against_any else []
-    return own + ([part.condition[:1]] if part.condition else [])
-
-
-def _is_lacking(teams: tuple[int, ...], playing: set[int]) -> bool:
-    return playing.isdisjoint(teams or playing)
 
 
 def _playing(tournaments: list[Tournament]) -> dict[int, set[int]]:
