@@ -8,7 +8,7 @@ from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tests.tournament.web.api.clients import api_client, problem_of
 from tests.tournament.web.api.test_tournament_management import post
 from tournament.classroom.grades.models import Grading
-from tournament.core.obstacles import Unconfirmed
+from tournament.core.obstacles import Unconfirmed, keys_of, unconfirmed
 
 ASKED = (409, "confirmation-required")
 
@@ -37,6 +37,18 @@ def test_marks_that_nobody_could_earn_stop_every_way_to_release(cup, ada, bob, c
     assert publish(staff, cup, confirm=obstacle.key)
 
 
+def test_a_confirmation_covers_only_the_baseline_that_it_named(cup, ada):
+    with pytest.raises(Unconfirmed) as first:
+        release(cup, ada)
+    (later,) = make_baselines(1, "Later")
+    cup.thresholds.append([later.pk, "20"])
+    cup.save()
+    with pytest.raises(Unconfirmed) as second:
+        release(cup, ada)
+    (new,) = unconfirmed(second.value.obstacles, keys_of(first.value.obstacles).split())
+    assert later.name in new.cause
+
+
 def test_only_a_script_must_confirm_changes_to_released_grades(cup, ada, bob, eve, client_of):
     Grading.objects.update(thresholds=cup.thresholds[:1])
     staff, api, path = client_of(ada), api_client(ada), f"/gradings/{cup.pk}/publish"
@@ -48,6 +60,7 @@ def test_only_a_script_must_confirm_changes_to_released_grades(cup, ada, bob, ev
         True,
         False,
     )
+    assert ("1 published grade:" in refused.text, "to 3" in refused.text) == (True, True)
     assert publish(staff, cup)["bob"] == 3
     override(staff, cup, bob, 4)
     assert post(api, path, confirm=True).json()["changed"] == 1

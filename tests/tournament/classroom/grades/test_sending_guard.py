@@ -14,12 +14,17 @@ from django.db import connection
 
 from tests.tournament.classroom.grades.publishing import override, release
 from tests.tournament.factories import make_tournament
+from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.simulated_term import play_to_completion
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.api.test_tournament_management import post
+from tournament.classroom.grades.gradebook.cells import Columns
 from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.grades.models import Grading
-from tournament.classroom.grades.sending_guard import sending_obstacles
+from tournament.classroom.grades.sending_guard import OVERLAP, SET_UP, sending_obstacles
+from tournament.domain.tournaments.models import HIDDEN
+from tournament.pipeline import controls
 
 BOOK, CSV, FILL = (f"/instructor/gradebook{end}" for end in ("/", ".csv", "/fill/"))
 
@@ -196,3 +201,61 @@ def test_columns_are_sent_separately_only_if_their_points_follow_the_weights(
     book = Gradebook(gradings, {}, frozenset())
     assert bool(sending_obstacles(book, gradings[0], maxima=maxima)) == differs
     assert not sending_obstacles(book, maxima=maxima)
+
+
+def columns_and_book(**weights):
+    """Return unsaved columns with these weights, and a gradebook in which all are graded."""
+    gradings = [
+        Grading(pk=pk, course_id=1, name=name, manual_maximum=Decimal(1), weight=weight)
+        for pk, (name, weight) in enumerate(weights.items(), 1)
+    ]
+    return gradings, Gradebook(gradings, {}, frozenset(one.pk for one in gradings))
+
+
+def test_a_column_without_a_weight_stops_only_the_total_and_has_no_share(db):
+    (quiz, talk), book = columns_and_book(Quiz=Decimal(1), Talk=None)
+    (obstacle,) = sending_obstacles(book)
+    assert "Talk" in str(obstacle)
+    assert sending_obstacles(book, talk) == []
+    assert sending_obstacles(book, quiz, maxima=[{talk.pk: Decimal(1)}])
+
+
+@pytest.mark.parametrize(
+    ("found", "prefix", "is_tied_to_names"),
+    [("overlaps", OVERLAP, False), ("foreign", SET_UP, True), ("overwritten", "", True)],
+)
+def test_what_is_already_in_the_platform_is_named(db, found, prefix, is_tied_to_names):
+    _, book = columns_and_book(Quiz=Decimal(1))
+    (first,), (again,), (other,) = (
+        sending_obstacles(book, **{found: names})
+        for names in (["Essay", "Lab"], ["Essay", "Lab"], ["Essay"])
+    )
+    assert (first, first.key.startswith(prefix), " " in first.key) == (again, True, False)
+    assert ("Essay" in first.cause, "Lab" in first.cause, bool(first.remedy)) == (True,) * 3
+    assert (first.key != other.key) == is_tied_to_names
+
+
+def test_many_overwritten_grades_are_counted_and_the_first_are_named(db):
+    names = [f"Student {letter}" for letter in "ABCDEFGHIJKL"]
+    (obstacle,) = sending_obstacles(columns_and_book()[1], overwritten=names)
+    assert obstacle.cause.startswith("12 existing grades")
+    assert [name for name in names if name in obstacle.cause] == names[:5]
+
+
+def test_unreleased_grades_stop_only_their_own_column_and_the_total(staff, league, add, bob):
+    report = add("Report", weight=Decimal(2))
+    override(staff, report, bob, 40)
+    book = Gradebook.of(Columns.of(league.course), [bob.enrolments.get().pk]).current()
+    assert [len(sending_obstacles(book, one)) for one in (None, report, league)] == [1, 1, 0]
+    assert sending_obstacles(book, is_for_staff=True) == []
+
+
+def test_released_grades_of_results_that_are_hidden_again_are_not_sent(rivals, ada):
+    cup = started_tournament(rivals)
+    play_to_completion()
+    grading = Grading.objects.create(tournament=cup, name="Cup", for_playing=5, weight=1)
+    release(grading, ada)
+    book = Gradebook.of_grades(grading, grading.grades.all())
+    assert sending_obstacles(book, grading) == []
+    controls.set_visibility(tournament=cup, actor=ada, shown_until=HIDDEN)
+    assert len(sending_obstacles(book, grading)) == 1

@@ -11,6 +11,7 @@ from tournament.classroom.grades.terms import (
     Terms,
     document_of,
     history_for_digest,
+    with_rate,
     with_runs_kept,
 )
 from tournament.classroom.marks.scheme import Measure, Scheme
@@ -138,3 +139,14 @@ def test_only_the_exact_thresholds_of_the_upgrade_leave_stored_calculations_curr
 )
 def test_regrading_changes_the_history_only_if_a_threshold_has_decimals(part, history):
     assert history_for_digest(None, {"parts": [WINS, part]}) == history
+
+
+def test_one_run_gets_another_penalty_and_keeps_its_other_terms():
+    old, new = {"maximum": "5", "late_penalty": "20"}, {"maximum": "9"}
+    earlier, rate = [{"terms": old, "runs": [1, 2]}], LateRate(Decimal(10), Decimal(30))
+    priced = {"late_penalty": "10", "late_penalty_cap": "30"}
+    assert with_rate(earlier, new, 2, rate) == [
+        {"terms": old, "runs": [1]},
+        {"terms": old | priced, "runs": [2]},
+    ]
+    assert with_rate(earlier, new, 3, rate) == [*earlier, {"terms": new | priced, "runs": [3]}]

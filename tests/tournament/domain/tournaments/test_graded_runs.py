@@ -7,11 +7,14 @@ import pytest
 
 from tests.tournament.factories import make_tournament
 from tournament.domain.tournaments.graded_runs import (
+    Columns,
     RunKey,
     Scope,
     Season,
+    days_following,
     graded_by,
     grades,
+    is_graded,
 )
 from tournament.domain.tournaments.models import Tournament
 
@@ -78,3 +81,34 @@ def test_the_filters_agree_with_the_rule(course):
     season = Season.load(league.pk)
     assert (season.series, set(season.scopes)) == (league.pk, {one.scope for one in columns[:8]})
     assert Season.load(other.pk).scopes == []
+    assert [is_graded(run) for run in runs[:7]] == [True] * 3 + [False] * 3 + [True]
+    assert Columns.load(course.pk + 1).scopes == []
+
+
+def test_each_series_has_its_own_season_among_a_courses_columns():
+    columns = Columns([Scope(None, LEAGUE, day(2)), Scope(CUP)])
+    pilot, other = RunKey(1, LEAGUE, day(1)), RunKey(2, OTHER, day(1))
+    assert [columns.grade(run) for run in (pilot, other, RunKey(CUP))] == [False, False, True]
+    assert not columns.season(LEAGUE).counts(pilot)
+    assert columns.season(LEAGUE).counts(pilot._replace(day=day(2)))
+    assert columns.season(OTHER).counts(other)
+    assert columns.season(None).counts(RunKey(CUP + 1))
+
+
+@pytest.mark.parametrize(
+    ("first", "last", "new_days", "expected"),
+    [
+        (8, 15, (1, 9, 14, 22), {}),
+        (8, 15, (1, 7, 14, 22), {"first_day": 7}),
+        (8, 15, (1, 9, 16, 22), {"last_day": 16}),
+        (8, 15, (9, 16, 23, 30), {"first_day": 16, "last_day": 23}),
+        (8, None, (8, 15, 22, 29), {"first_day": 15}),
+        (None, 15, (2, 9, 16, 23), {"last_day": 16}),
+        (None, 15, (1, 8, 23, 22), {}),
+        (2, 7, (3, 10, 17, 24), {}),
+    ],
+)
+def test_graded_days_follow_their_runs_as_little_as_needed(first, last, new_days, expected):
+    moves = dict(zip(map(day, (1, 8, 15, 22)), map(day, new_days), strict=True))
+    changes = days_following(Scope(None, LEAGUE, day(first), day(last)), moves)
+    assert changes == {name: day(number) for name, number in expected.items()}

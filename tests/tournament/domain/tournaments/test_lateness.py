@@ -6,6 +6,7 @@ import pytest
 
 from tests.tournament.domain.tournaments.moments import DUE, TICK, at, end
 from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
+from tournament.domain.agents.models import Agent
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.deadlines import deadline_of
 from tournament.domain.tournaments.lateness import (
@@ -13,6 +14,7 @@ from tournament.domain.tournaments.lateness import (
     days_late,
     days_late_with,
     has_priced_code,
+    has_submitted_late,
 )
 from tournament.domain.tournaments.models import Tournament
 
@@ -43,6 +45,16 @@ def test_a_price_matters_once_a_penalised_run_has_started_or_its_window_is_used(
     excused.extensions.create(team=team, until=at(9))
     used.extensions.create(team=team, until=at(9), window_until=at(9))
     assert set(Tournament.objects.filter(has_priced_code())) == {cup, used}
+
+
+def test_only_a_teams_own_upload_in_its_extra_time_is_late():
+    cup, moments = started(), (end(0), end(0) + TICK, end(99), end(99) + TICK)
+    teams = make_teams(4)
+    Agent.objects.update(uploaded_at=DUE)
+    for team, moment in zip(teams, moments, strict=True):
+        add_agent(team, uploaded_at=moment)
+    assert [has_submitted_late(extend(cup, team)) for team in teams] == [False, True, True, False]
+    assert not has_submitted_late(extend(make_tournament("Without a deadline"), teams[1]))
 
 
 def test_only_entries_with_late_code_are_listed(django_assert_num_queries):

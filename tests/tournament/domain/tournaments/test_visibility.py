@@ -65,6 +65,23 @@ def test_a_result_at_the_time_of_the_freeze_is_the_last_public_one():
     assert list(shown) == [MIDDLE - TICK, MIDDLE]
 
 
+@pytest.mark.parametrize(
+    ("stage", "until", "new", "expected"),
+    [
+        ("finished", START - TICK, None, True),
+        ("finished", START - TICK, START, True),
+        ("finished", START - 2 * TICK, START - TICK, False),
+        ("running", MIDDLE, MIDDLE + TICK, True),
+        ("running", MIDDLE, MIDDLE, False),
+        ("finished", FINISH, None, False),
+        ("finished", None, None, False),
+        ("draft", START, None, False),
+    ],
+)
+def test_whether_a_change_would_show_a_hidden_result(stage, until, new, expected):
+    assert of(stage, until).would_show_more(new) == expected
+
+
 def test_everything_is_shown_to_staff_and_before_a_freeze():
     for one in (of("running", MIDDLE, staff=True), of("running", None), of("running", NOW)):
         assert all(map(one.shows, around(MIDDLE, NOW)))

@@ -9,6 +9,7 @@ from django.utils import timezone
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.domain.tournaments.visibility_settings import (
     current_fields,
+    default_results,
     visibility_fields,
     visibility_settings,
 )
@@ -61,3 +62,27 @@ def test_a_freeze_defaults_to_now_and_keeps_its_seconds_while_its_minute_is_unch
     for posted, stored in ((None, NOW), (EARLIER, before), (LATER, LATER)):
         given = {"results": "frozen", "frozen_at": posted}
         assert visibility_fields(given, {"frozen_at": before})["shown_until"] == stored
+
+
+def test_only_a_knockout_is_hidden_by_default():
+    assert [default_results(one) for one in ("knockout", "round-robin")] == ["hidden", "public"]
+
+
+def test_a_stored_tournament_stays_hidden_while_its_release_waits():
+    fields = {"shown_until": HIDDEN, "public_at": EARLIER}
+    assert current_fields(Tournament(pk=1, **fields)) == fields
+
+
+@pytest.mark.parametrize("minute", [EARLIER, NOW])
+def test_an_edit_may_keep_the_time_of_a_waiting_release_but_not_choose_another_past_one(minute):
+    waiting = {"public_at": minute + timedelta(seconds=30)}
+    given = {"results": "hidden", "public_at": minute}
+    assert visibility_fields(given, waiting) == {"shown_until": HIDDEN, **waiting}
+    with pytest.raises(ValidationError):
+        visibility_fields(given | {"public_at": minute - timedelta(minutes=1)}, waiting)
+
+
+def test_a_release_that_is_not_due_must_still_follow_the_freeze():
+    given = {"results": "frozen", "frozen_at": LATER, "public_at": LATER}
+    with pytest.raises(ValidationError):
+        visibility_fields(given, {"public_at": LATER})

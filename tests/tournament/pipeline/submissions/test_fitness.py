@@ -9,23 +9,32 @@ from django.utils import timezone
 
 import pacman_engine.check
 from pacman_engine.teams.library import Library
-from tests.tournament.factories import make_tournament
+from pacman_engine.teams.limits import TimeLimits
+from tests.tournament.factories import make_teams, make_tournament
+from tests.tournament.pipeline.planning.test_start_guard import explained
 from tests.tournament.pipeline.submissions.test_rechecks import FAULT, LIBRARY, run_rechecks
 from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE, upload_agent
 from tournament.classroom.grades.models import Grading
-from tournament.core import sandbox_backends
+from tournament.core import native_packages, sandbox_backends
 from tournament.core.background import work_queue
 from tournament.domain.agents.models import Agent
+from tournament.domain.courses.models import Course
 from tournament.domain.games.models import Recheck
 from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.tournaments.conditions import (
+    Conditions,
+    is_barred,
+    name_for_students,
+    open_tournaments,
+)
 from tournament.domain.tournaments.entrants import NotPlayingReason, agents_of, entrants_of
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.games import change_game
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.pinned_versions import pins_for
-from tournament.pipeline.submissions import checks
-from tournament.pipeline.submissions.fitness import entrant_obstacles
+from tournament.pipeline.submissions import checks, rechecks
+from tournament.pipeline.submissions.fitness import awaits_recheck, entrant_obstacles
 from tournament.results.notices.models import Notice
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database, pytest.mark.usefixtures("runtime_image")]
@@ -61,9 +70,12 @@ def submit(bob, bobs_team):
     return submit
 
 
+def guard(tournament):
+    return explained(entrant_obstacles(tournament, entrants_of(tournament)))
+
+
 def obstacles(tournament):
-    found = entrant_obstacles(tournament, entrants_of(tournament))
-    return [one.key.partition("-")[0] for one in found]
+    return [one.key.partition("-")[0] for one in guard(tournament)]
 
 
 def grade(tournament):
@@ -88,7 +100,7 @@ def test_nothing_waits_while_nothing_has_changed(submit, django_assert_max_num_q
 
 @pytest.mark.parametrize("repair", ["undo", "resubmit"])
 def test_a_start_waits_until_a_team_that_staff_broke_can_play(
-    repair, course, ada, bob, submit, django_capture_on_commit_callbacks
+    repair, course, ada, bob, bobs_team, submit, django_capture_on_commit_callbacks
 ):
     change_game(course, ada, library=LIBRARY)
     draft, _ = make_tournament(), submit("library == OLD")
@@ -97,6 +109,9 @@ def test_a_start_waits_until_a_team_that_staff_broke_can_play(
     with django_capture_on_commit_callbacks(execute=True):
         run_rechecks()
     assert obstacles(draft) == ["failing"]
+    cause = guard(draft)[0].cause
+    assert (cause.count(bobs_team.name), f"'s library. {bobs_team.name}: " in cause) == (2, True)
+    assert FAULT["message"] in cause
     assert Notice.objects.filter(user=bob, key__startswith="failed-recheck").count() == 1
     submit("True") if repair == "resubmit" else change_game(course, ada, library=LIBRARY)
     assert obstacles(draft) == []
@@ -125,6 +140,12 @@ def test_earlier_code_is_checked_with_a_drafts_own_settings(own, passes_if, expe
     assert obstacles(draft) == obstacles(draft) == ["pending"]
     run_rechecks()
     assert obstacles(draft) == expected
+    for obstacle in guard(draft):
+        named = [
+            name for name in ("backend", "rules", "limits", "library") if name in obstacle.cause
+        ]
+        assert (named, "NATIVE_PACKAGES" in obstacle.remedy) == (list(own), "backend" in own)
+        assert "extra time" in obstacle.remedy
     assert obstacles(make_tournament("Usual")) == []
 
 
@@ -156,7 +177,7 @@ def test_students_do_not_learn_the_name_of_an_unannounced_draft(submit, bob, cli
 
 
 @pytest.mark.parametrize(("is_graded", "expected"), [(True, ["unchecked"]), (False, [])])
-def test_only_a_graded_start_waits_after_a_server_error(is_graded, expected, submit):
+def test_only_a_graded_start_waits_after_a_server_error(is_graded, expected, submit, bobs_team):
     draft = make_tournament(backend="native")
     assert submit("is_usual or 1 / 0").state == "ready"
     if is_graded:
@@ -164,6 +185,7 @@ def test_only_a_graded_start_waits_after_a_server_error(is_graded, expected, sub
     obstacles(draft)
     run_rechecks()
     assert obstacles(draft) == expected
+    assert all(bobs_team.name in one.cause for one in guard(draft))
 
 
 def test_staff_confirm_a_failure_once_for_ungraded_tournaments(course, ada, submit):
@@ -245,3 +267,121 @@ def test_a_start_waits_for_a_team_that_other_layouts_broke(
     run_rechecks()
     assert obstacles(make_tournament(layouts=layouts)) == ["failing"] * waits
     assert obstacles(make_tournament("Own", layouts=["keyhole"])) == []
+
+
+def test_a_confirmation_covers_only_the_conditions_that_it_named(submit):
+    submit("is_usual")
+    drafts = [make_tournament(f"Cup {n}", **own) for n, own in enumerate([*CHANGES, CHANGES[0]])]
+    assert all("1 submission " in guard(draft)[0].cause for draft in drafts)
+    run_rechecks()
+    keys = [guard(draft)[0].key for draft in drafts]
+    assert (len(set(keys)), keys[0]) == (3, keys[3])
+
+
+def test_queued_checks_wake_a_worker(submit, monkeypatch, django_capture_on_commit_callbacks):
+    submit("True")
+    woken = []
+    monkeypatch.setattr(work_queue, "wake_next", woken.append)
+    with django_capture_on_commit_callbacks(execute=True):
+        obstacles(make_tournament(backend="native"))
+    assert woken == [rechecks.KIND]
+
+
+def test_only_the_rejected_submissions_of_invited_teams_are_awaited(course, ada, submit):
+    submit("library")
+    change_game(course, ada, library=LIBRARY)
+    assert "1 submission " in guard(make_tournament())[0].cause
+    assert obstacles(make_tournament("Selected", all_ready=False)) == []
+
+
+@pytest.mark.parametrize("differs", ["library", "limits", "time"])
+def test_a_failure_is_confirmed_only_by_a_later_start_under_the_same_conditions(
+    course, ada, submit, differs
+):
+    agent = submit("not library")
+    change_game(course, ada, library=LIBRARY)
+    run_rechecks()
+    other = {
+        "library": {"library": ""},
+        "limits": {"limits": {"move": 2}},
+        "time": {"started_at": Recheck.objects.get().finished_at},
+    }
+    started_with(agent, **{"library": LIBRARY.sha256} | other[differs])
+    assert obstacles(make_tournament()) == ["failing"]
+
+
+def test_code_that_has_entered_needs_no_further_check(submit, eves_team):
+    first, again, other = submit("is_usual"), submit("is_usual"), submit("is_usual  # v3")
+    run = started_with(first, rules="full-sight")
+    assert [awaits_recheck(run, one) for one in (again, other)] == [False, True]
+    run_rechecks()
+    assert awaits_recheck(run, other)
+    run.entries.update(team=eves_team)
+    assert awaits_recheck(run, again)
+
+
+def test_conditions_are_read_from_a_game_with_its_defaults():
+    usual = Conditions.of("wasm", {})
+    assert usual == ("wasm", "modern", TimeLimits().document(), "")
+    own = Conditions.of("wasm", {"rules": "classic", "limits": {"move": 2}, "library": "ab"})
+    assert (own.rules, own.limits["move"], own.library) == ("classic", 2, "ab")
+
+
+def test_only_native_conditions_change_with_the_installed_packages(monkeypatch):
+    conditions = [Conditions.of(backend, {}) for backend in ("wasm", "native")]
+    before = [one.setup for one in conditions]
+    monkeypatch.setattr(native_packages, "folder_digest", lambda: "other")
+    assert [one.setup == old for one, old in zip(conditions, before, strict=True)] == [True, False]
+
+
+def test_uploads_are_checked_for_each_tournament_that_they_can_enter(course):
+    late = timezone.now() + timedelta(days=1)
+    expected = [
+        make_tournament("Late", state="finished", late_until=late),
+        make_tournament("Draft"),
+        make_tournament("Starting", state="starting"),
+    ]
+    make_tournament("Running", state="running")
+    make_tournament("From run", incremental=True)
+    make_tournament("Elsewhere", course=Course.objects.create(name="Other", slug="other"))
+    assert list(open_tournaments(course.pk)) == expected
+    assert [name_for_students(one) == one.name for one in expected[:2]] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("state", "failure", "expected"),
+    [
+        ("draft", {}, True),
+        ("draft", {"is_from_upload": False}, False),
+        ("draft", {"library": "ab"}, False),
+        ("draft", {"setup": "other"}, False),
+        ("draft", {"fault": None}, False),
+        ("starting", {"library": "ab"}, True),
+        ("starting", {"library": "ab", "is_from_upload": False}, False),
+        ("starting", {}, False),
+        ("running", {"library": "ab", "is_from_upload": False}, True),
+        ("running", {}, False),
+    ],
+)
+def test_which_failures_bar_a_submission(course, state, failure, expected):
+    """The course has no library, unlike the tournament once its start was requested."""
+    run, _ = make_tournament(state=state, library="ab"), make_teams(2)
+    agent, setup = Agent.objects.first(), Conditions.of("wasm", {}).setup
+    fields = {"setup": setup, "fault": FAULT, "is_from_upload": True} | failure
+    Recheck.objects.create(agent=agent, **fields)
+    other = make_tournament("Other", state="running")
+    Entry.objects.create(tournament=other, team=agent.team, agent=agent, number=1)
+    assert list(Agent.objects.filter(is_barred(run))) == [agent] * expected
+    if state == "running":
+        Entry.objects.update(tournament=run)
+        assert not Agent.objects.filter(is_barred(run)).exists()
+
+
+def test_a_draft_bars_what_failed_with_the_library_of_its_own_course(course, ada):
+    change_game(course, ada, library=LIBRARY)
+    agent, setup = make_teams(1)[0].agents.get(), Conditions.of("wasm", {}).setup
+    fields = {"setup": setup, "fault": FAULT, "is_from_upload": True}
+    Recheck.objects.create(agent=agent, library=LIBRARY.sha256, **fields)
+    other = Course.objects.create(name="Other", slug="other")
+    drafts = make_tournament(), make_tournament("Elsewhere", course=other)
+    assert [Agent.objects.filter(is_barred(one)).exists() for one in drafts] == [True, False]
