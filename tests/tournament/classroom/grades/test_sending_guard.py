@@ -11,6 +11,7 @@ import pytest
 from django.apps import apps
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
+from django.utils import timezone
 
 from tests.tournament.classroom.grades.publishing import override, release
 from tests.tournament.factories import make_tournament
@@ -23,6 +24,7 @@ from tournament.classroom.grades.gradebook.table import Gradebook
 from tournament.classroom.grades.manual import services as manual
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.sending_guard import OVERLAP, SET_UP, sending_obstacles
+from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls
 
@@ -167,6 +169,18 @@ def test_a_file_has_the_pages_grades_or_only_released_ones(staff, league, add, a
         )
     (row,) = api_gradebook(ada)["items"]
     assert (row["current_total"]["value"], row["grades"][0]["current"]["value"]) == (60, 80)
+
+
+def test_the_copies_before_a_deletion_do_not_mix_current_and_released_grades(
+    staff, league, ada, bob
+):
+    override(staff, league, bob, 80)
+    Course.objects.create(name="Next", slug="next")
+    league.course.enrolments.filter(user=ada).update(role="owner")
+    Course.objects.filter(pk=league.course_id).update(archived_at=timezone.now())
+    page = lxml.html.fromstring(staff.get("/courses/first/instructor/course/delete/").text)
+    links = page.xpath("//a[contains(@href, 'gradebook.csv')]/@href")
+    assert [bobs_row(staff.get(link))["total"] for link in links] == ["80.0", "60.0"]
 
 
 def test_unreleased_grades_reach_a_platforms_file_only_on_request(staff, league, ada, bob):

@@ -5,6 +5,7 @@ from decimal import Decimal
 
 import pytest
 
+from tournament.classroom.grades.shown_prices import describe
 from tournament.classroom.grades.terms import (
     FIELDS,
     ROUNDED,
@@ -150,3 +151,10 @@ def test_one_run_gets_another_penalty_and_keeps_its_other_terms():
         {"terms": old | priced, "runs": [2]},
     ]
     assert with_rate(earlier, new, 3, rate) == [*earlier, {"terms": new | priced, "runs": [3]}]
+
+
+def test_each_price_that_teams_were_shown_is_named():
+    rate = LateRate(Decimal(10))
+    text = describe({"Pilot": LateRate(), "Week 2": rate})
+    assert ("Pilot (no penalty)" in text, f"Week 2 ({rate})" in text) == (True, True)
+    assert describe({}) == ""
