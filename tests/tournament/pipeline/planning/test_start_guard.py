@@ -328,7 +328,7 @@ def test_a_public_final_waits_for_a_finalists_extra_time(teams, clock, team, is_
     extensions.extend(tournament=cup, team=teams[team], hours=24, reason="Ill", actor=None)
     wait(clock, HOUR)
     assert (len(waits_for(cup)), cup.state) == (waits, "starting" if waits else "finished")
-    assert all(teams[team].name in one.cause for one in cup.obstacles)
+    assert all(teams[team].name in one.cause and "until" in one.cause for one in cup.obstacles)
     resubmit(teams)
     wait(clock, DAY)
     versions = [entry.agent.version for entry in cup.entries.order_by("number")]
@@ -418,6 +418,7 @@ def test_a_baseline_is_needed_only_where_its_absence_puts_marks_out_of_reach(tea
     assert list(map(len, after)) == [1, 1, 1, 0]
     assert len({*before[0], *after[0], *after[1], *after[2]}) == 4, "Each needs its confirmation."
     assert f"{first.name}, {second.name}" in guard(runs[0])[0].cause
+    assert "a baseline" in guard(runs[2])[0].cause
 
 
 def test_a_copied_league_for_selected_teams_waits_for_one_answer(teams, clock, course, ada):

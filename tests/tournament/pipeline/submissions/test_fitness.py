@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from unittest.mock import Mock
 
 import pytest
 from django.utils import timezone
@@ -17,9 +18,9 @@ from tests.tournament.pipeline.submissions.upload_factories import READY, SOURCE
 from tournament.classroom.grades.models import Grading
 from tournament.core import native_packages, sandbox_backends
 from tournament.core.background import work_queue
-from tournament.domain.agents.models import Agent
+from tournament.domain.agents.models import Agent, Check
 from tournament.domain.courses.models import Course
-from tournament.domain.games.models import Recheck
+from tournament.domain.games.models import OF_COURSE, Recheck
 from tournament.domain.games.selectors import game_of
 from tournament.domain.layouts.selectors import offered_layouts
 from tournament.domain.tournaments.conditions import (
@@ -33,7 +34,7 @@ from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.games import change_game
 from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.pinned_versions import pins_for
-from tournament.pipeline.submissions import checks, rechecks
+from tournament.pipeline.submissions import checks, fitness, rechecks
 from tournament.pipeline.submissions.fitness import awaits_recheck, entrant_obstacles
 from tournament.results.notices.models import Notice
 
@@ -385,3 +386,70 @@ def test_a_draft_bars_what_failed_with_the_library_of_its_own_course(course, ada
     other = Course.objects.create(name="Other", slug="other")
     drafts = make_tournament(), make_tournament("Elsewhere", course=other)
     assert [Agent.objects.filter(is_barred(one)).exists() for one in drafts] == [True, False]
+
+
+def test_code_that_entered_after_a_start_was_not_confirmed_by_it(course, ada, submit):
+    agent, (other,) = submit("not library"), make_teams(1)
+    change_game(course, ada, library=LIBRARY)
+    run_rechecks()
+    run = started_with(agent, library=LIBRARY.sha256)
+    run.entries.update(secret="ab")
+    Entry.objects.create(tournament=run, team=other, agent=other.agents.get(), number=2)
+    assert obstacles(make_tournament()) == ["failing"]
+
+
+def test_a_failure_is_quoted_as_one_sentence(submit):
+    submit("is_usual")
+    obstacles(draft := make_tournament(rules="classic"))
+    run_rechecks()
+    Recheck.objects.update(fault=FAULT | {"message": "It broke."})
+    assert guard(draft)[0].cause.endswith("It broke.")
+
+
+def test_only_the_entrants_checks_under_this_tournaments_conditions_count(course, ada, submit):
+    older, agent = submit("True"), submit("True  # v2")
+    failed = {"state": "done", "fault": FAULT}
+    change_game(course, ada, layouts=["keyhole"])
+    Recheck.objects.all().delete()
+    Recheck.objects.create(agent=older, **failed)
+    Recheck.objects.create(agent=agent, setup="other", **failed)
+    assert obstacles(make_tournament(layouts=["keyhole"])) == []
+    assert obstacles(make_tournament("Own", rules="classic")) == ["pending"]
+
+
+def test_a_missing_check_with_the_courses_game_is_queued_as_one_of_the_course(course, ada, submit):
+    agent = submit("True")
+    change_game(course, ada, library=LIBRARY)
+    Recheck.objects.all().delete()
+    assert obstacles(make_tournament()) == ["pending"]
+    assert Recheck.objects.get(**OF_COURSE).agent == agent
+
+
+@pytest.mark.parametrize(("report", "expected"), [({"backend": "wasm"}, ["pending"]), ({}, [])])
+def test_a_report_that_lacks_its_conditions_is_doubted_only_for_what_it_has(
+    submit, report, expected
+):
+    Check.objects.filter(agent=submit("True")).update(report=report)
+    assert obstacles(make_tournament(rules="classic")) == expected
+
+
+def test_nothing_is_queued_for_a_missing_backend(submit, monkeypatch):
+    submit("True")
+    monkeypatch.setattr(sandbox_backends, "_missing_for_native", lambda: "It lacks a program.")
+    assert (obstacles(make_tournament(backend="native")), Recheck.objects.count()) == ([], 0)
+
+
+def test_queueing_survives_a_second_process_and_a_broken_queue(
+    submit, monkeypatch, django_capture_on_commit_callbacks
+):
+    agent, draft = submit("True"), make_tournament(rules="classic")
+
+    def queue_it_first(backend):
+        Recheck.under(Conditions.of_tournament(draft, ""), agent.pk).save()
+        return sandbox_backends.backend_status(backend)
+
+    monkeypatch.setattr(fitness, "backend_status", queue_it_first)
+    monkeypatch.setattr(work_queue, "wake_next", Mock(side_effect=OSError))
+    with django_capture_on_commit_callbacks(execute=True):
+        assert obstacles(draft) == ["pending"]
+    assert Recheck.objects.count() == 1
