@@ -11,11 +11,13 @@ from tests.native_packages import write_packages
 from tests.tournament.pipeline.dispatch.test_auto_pause import PAUSED, status_of
 from tests.tournament.pipeline.real_tournament import run_master, started_tournament
 from tests.tournament.pipeline.submissions.test_checks import SOURCE, upload_agent
+from tests.tournament.pipeline.submissions.test_rechecks import run_rechecks
 from tournament.core import native_packages
 from tournament.core.background import work_queue
 from tournament.domain.agents.models import Check
 from tournament.domain.tournaments.models import Match
 from tournament.pipeline.dispatch import auto_pause
+from tournament.pipeline.planning.start import start_ready_tournaments
 from tournament.pipeline.submissions import checks
 
 pytestmark = [pytest.mark.system, pytest.mark.django_db(transaction=True)]
@@ -44,10 +46,18 @@ def reinstall(folder, files):
     write_packages(folder, files)
 
 
+def started_natively(teams):
+    """The start waits until the team that passed in the sandbox has passed natively too."""
+    tournament = started_tournament(teams, length=12, backend="native")
+    run_rechecks()
+    start_ready_tournaments()
+    return tournament
+
+
 @pytest.mark.parametrize("files", [{}, {"scipy/__init__.py": "raise OSError('libfoo.so')"}])
 def test_a_tournament_waits_for_a_missing_or_broken_package(folder, teams, files, monkeypatch):
     reinstall(folder, files)
-    tournament = started_tournament(teams, length=12, backend="native")
+    tournament = started_natively(teams)
     run_master(workers=1)
     assert status_of(tournament)[:3] == PAUSED
     assert "scipy" in status_of(tournament)[3]
@@ -66,7 +76,7 @@ def test_a_check_from_an_earlier_release_counts_too(folder, teams):
         check.report.pop(checks.PACKAGES, None)
         check.save()
     reinstall(folder, {})
-    tournament = started_tournament(teams, length=12, backend="native")
+    tournament = started_natively(teams)
     run_master(workers=1)
     assert status_of(tournament)[:3] == PAUSED
 
