@@ -168,6 +168,10 @@ class Scheme:
     def named_baselines(self) -> list[int]:
         return list(dict.fromkeys(team for part in self.parts for team in part.named_baselines))
 
+    def lacks(self, playing: Set[int]) -> set[tuple[int, ...]]:
+        """Return the groups of baselines that any of its parts lacks. See `Part.lacks`."""
+        return {teams for part in self.parts for teams in part.lacks(playing)}
+
     def reaches(self, percent: Fraction, threshold: Decimal) -> bool:
         """Return True if `percent`, rounded to the threshold's decimals, reaches it.
 

@@ -14,11 +14,11 @@ from tournament.core.plurals import listed
 from tournament.core.sentences import mention_all
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments import deadlines
-from tournament.domain.tournaments.graded_runs import RunKey, grades, is_graded
+from tournament.domain.tournaments.graded_runs import RunKey, graded_by, grades, is_graded
 from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.late_window import EARLY_START
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 from tournament.pipeline.planning.start_plan import Plan
 from tournament.pipeline.release_guard import late_code_obstacle
 from tournament.pipeline.submissions.fitness import entrant_obstacles
@@ -89,14 +89,19 @@ def _missing_baselines(tournament: Tournament, plan: Plan) -> list[Obstacle]:
     for grading in tournament.course.gradings.all():
         if not grades(grading.scope, RunKey.of(tournament)):
             continue
-        parts = grading.terms_of(tournament.pk).scheme.parts
-        if lacking := [teams for part in parts for teams in part.lacks(playing)]:
+        lacking = grading.terms_of(tournament.pk).scheme.lacks(playing)
+        # Marks may keep a retired baseline for the earlier runs, so staff confirm that only once.
+        started = Tournament.objects.filter(graded_by(grading.scope), state__in=STARTED_STATES)
+        if lacking and (last := started.order_by("started_at").last()):
+            played = set(last.entries.filter(team__is_baseline=True).values_list("team", flat=True))
+            lacking -= grading.terms_of(last.pk).scheme.lacks(played)
+        if lacking:
             teams = Team.objects.filter(pk__in=chain.from_iterable(lacking)).order_by("name")
             names = listed([team.name for team in teams]) if teams else "a baseline"
             found.append(
                 Obstacle(
-                    f"baselines-{repr_digest((grading.pk, lacking))[:8]}",
-                    f"No team could earn all the marks of “{grading}” without {names}.",
+                    f"baselines-{repr_digest((grading.pk, sorted(lacking)))[:8]}",
+                    f"Some marks of “{grading}” cannot be earned without {names}.",
                     "Let the baseline play, or change the marks and regrade this run.",
                 )
             )

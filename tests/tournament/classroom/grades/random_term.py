@@ -248,6 +248,14 @@ class Term(Facts, Releases):
         finish_rechecks()
         for _ in range(2):  # a late team's pairings are created in the first pass
             play_to_completion(self.play_league_jobs)
+            self.confirm_retired_baselines()
+
+    def confirm_retired_baselines(self):
+        """The instructor keeps their marks for the earlier runs, and lets the next one start."""
+        for run in self.series.nights.filter(state="starting"):
+            if keys := [one.key for one in run.obstacles if one.key.startswith("baselines-")]:
+                start_tournament(tournament=run, actor=self.ada, confirmed=keys)
+                play_to_completion(self.play_league_jobs)
 
     def play_league_jobs(self):
         days = [

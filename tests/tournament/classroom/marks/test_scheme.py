@@ -177,3 +177,4 @@ def test_scaled_parts_add_up_exactly():
 )
 def test_the_baselines_without_which_marks_are_out_of_reach(part, playing, needs, lacks):
     assert (part.needs, part.lacks(playing)) == (needs, lacks)
+    assert Scheme((RANK, part)).lacks(playing) == set(lacks)

@@ -397,6 +397,22 @@ def test_a_run_waits_for_a_baseline_that_its_marks_need(teams, clock, course, ad
     assert (waits_for(run), run.state, gone in seeds(run)) == ([], "finished", repair == "baseline")
 
 
+def test_staff_confirm_each_missing_baseline_once_for_a_league(teams, clock, course, ada):
+    first, second, third = make_baselines(3)
+    season = graded(league(course, 4), **marks_for(first, second, third))
+    wait(clock, HOUR)
+    retire(first)
+    qualifier(teams, "Friendly")
+    wait(clock, 7 * DAY)
+    (waiting,) = season.nights.filter(state="starting")
+    start_tournament(tournament=waiting, actor=ada, confirmed=waits_for(waiting))
+    wait(clock, 7 * DAY)
+    assert season.nights.filter(state="finished").count() == 3
+    retire(second)
+    _, obstacle = guard(season.nights.get(state="draft"))
+    assert (first.name in obstacle.cause, second.name in obstacle.cause) == (False, True)
+
+
 def test_a_baseline_is_needed_only_where_its_absence_puts_marks_out_of_reach(teams):
     first, second = make_baselines(2)
     share = in_proportion(Measure.MATCHES, Decimal(10))

@@ -28,6 +28,7 @@ from tournament.pipeline import controls, entry_controls
 from tournament.pipeline.planning import accommodations
 from tournament.pipeline.planning.drafts import create_tournament
 from tournament.pipeline.planning.seeding import seed_teams
+from tournament.pipeline.planning.start import start_tournament
 from tournament.pipeline.submissions import late_choices
 
 
@@ -149,6 +150,7 @@ def test_marks_that_cannot_be_released_lead_to_their_editor(league):
     grading_services.save(
         grading=league.grading, parts=[{"measure": "best-baseline", "steps": [[absent.pk, 9]]}]
     )
+    start_tournament(tournament=league.play(DAYS[0]), actor=None, confirmed=True)
     league.play(DAYS[0])
     confirm(league, steps(league)[0])
     edit = f"/gradings/{league.grading.pk}/edit/"
