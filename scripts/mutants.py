@@ -126,6 +126,7 @@ def run_group(name: str, *, only_survivors: bool) -> tuple[int, int]:
         _prepare(Path(folder), *GROUPS[name])
         variables = os.environ | {"TMPDIR": folder, "LOG_LEVEL": "warning"}
         variables["MUTANTS_CHECKOUT"] = str(ROOT)
+        variables.pop("PYTHONDONTWRITEBYTECODE", None)  # Each mutant would compile the site again.
         subprocess.run([_MUTMUT, "run", *chosen], cwd=folder, env=variables, check=True)
         states = dict(re.findall(r"(\S+): (.+)", read("results", "--all", "true")))
         survivors = [one for one in chosen or states if states[one] not in ("killed", "timeout")]
