@@ -1,4 +1,4 @@
-"""What blocks the release of hidden results. Every way to release them calls this guard."""
+"""The guard for releasing hidden results. Every way to release them calls it."""
 
 from __future__ import annotations
 

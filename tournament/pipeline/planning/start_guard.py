@@ -1,4 +1,4 @@
-"""What blocks a start. The button, the scheduler, the API and `run` all call this guard.
+"""The guard for starting a tournament. The button, the scheduler, the API and `run` all call it.
 
 A `Plan.problem` makes a start impossible. An obstacle only makes its results doubtful, so a person
 may confirm it.

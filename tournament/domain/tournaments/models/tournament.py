@@ -198,7 +198,7 @@ class Tournament(models.Model):
 
     @property
     def obstacles(self) -> list[Obstacle]:
-        """What blocked the start or the release when the master process last checked."""
+        """The obstacles to the start or the release, as the master process last found them."""
         return [Obstacle(*map(one.get, Obstacle._fields)) for one in self.waits_for or ()]
 
     @property
