@@ -6,7 +6,7 @@ from django.utils import timezone
 from tests.tournament.factories import playing_teams
 from tests.tournament.knockouts import qualifier
 from tests.tournament.page_forms import visit
-from tests.tournament.pipeline.planning.test_start_guard import draft, final, league, resubmit, wait
+from tests.tournament.pipeline.planning.guarded_starts import draft, final, league, resubmit, wait
 from tests.tournament.simulated_term import DAY, HOUR, notifications_of
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tournament.classroom.series import services as schedule

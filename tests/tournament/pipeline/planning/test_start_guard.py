@@ -1,8 +1,7 @@
-"""Tests of what stands in the way of a start, for a person and for the clock."""
+"""Tests of the obstacles to a start, for a person and for the scheduler."""
 
-import re
 from dataclasses import replace
-from datetime import time, timedelta
+from datetime import timedelta
 from decimal import Decimal
 from zoneinfo import ZoneInfo
 
@@ -11,15 +10,24 @@ from django.utils import timezone
 
 from tests.tournament.factories import add_agent, make_tournament, playing_teams
 from tests.tournament.knockouts import qualifier
-from tests.tournament.pipeline.real_tournament import LAYOUTS
+from tests.tournament.pipeline.planning.guarded_starts import (
+    draft,
+    explained,
+    final,
+    graded,
+    guard,
+    league,
+    obstacles,
+    resubmit,
+    seeds,
+    wait,
+    waits_for,
+)
 from tests.tournament.simulated_term import (
     DAY,
     HOUR,
     make_baselines,
     notifications_of,
-    play_jobs,
-    play_quickly,
-    play_to_completion,
     tick,
     update_ratings,
 )
@@ -27,9 +35,8 @@ from tournament.classroom.grades import grading_services
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.scheme import Measure, best_baseline, in_proportion
 from tournament.classroom.series import services as schedule
-from tournament.classroom.series.models import Series
 from tournament.core import sandbox_backends
-from tournament.core.obstacles import Obstacle, Unconfirmed, keys_of
+from tournament.core.obstacles import Unconfirmed, keys_of
 from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.deadlines import format_moment
@@ -39,19 +46,15 @@ from tournament.domain.tournaments.seed_sources import season_key
 from tournament.domain.tournaments.selectors import course_todos
 from tournament.pipeline import controls, waits
 from tournament.pipeline.errors import CannotStart
-from tournament.pipeline.planning import extensions, seed_ranking
-from tournament.pipeline.planning.drafts import create_tournament
-from tournament.pipeline.planning.seed_ranking import leaderboard_ranks, ranking_for
+from tournament.pipeline.planning import extensions
 from tournament.pipeline.planning.start import has_pending_start, start_tournament
 from tournament.pipeline.planning.start_guard import (
     OPEN_DEADLINE,
     UNCHECKED,
     clock_obstacles,
-    start_obstacles,
 )
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.results.notices.models import NoticeMail
-from tournament.results.ratings.models import Refresh
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image", "clock")]
 
@@ -60,81 +63,6 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image", "c
 def teams(course, ada):
     course.enrolments.get_or_create(user=ada, defaults={"role": "owner"})
     return playing_teams(4)
-
-
-def draft(name, hours=None, **fields):
-    """With `hours`, the tournament starts by itself after that many hours."""
-    if hours is not None:
-        fields = {
-            "submissions_close_at": timezone.now() + hours * HOUR,
-            "starts_itself": True,
-        } | fields
-    return create_tournament(course=FIRST, name=name, actor=None, layouts=LAYOUTS, **fields)
-
-
-def final(hours=None, **fields):
-    return draft("Final", hours, **{"system": "knockout", "top": 2, "shown_until": HIDDEN} | fields)
-
-
-def graded(source, **fields):
-    kind = "tournament" if isinstance(source, Tournament) else "series"
-    Grading.objects.create(course_id=FIRST, name=source.name, **{kind: source}, **fields)
-    return source
-
-
-def league(course, weeks, **fields):
-    """The first run is in an hour."""
-    first = timezone.now() + HOUR
-    return schedule.create_series(
-        course=course,
-        name="League",
-        at=first.time(),
-        weekdays=[first.weekday()],
-        first_day=first.date(),
-        last_day=first.date() + timedelta(weeks=weeks - 1),
-        pattern={"layouts": LAYOUTS, "backend": "wasm"},
-        **fields,
-    )
-
-
-def wait(clock, delay, **how):
-    """Only an upset needs full-length matches, for the ratings."""
-    clock.shift(delay + timedelta(minutes=3))
-    for _ in range(3):
-        play_to_completion(play_jobs if how else play_quickly, **how)
-        update_ratings()
-
-
-def explained(found):
-    """Return the obstacles, each of which must have a key, a cause and a remedy."""
-    for one in found:
-        assert re.fullmatch(r"\S+", one.key)
-        assert (one.cause[-1], one.remedy[-1]) == (".", ".")
-        assert "None" not in f"{one.key} {one}"
-    return list(found)
-
-
-def guard(tournament):
-    tournament.refresh_from_db()
-    return explained(start_obstacles(tournament, plan_of(tournament)))
-
-
-def obstacles(tournament):
-    return [one.key for one in guard(tournament)]
-
-
-def waits_for(tournament):
-    tournament.refresh_from_db()
-    return [one.key for one in explained(tournament.obstacles)]
-
-
-def seeds(tournament):
-    return [entry.team for entry in tournament.entries.order_by("number")]
-
-
-def resubmit(teams):
-    for team in teams:
-        Check.objects.create(agent=add_agent(team), state="done")
 
 
 @pytest.mark.database
@@ -484,249 +412,3 @@ def test_the_clock_does_not_wait_for_what_was_confirmed(teams):
     with pytest.raises(Unconfirmed) as refusal:
         start_tournament(tournament=run, actor=None)
     assert all(str(one) in str(refusal.value) for one in (deadline, baseline))
-
-
-# --- The ranking that gives the seeds ---
-
-
-def closed(name, **fields):
-    """Return a tournament without teams whose deadline has passed."""
-    return make_tournament(name, submissions_close_at=timezone.now() - HOUR, **fields)
-
-
-def ranking(knockout):
-    found = ranking_for(knockout)
-    explained(found.obstacles)
-    assert "None" not in " ".join([found.problem, *found.warnings])
-    return found
-
-
-def keys(found):
-    return [one.key for one in found.obstacles]
-
-
-def week(season, days_ago, **fields):
-    day = timezone.now().date() - days_ago * DAY
-    return closed(f"Week {days_ago}", series=season, night=day, **{"state": "finished"} | fields)
-
-
-def past_league():
-    return Series.objects.create(course_id=FIRST, name="League", at=time(12))
-
-
-@pytest.mark.parametrize("source", ["deleted", "cancelled", "elsewhere", "final", season_key(999)])
-def test_seeds_need_another_tournament_of_the_course(course, source):
-    closed("Cancelled", state="cancelled")
-    closed("Elsewhere", state="finished", course=Course.objects.create(name="Other", slug="other"))
-    found = ranking(final(seeded_from=source))
-    assert (bool(found.problem), keys(found)) == (True, [])
-
-
-@pytest.mark.parametrize("is_league", [False, True])
-def test_the_remedy_for_missing_results_depends_on_whether_they_come_by_themselves(
-    course, is_league
-):
-    run = week(past_league(), 1) if is_league else closed("Week", state="finished")
-    cup = final(seeded_from=season_key(run.series_id) if is_league else run.slug)
-    later, found = timezone.now() + DAY, []
-    for fields in (
-        {"state": "draft", "started_at": None, "finished_at": None},
-        {"starts_itself": True},
-        {"state": "running", "started_at": timezone.now(), "starts_itself": False},
-        {"state": "finished", "finished_at": timezone.now(), "shown_until": HIDDEN},
-        {"public_at": later},
-    ):
-        Tournament.objects.filter(pk=run.pk).update(**fields)
-        (obstacle,) = ranking(cup).obstacles
-        assert (ranking(cup).problem, run.name in obstacle.cause) == (str(obstacle), True)
-        found.append(obstacle)
-    assert [one.ends_by_itself for one in found] == [False, True, True, False, True]
-    assert [one.remedy.startswith("Wait") for one in found] == [False, True, True, False, True]
-
-
-def test_only_the_first_missing_runs_are_named(course):
-    season = past_league()
-    runs = [week(season, days, shown_until=HIDDEN) for days in (1, 2, 3, 4)]
-    problem = ranking(final(seeded_from=season_key(season.pk))).problem
-    assert [run.name in problem for run in runs] == [False, True, True, True]
-
-
-def test_a_league_gives_seeds_only_from_its_graded_runs(course):
-    season = graded(past_league(), first_day=timezone.now().date() - 2 * DAY)
-    cup = final(seeded_from=season_key(season.pk))
-    assert ranking(cup) == ({}, "", [], [])
-    week(season, 3, shown_until=HIDDEN)
-    found = ranking(cup)
-    assert (keys(found), found.problem) == (["seeds-pilots"], "")
-    assert season.name in found.obstacles[0].cause
-    week(season, 1, late_until=timezone.now() + HOUR)
-    assert keys(ranking(cup)) == ["seeds-late"]
-
-
-@pytest.mark.parametrize(("days", "warns"), [((0, 0), 1), ((7, 7), 1), ((1, 6), 0), ((8, 30), 0)])
-def test_staff_learn_that_the_league_has_graded_runs_after_the_final(course, days, warns):
-    season = league(course, 2)
-    first, last = (season.first_day + number * DAY for number in days)
-    graded(season, first_day=first, last_day=last)
-    if not days[0]:
-        schedule.end(series=season)
-        week(season, 0, state="draft")
-        season.nights.update(submissions_close_at=timezone.now() + HOUR, night=first)
-    assert len(ranking(final(seeded_from=season_key(season.pk))).warnings) == warns
-
-
-@pytest.mark.parametrize("why", ["submissions_close_at", "start_asked_at", "started_at"])
-@pytest.mark.parametrize(("hours", "is_due"), [(-3, True), (-2, True), (-1, False)])
-def test_a_final_awaits_what_was_due_when_its_start_was_requested(course, why, hours, is_due):
-    now = timezone.now()
-    cup = make_tournament("Final", system="knockout", top=2, start_asked_at=now - 2 * HOUR)
-    graded(make_tournament("Qualifier", **{why: now + hours * HOUR}))
-    assert keys(ranking(cup)) == ["seeds-unfinished"] * is_due
-
-
-def test_only_the_later_of_two_knockouts_awaits_the_other_until_that_one_starts(course):
-    first, second = (graded(closed(name, system="knockout")) for name in ("Cup", "Plate"))
-    unsaved = Tournament(course=course, system="knockout", top=2)
-    assert [len(ranking(one).obstacles) for one in (first, second)] == [0, 1]
-    assert "Cup, Plate" in ranking(unsaved).obstacles[0].cause
-    Tournament.objects.filter(pk=second.pk).update(state="running", started_at=timezone.now())
-    assert keys(ranking(first)) == ["seeds-unfinished"]
-
-
-def test_a_weekly_knockout_does_not_await_its_own_earlier_runs(course):
-    season = graded(past_league())
-    week(season, 7, system="knockout", shown_until=HIDDEN)
-    cup = week(season, 0, state="draft", system="knockout")
-    assert keys(ranking(cup)) == []
-    other = graded(past_league())
-    week(other, 3, shown_until=HIDDEN)
-    assert keys(ranking(cup)) == ["seeds-hidden"]
-
-
-def test_ungraded_results_that_the_leaderboard_lacks_give_only_a_warning(course):
-    closed("Friendly", state="finished", shown_until=HIDDEN)
-    closed("Planned", shown_until=HIDDEN)
-    closed("Public", state="finished")
-    found = ranking(final())
-    (warning,) = found.warnings
-    assert [name in warning for name in ("Friendly", "Planned", "Public")] == [True, False, False]
-    assert keys(found) == []
-
-
-def test_only_new_results_of_this_course_make_the_leaderboard_stale(course):
-    cup, run = final(), closed("Week", state="finished")
-    Refresh.objects.create(course=course)
-    Refresh.objects.create(course=course, tournament=run, state="done")
-    Refresh.objects.create(course_id=course.pk + 1, tournament=run)
-    assert keys(ranking(cup)) == []
-    Refresh.objects.create(course=course, tournament=run)
-    assert keys(ranking(cup)) == ["pending-ratings"]
-    assert ranking(draft("Open", system="knockout"))[1:] == ("", [], ())
-
-
-def test_every_knockout_but_that_of_a_repeated_run_is_seeded_by_the_leaderboard(teams):
-    qualifier(teams)
-    update_ratings()
-    cup = final(top=None)
-    ranks = ranking(cup).ranks
-    assert sorted(ranks, key=ranks.get) == [team.pk for team in teams]
-    graded(closed("Hidden", state="finished", shown_until=HIDDEN))
-    assert "Hidden" in ranking(cup).warnings[0]
-    cup.incremental = True
-    assert (ranking(cup).ranks, ranking(cup).warnings, leaderboard_ranks(cup)) == ({}, [], {})
-
-
-@pytest.mark.parametrize(
-    ("on_leaderboard", "top", "agrees"),
-    [
-        ([1, 2, 3, 4], None, True),
-        ([1, 2, 4, 3], 2, True),
-        ([1, 2, 4, 3], 3, False),
-        ([2, 1, 3, 4], 2, False),
-        ([1, 2, 3, 0], None, True),
-        ([2, 3, 4, 1], 2, False),
-    ],
-)
-def test_ungraded_results_matter_only_if_they_change_the_places_in_the_final(
-    teams, monkeypatch, on_leaderboard, top, agrees
-):
-    """The last team missed the qualifier. 0 means that it has no rank."""
-    graded(qualifier(teams[:3]))
-    update_ratings()
-    closed("Friendly", state="finished")
-    closed("Running", state="running")
-    ranks = {team.pk: rank for team, rank in zip(teams, on_leaderboard, strict=True)}
-    monkeypatch.setattr(seed_ranking, "leaderboard_ranks", lambda _: ranks)
-    found = ranking(graded(final(top=top)))
-    assert keys(found) == ["seeds-ungraded"] * (not agrees)
-    assert all(
-        ("Friendly" in one.cause, "Running" in one.cause) == (1, 0) for one in found.obstacles
-    )
-
-
-# --- What staff are told ---
-
-STUCK, TIMED, PENDING = (
-    Obstacle("stuck", "It is stuck.", "Push it."),
-    Obstacle("timed", "It is early.", "Wait.", ends_by_itself=True),
-    Obstacle("pending-work", "It is busy.", "Wait."),
-)
-
-
-def note(tournament, *found):
-    tournament.refresh_from_db()
-    waits.wait_for(tournament, found)
-    tournament.refresh_from_db()
-
-
-@pytest.fixture
-def owner(course, ada):
-    course.enrolments.get_or_create(user=ada, defaults={"role": "owner"})
-    return ada
-
-
-@pytest.mark.parametrize(("state", "what"), [("draft", "start"), ("finished", "release")])
-def test_each_cause_is_logged_and_reported_once(owner, state, what):
-    run = make_tournament(state=state)
-    note(run, STUCK)
-    note(run, STUCK, TIMED)
-    assert run.obstacles == [STUCK, TIMED]
-    logged = list(run.events.order_by("pk").values_list("sentence", flat=True))
-    assert logged == notifications_of(owner)
-    for text, obstacle in zip(logged, run.obstacles, strict=True):
-        assert (what in text, text.endswith(str(obstacle))) == (True, True)
-    assert [one.notice.sentence for one in NoticeMail.objects.all()] == logged[:1]
-    notice = owner.notices.first()
-    assert (notice.title, notice.path, bool(notice.link_words)) == (
-        run.name,
-        f"tournaments/{run.slug}/",
-        True,
-    )
-    note(run)
-    assert run.waits_for is None
-
-
-def test_pending_work_is_reported_once_it_has_delayed_the_request_for_too_long(owner, clock):
-    run = make_tournament()
-    clock.shift(DAY)
-    Tournament.objects.update(start_asked_at=timezone.now())
-    note(run, PENDING)
-    assert (run.obstacles, notifications_of(owner)) == ([PENDING], [])
-    clock.shift(waits.PATIENCE + timedelta(seconds=1))
-    note(run, PENDING)
-    note(run, PENDING, STUCK)
-    assert run.events.count() == len(notifications_of(owner)) == 2
-
-
-@pytest.mark.parametrize("change", [{"state": "cancelled"}, {"public_at": HIDDEN}, None])
-def test_no_wait_is_stored_for_a_tournament_that_has_changed(owner, change):
-    run, _ = make_tournament(), make_tournament("Other")
-    if change:
-        Tournament.objects.filter(pk=run.pk).update(**change)
-    else:
-        run.pk += 100  # as if it had been deleted
-    waits.wait_for(run, [STUCK])
-    assert (Tournament.objects.filter(waits_for__isnull=False).count(), owner.notices.count()) == (
-        0,
-        0,
-    )

@@ -8,7 +8,7 @@ import pytest
 from tests.tournament.factories import playing_teams
 from tests.tournament.knockouts import qualifier
 from tests.tournament.page_forms import visit
-from tests.tournament.pipeline.planning.test_start_guard import final, graded
+from tests.tournament.pipeline.planning.guarded_starts import final, graded
 from tests.tournament.simulated_term import update_ratings
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.web.tournaments.start_card import StartCard
