@@ -176,7 +176,11 @@ EXITS = {
     "runs invalid bytecode": Attack(
         """
         import marshal
-        bad = attack.__code__.replace(co_code=bytes([83, 255]) * 4000, co_stacksize=1)
+        from opcode import opmap
+        overflow = bytes([83, 255]) * 4000
+        # A process can survive the overflow by chance, but not the use of a null pointer.
+        null = bytes([opmap["PUSH_NULL"], 0, opmap["GET_ITER"], 0])
+        bad = attack.__code__.replace(co_code=overflow + null, co_stacksize=1)
         exec(marshal.loads(marshal.dumps(bad.replace(co_argcount=0))))
         """,
         Stopped(OWN_INSTANCE, "", "crash|exit|move_time"),
