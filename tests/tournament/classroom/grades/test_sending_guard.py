@@ -167,6 +167,7 @@ def test_a_file_has_the_pages_grades_or_only_released_ones(staff, league, add, a
             expected[0],
             str(query["grades"] == "released"),
         )
+    assert "not graded" not in bobs_row(staff.get(CSV, {"grades": "released"}))["notes"]
     (row,) = api_gradebook(ada)["items"]
     assert (row["current_total"]["value"], row["grades"][0]["current"]["value"]) == (60, 80)
 

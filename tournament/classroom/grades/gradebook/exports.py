@@ -54,7 +54,7 @@ def table_rows(course: Course, grades: str = CURRENT) -> Iterator[dict[str, Any]
             "team": row.team,
             **values,
             **totals,
-            "notes": " ".join(_notes(book, row, stale)),
+            "notes": " ".join(_notes(book, row, stale, grades)),
             "provisional": ", ".join(one.name for one in _provisional(book, row)),
             "sanctions": disqualifications.describe(book.disqualified.get(person.pk, [])),
         }
@@ -164,7 +164,7 @@ def _headings(gradings: Sequence[Grading]) -> dict[int, str]:
     return headings
 
 
-def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
+def _notes(book: Gradebook, row: Row, stale: list[Grading], grades: str) -> Iterator[str]:
     if row.person.has_left:
         yield "Left the course."
     for grading in book.gradings:
@@ -178,6 +178,8 @@ def _notes(book: Gradebook, row: Row, stale: list[Grading]) -> Iterator[str]:
                 notes.append("left out of the total, because it has no weight")
             if grading in book.pending:
                 notes.append("not yet part of the total")
+        elif grades == RELEASED:
+            notes = ["no released grade"]
         else:
             notes = ["no grade" if grading.pk in book.graded else "not graded yet"]
         if notes:
